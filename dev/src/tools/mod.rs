@@ -49,7 +49,9 @@ pub fn build(place: &Place, tool: &Tool, log: &Path) -> Result<()> {
     // Whatever else runs goes first.
     let mut go = user::command("nice");
     go.args(["-n", "19", "go"]);
-    go.current_dir(&module).env("CGO_ENABLED", "0");
+    // The compiler is a Go program itself, and by default spends a quarter of its time collecting garbage.
+    go.current_dir(&module)
+        .envs([("CGO_ENABLED", "0"), ("GOGC", "400"), ("GOMEMLIMIT", "2GiB")]);
     go.args([
         "build",
         "-mod=readonly",
@@ -60,6 +62,7 @@ pub fn build(place: &Place, tool: &Tool, log: &Path) -> Result<()> {
         "-ldflags",
         &link_flags(tool, &version(place, tool)?),
     ]);
+    go.args(compiler_flags(tool));
     go.arg("-o").arg(&partial).arg(tool.package);
     command::logged(&mut go, log).map_err(|error| match error.downcast::<Failure>() {
         Ok(failure) => failure
@@ -92,6 +95,19 @@ fn version_in(go_mod: &str, package: &str) -> Option<String> {
         })
         .max()
         .map(|(_, version)| version)
+}
+
+/// No debug information, which the linker would drop. The embedded cluster also does without inlining, except where it
+/// spends its time; what goes into a shop's images does not. Of several patterns that match, the last one counts.
+fn compiler_flags(tool: &Tool) -> &'static [&'static str] {
+    if tool.module() != "dev/tools" {
+        return &["-gcflags=all=-dwarf=false"];
+    }
+    &[
+        "-gcflags=all=-dwarf=false -l",
+        "-gcflags=std=-dwarf=false",
+        "-gcflags=k8s.io/apimachinery/...=-dwarf=false",
+    ]
 }
 
 fn link_flags(tool: &Tool, version: &str) -> String {
