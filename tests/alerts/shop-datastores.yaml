@@ -45,13 +45,13 @@ tests:
             exp_annotations:
               summary: Database orders-0 of shops/demo has no primary
               description: It takes no writes. Customers whose data it holds cannot buy.
-              dashboard: shop-databases
+              dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
           - exp_labels: {namespace: shops, shop: demo, part: payments-0, severity: critical}
             exp_annotations:
               summary: Database payments-0 of shops/demo has no primary
               description: It takes no writes. Customers whose data it holds cannot buy.
-              dashboard: shop-databases
+              dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
       - {eval_time: 20m, alertname: ShopDatabaseWithoutPrimary}
 
@@ -71,14 +71,14 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, member: demo-orders-0-1, severity: warning}
             exp_annotations:
               summary: Standby demo-orders-0-1 of shops/demo lags behind
-              description: It is 32MiB behind its primary and cannot take over.
-              dashboard: shop-databases
+              description: It is 32MiB behind its primary and cannot take over. Customers notice nothing yet.
+              dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReplicationLag.md
       - {eval_time: 40m, alertname: ShopReplicationLag}
 
   # `demo-rabbitmq-0` is nearly full until it grows. `demo-orders-0-0` will be full within three days, until old data
   # are deleted. `demo-catalog-0-0` has as much free and stays as it is. `data-other-rabbitmq-0` is no shop's. The standby
-  # `demo-payments-0-1` is cloned between 2 h 30 min and 2 h 40 min.
+  # `demo-payments-0-1` is cloned between 2 h 30 min and 2 h 40 min. Only the kubelet tells of RabbitMQ's volumes.
   - name: ShopVolumeFillsUp
     interval: 1m
     input_series:
@@ -88,17 +88,17 @@ tests:
         values: 80000x60 1080000x540
       - series: kubelet_volume_stats_capacity_bytes{namespace="shops", persistentvolumeclaim="data-demo-rabbitmq-0"}
         values: 1000000x60 2000000x540
-      - series: kubelet_volume_stats_available_bytes{namespace="shops", persistentvolumeclaim="data-demo-orders-0-0"}
+      - series: shop_volume_free_bytes{namespace="shops", shop="demo", persistentvolumeclaim="data-demo-orders-0-0"}
         values: 406000-100x60 800000x540
-      - series: kubelet_volume_stats_capacity_bytes{namespace="shops", persistentvolumeclaim="data-demo-orders-0-0"}
+      - series: shop_volume_size_bytes{namespace="shops", shop="demo", persistentvolumeclaim="data-demo-orders-0-0"}
         values: 1000000x600
-      - series: kubelet_volume_stats_available_bytes{namespace="shops", persistentvolumeclaim="data-demo-catalog-0-0"}
+      - series: shop_volume_free_bytes{namespace="shops", shop="demo", persistentvolumeclaim="data-demo-catalog-0-0"}
         values: 400000x600
-      - series: kubelet_volume_stats_capacity_bytes{namespace="shops", persistentvolumeclaim="data-demo-catalog-0-0"}
+      - series: shop_volume_size_bytes{namespace="shops", shop="demo", persistentvolumeclaim="data-demo-catalog-0-0"}
         values: 1000000x600
-      - series: kubelet_volume_stats_available_bytes{namespace="shops", persistentvolumeclaim="data-demo-payments-0-1"}
+      - series: shop_volume_free_bytes{namespace="shops", shop="demo", persistentvolumeclaim="data-demo-payments-0-1"}
         values: 1000000x150 945000-55000x9 450000x440
-      - series: kubelet_volume_stats_capacity_bytes{namespace="shops", persistentvolumeclaim="data-demo-payments-0-1"}
+      - series: shop_volume_size_bytes{namespace="shops", shop="demo", persistentvolumeclaim="data-demo-payments-0-1"}
         values: 1000000x600
       - series: kubelet_volume_stats_available_bytes{namespace="shops", persistentvolumeclaim="data-other-rabbitmq-0"}
         values: 80000x600
@@ -116,7 +116,7 @@ tests:
               description: >-
                 data-demo-rabbitmq-0 has 8% free.
                 Customers cannot buy when a database or RabbitMQ runs out of space.
-              dashboard: shop-databases
+              dashboard_url: http://localhost:3000/d/shop-capacity?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopVolumeFillsUp.md
           - exp_labels: {namespace: shops, shop: demo, persistentvolumeclaim: data-demo-rabbitmq-0, severity: warning}
             exp_annotations: *nearly-full
@@ -126,7 +126,7 @@ tests:
               description: >-
                 data-demo-orders-0-0 has 40% free.
                 Customers cannot buy when a database or RabbitMQ runs out of space.
-              dashboard: shop-databases
+              dashboard_url: http://localhost:3000/d/shop-capacity?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopVolumeFillsUp.md
       - {eval_time: 70m, alertname: ShopVolumeFillsUp}
       - {eval_time: 5h, alertname: ShopVolumeFillsUp}
@@ -155,7 +155,49 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, severity: critical}
             exp_annotations:
               summary: RabbitMQ of shops/demo refuses events
-              description: A node is short of disk space or memory. Orders are accepted, but none is confirmed.
-              dashboard: shop-messages
+              description: A node is short of disk space or memory. Customers can order, but no order is confirmed.
+              dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPublishersBlocked.md
       - {eval_time: 25m, alertname: ShopPublishersBlocked}
+
+  # The catalogue has a short peak.
+  - name: ShopPoolerSaturated
+    interval: 1m
+    input_series:
+      - series: pgbouncer_pools_client_waiting_connections{namespace="shops", shop="demo", part="orders-0-pooler"}
+        values: 0x4 7x19 0x10
+      - series: pgbouncer_pools_client_waiting_connections{namespace="shops", shop="demo", part="catalog-0-pooler"}
+        values: 0x15 30x5 0x13
+    alert_rule_test:
+      - {eval_time: 12m, alertname: ShopPoolerSaturated}
+      - eval_time: 20m
+        alertname: ShopPoolerSaturated
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, part: orders-0-pooler, severity: warning}
+            exp_annotations:
+              summary: orders-0-pooler of shops/demo has no free connection
+              description: 7 clients wait. Customers whose data this database holds get slow answers or errors.
+              dashboard_url: http://localhost:3000/d/shop-databases?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPoolerSaturated.md
+      - {eval_time: 30m, alertname: ShopPoolerSaturated}
+
+  # A migration of the catalogue takes ten minutes.
+  - name: ShopLongTransaction
+    interval: 1m
+    input_series:
+      - series: pg_stat_activity_max_tx_duration_seconds{namespace="shops", shop="demo", pod="demo-orders-0-0"}
+        values: 0+60x25 0x10
+      - series: pg_stat_activity_max_tx_duration_seconds{namespace="shops", shop="demo", pod="demo-catalog-0-0"}
+        values: 0x9 0+60x10 0x15
+    alert_rule_test:
+      - {eval_time: 12m, alertname: ShopLongTransaction}
+      - eval_time: 20m
+        alertname: ShopLongTransaction
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, pod: demo-orders-0-0, severity: warning}
+            exp_annotations:
+              summary: A transaction in demo-orders-0-0 of shops/demo does not end
+              description: It has been open for 20m 0s. Tables bloat, and customers wait for what it locks.
+              dashboard_url: http://localhost:3000/d/shop-databases?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLongTransaction.md
+      - {eval_time: 30m, alertname: ShopLongTransaction}

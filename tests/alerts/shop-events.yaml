@@ -21,41 +21,10 @@ tests:
               summary: Events of shops/demo are not published
               description: >-
                 The oldest in outbox of postgres/orders/0 waits for 15m 0s.
-                Orders or mails wait with it.
-              dashboard: shop-messages
+                Customers' orders or mails wait with it.
+              dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOutboxNotDraining.md
       - {eval_time: 25m, alertname: ShopOutboxNotDraining}
-
-  # One message is given up; those of `payment.work` are only tried again. In `other`, RabbitMQ itself gives up three.
-  - name: ShopDeadLetters
-    interval: 5m
-    input_series:
-      - series: shop_queue_dead_letters_total{namespace="shops", shop="demo", queue="email.work"}
-        values: 0x5 1x300
-      - series: shop_queue_dead_letters_total{namespace="shops", shop="demo", queue="payment.work"}
-        values: "0x306"
-      - series: shop_queue_retries_total{namespace="shops", shop="demo", queue="payment.work"}
-        values: 0+1x306
-      - series: rabbitmq_global_messages_dead_lettered_delivery_limit_total{namespace="shops", shop="other", pod="other-rabbitmq-0"}
-        values: 0x5 3x300
-    alert_rule_test:
-      - {eval_time: 20m, alertname: ShopDeadLetters}
-      - eval_time: 1h
-        alertname: ShopDeadLetters
-        exp_alerts:
-          - exp_labels: {namespace: shops, shop: demo, queue: email.work, severity: warning}
-            exp_annotations:
-              summary: shops/demo gave up messages of email.work
-              description: About 1 in 24 hours. What they should have done is not done.
-              dashboard: shop-messages
-              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDeadLetters.md
-          - exp_labels: {namespace: shops, shop: other, severity: warning}
-            exp_annotations:
-              summary: shops/other gave up messages
-              description: About 3 in 24 hours. What they should have done is not done.
-              dashboard: shop-messages
-              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDeadLetters.md
-      - {eval_time: 25h, alertname: ShopDeadLetters}
 
   # The second difference is repaired at the first attempt.
   - name: ShopReconciliationViolation
@@ -73,8 +42,8 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, invariant: paid_once, severity: warning}
             exp_annotations:
               summary: Orders, stock and payments of shops/demo disagree
-              description: 2 violations of paid_once were not repaired.
-              dashboard: shop-checkout
+              description: 2 violations of paid_once were not repaired. Single customers' orders may be wrong.
+              dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationViolation.md
       - {eval_time: 35m, alertname: ShopReconciliationViolation}
 
@@ -98,7 +67,7 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
               summary: Orders, stock and payments of shops/demo are not compared
-              description: The last complete check was 30m 0s ago. Differences are not repaired.
-              dashboard: shop-checkout
+              description: The last complete check was 30m 0s ago. A customer's stuck order stays stuck.
+              dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationStale.md
       - {eval_time: 35m, alertname: ShopReconciliationStale}

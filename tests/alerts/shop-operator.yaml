@@ -20,8 +20,8 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
               summary: The pods of shops/demo are not scraped
-              description: Most alerts about this shop cannot fire.
-              dashboard: shop-databases
+              description: Customers notice nothing, but most alerts about this shop cannot fire.
+              dashboard_url: http://localhost:3000/d/shop-databases?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMetricsMissing.md
       - {eval_time: 35m, alertname: ShopMetricsMissing}
 
@@ -43,7 +43,7 @@ tests:
             exp_annotations:
               summary: No shop-operator is at work in shop-system
               description: Shops run on, but nothing is repaired, and nobody is told when customers cannot buy.
-              dashboard: shop-operator
+              dashboard_url: http://localhost:3000/d/shop-operator
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorDown.md
       - {eval_time: 25m, alertname: ShopOperatorDown}
 
@@ -63,7 +63,7 @@ tests:
             exp_annotations:
               summary: No shop-operator is at work
               description: Shops run on, but nothing is repaired, and nobody is told when customers cannot buy.
-              dashboard: shop-operator
+              dashboard_url: http://localhost:3000/d/shop-operator
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorDown.md
       - {eval_time: 25m, alertname: ShopOperatorDown}
 
@@ -83,8 +83,9 @@ tests:
           - exp_labels: {namespace: shop-system, task: grow_volume, severity: warning}
             exp_annotations:
               summary: Task grow_volume of the shop-operator in shop-system keeps failing
-              description: At least one shop is not changed or repaired as it should be.
-              dashboard: shop-operator
+              description: >-
+                At least one shop is not changed or repaired as it should be. Customers usually notice nothing.
+              dashboard_url: http://localhost:3000/d/shop-operator
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorTaskFails.md
       - {eval_time: 60m, alertname: ShopOperatorTaskFails}
 
@@ -112,8 +113,8 @@ tests:
           - exp_labels: {namespace: shop-system, severity: warning}
             exp_annotations:
               summary: The shop-operator in shop-system cannot keep up
-              description: 7 shops wait for their turn. Repairs and changes come late.
-              dashboard: shop-operator
+              description: 7 shops wait for their turn. Customers notice only when a repair comes late.
+              dashboard_url: http://localhost:3000/d/shop-operator
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorOverloaded.md
       - {eval_time: 35m, alertname: ShopOperatorOverloaded}
 
@@ -137,7 +138,8 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
               summary: No running shop-operator manages shops/demo
-              description: It is left to an installation that reports nothing. It runs on, but nothing is repaired.
-              dashboard: shop-operator
+              description: >-
+                It is left to an installation that reports nothing. Customers are served, but nothing is repaired.
+              dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopManagedElsewhere.md
       - {eval_time: 35m, alertname: ShopManagedElsewhere}

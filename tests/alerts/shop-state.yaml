@@ -18,8 +18,8 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
               summary: The spec of shops/demo is refused
-              description: The last edit has no effect. The shop runs by the spec that was accepted before.
-              dashboard: shop-operator
+              description: The last edit has no effect. Customers are served by the spec that was accepted before.
+              dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSpecRefused.md
       - {eval_time: 20m, alertname: ShopSpecRefused}
 
@@ -43,8 +43,8 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
               summary: shops/demo waits for a person
-              description: Pods cannot start, or the spec cannot be carried out. Waiting does not help.
-              dashboard: shop-operator
+              description: Pods cannot start, or the spec cannot be carried out. Customers usually notice nothing yet.
+              dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopStalled.md
       - {eval_time: 30m, alertname: ShopStalled}
 
@@ -75,7 +75,7 @@ tests:
             exp_annotations:
               summary: service/order of shops/demo is degraded
               description: It has not served as it should for 30 minutes. Customers may not notice yet.
-              dashboard: shop-overview
+              dashboard_url: http://localhost:3000/d/shop-overview?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDegraded.md
       - {eval_time: 55m, alertname: ShopDegraded}
 
@@ -100,6 +100,6 @@ tests:
             exp_annotations:
               summary: shops/demo is no longer redundant
               description: Customers still buy. The loss of one more node or volume can stop them or lose orders.
-              dashboard: shop-databases
+              dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRedundant.md
       - {eval_time: 65m, alertname: ShopNotRedundant}

@@ -2,54 +2,88 @@
 #
 # `critical` wakes somebody: customers are affected, or will be within hours. `warning` is for this working day.
 # A shop that is suspended wakes nobody.
+#
+# A description says what customers notice. Seconds are written as minutes `* 60`, by which a rehearsal finds and shortens
+# them. See docs/decisions/objectives.md and docs/decisions/rehearsals.md.
 groups:
-  # Each sample stands for one minute, so the sum over a window, times 60, is the number of requests in it. The alerts
-  # on error budgets look back for days, which would be slow with the histograms of all pods.
+  # Each sample stands for one minute, so the sum over a window, times 60, is the number of requests in it.
   - name: shop-recording
     interval: 1m
     rules:
-      - record: shop:checkouts:rate5m
+      # Envoy creates these counters with their first event, which `rate` would miss. `upstream_rq_total`, which counts
+      # attempts and not answers, is there from the start and supplies the zero.
+      - record: shop:journey_requests:rate5m
         expr: |
-          sum by (namespace, shop) (rate(
-            http_server_request_duration_seconds_count{http_request_method="POST", http_route="/api/v1/orders"}[5m]
+          sum by (namespace, shop, journey) (label_replace(
+            rate(sum by (namespace, shop, pod, envoy_virtual_cluster) (
+              envoy_vhost_vcluster_upstream_rq_xx{shop!="", envoy_virtual_cluster!="other"}
+              or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!="other"}
+            )[5m:30s]),
+            "journey", "$1", "envoy_virtual_cluster", "(.+)"
           ))
-      - record: shop:checkouts_failed:rate5m
+      - record: shop:journey_errors:rate5m
         expr: |
-          sum by (namespace, shop) (rate(
-            http_server_request_duration_seconds_count{
-              http_request_method="POST", http_route="/api/v1/orders", http_response_status_code=~"5.."
-            }[5m]
+          sum by (namespace, shop, journey) (label_replace(
+            rate(sum by (namespace, shop, pod, envoy_virtual_cluster) (
+              envoy_vhost_vcluster_upstream_rq_xx{
+                shop!="", envoy_virtual_cluster!="other", envoy_response_code_class="5"
+              }
+              or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!="other"}
+            )[5m:30s]),
+            "journey", "$1", "envoy_virtual_cluster", "(.+)"
           ))
-          or 0 * sum by (namespace, shop) (rate(
-            http_server_request_duration_seconds_count{http_request_method="POST", http_route="/api/v1/orders"}[5m]
-          ))
-      # What services ask each other, below /internal, is no read of a customer.
-      - record: shop:reads:rate5m
+      # Bounds are milliseconds. Prometheus 3 writes 250.0 where others write 250.
+      - record: shop:journey_slow:rate5m
         expr: |
-          sum by (namespace, shop) (rate(
-            http_server_request_duration_seconds_count{http_request_method="GET", http_route=~"/api/v1/.+"}[5m]
+          sum by (namespace, shop, journey) (label_replace(
+            rate(envoy_vhost_vcluster_upstream_rq_time_count{shop!=""}[5m]) - ignoring (le) (
+              rate(envoy_vhost_vcluster_upstream_rq_time_bucket{envoy_virtual_cluster="browse", le=~"250([.]0)?"}[5m])
+              or rate(envoy_vhost_vcluster_upstream_rq_time_bucket{envoy_virtual_cluster=~"read|cart", le=~"500([.]0)?"}[5m])
+              or rate(
+                envoy_vhost_vcluster_upstream_rq_time_bucket{envoy_virtual_cluster=~"checkout|account", le=~"1000([.]0)?"}[5m]
+              )
+            ),
+            "journey", "$1", "envoy_virtual_cluster", "(.+)"
           ))
-      - record: shop:reads_failed:rate5m
+      # Absent without requests.
+      - record: shop:journey_latency_seconds:p99_5m
         expr: |
-          sum by (namespace, shop) (rate(
-            http_server_request_duration_seconds_count{
-              http_request_method="GET", http_route=~"/api/v1/.+", http_response_status_code=~"5.."
-            }[5m]
-          ))
-          or 0 * sum by (namespace, shop) (rate(
-            http_server_request_duration_seconds_count{http_request_method="GET", http_route=~"/api/v1/.+"}[5m]
-          ))
-      # The kubelet knows no shops: the claim's name tells which one it belongs to. More than 100 GiB count as 100 GiB,
-      # as they do for the operator. Redis keeps no data on its volume.
+          histogram_quantile(0.99, sum by (namespace, shop, journey, le) (label_replace(
+            rate(envoy_vhost_vcluster_upstream_rq_time_bucket{shop!="", envoy_virtual_cluster!="other"}[5m]),
+            "journey", "$1", "envoy_virtual_cluster", "(.+)"
+          ))) / 1000 >= 0
+      # 1 while nothing has failed, below 0 once the objective is missed.
+      - record: shop:error_budget_left:ratio
+        expr: |
+          1 - sum by (namespace, shop) (sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[30d]))
+            / (sum by (namespace, shop) (sum_over_time(shop:journey_requests:rate5m{journey="checkout"}[30d])) > 0)
+            / 0.0001
+        labels: {slo: checkouts}
+      - record: shop:error_budget_left:ratio
+        expr: |
+          1 - sum by (namespace, shop) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[30d]))
+            / (sum by (namespace, shop) (sum_over_time(shop:journey_requests:rate5m{journey=~"browse|read"}[30d])) > 0)
+            / 0.0001
+        labels: {slo: reads}
+      # More than 100 GiB count as 100 GiB, as they do for the operator. Where no collector tells of a volume, the kubelet
+      # may. It knows no shops: the claim's name tells which one it belongs to.
       - record: shop:volume_free:ratio
         expr: |
-          min by (namespace, shop, persistentvolumeclaim) (label_replace(
-            kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-.+"}
-              / clamp_max(kubelet_volume_stats_capacity_bytes{persistentvolumeclaim=~"data-.+"}, 100 * 1024^3),
-            "shop", "$1", "persistentvolumeclaim",
-            "data-(.+)-(?:(?:catalog|orders|payments)-[0-9]+|rabbitmq|storage)-[0-9]+"
-          ))
-          and on (namespace, shop) shop_component_state
+          min by (namespace, shop, persistentvolumeclaim) (
+            clamp_max(shop_volume_free_bytes / clamp_max(shop_volume_size_bytes, 100 * 1024^3), 1)
+          )
+          or (
+            min by (namespace, shop, persistentvolumeclaim) (label_replace(
+              clamp_max(
+                kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-.+"}
+                  / clamp_max(kubelet_volume_stats_capacity_bytes{persistentvolumeclaim=~"data-.+"}, 100 * 1024^3),
+                1
+              ),
+              "shop", "$1", "persistentvolumeclaim",
+              "data-(.+)-(?:(?:catalog|orders|payments)-[0-9]+|rabbitmq|storage)-[0-9]+"
+            ))
+            and on (namespace, shop) shop_component_state
+          )
 
   - name: shop-customers
     rules:
@@ -65,7 +99,8 @@ groups:
         annotations:
           summary: Customers of {{ $labels.namespace }}/{{ $labels.shop }} cannot buy
           description: Synthetic orders fail. Those of customers probably fail as well, at least in one shard.
-          dashboard: shop-overview
+          dashboard_url: >-
+            http://localhost:3000/d/shop-overview?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotReady.md
 
       # `Ready` is Unknown, and has no series, when the last synthetic order is older than three minutes.
@@ -77,8 +112,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Nobody knows whether customers of {{ $labels.namespace }}/{{ $labels.shop }} can buy
-          description: The operator cannot complete a synthetic order.
-          dashboard: shop-overview
+          description: The operator cannot complete a synthetic order. All customers may be affected, or none.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-overview?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReadyUnknown.md
 
       # The objective: of the checkouts of 30 days, 99.99 % succeed. At 14.4 times the rate of errors this allows, an
@@ -87,90 +123,130 @@ groups:
       # one in a quiet hour is a high rate, but no trouble.
       - alert: ShopCheckoutErrorBudgetBurn
         expr: |
-          sum_over_time(shop:checkouts_failed:rate5m[1h]) / sum_over_time(shop:checkouts:rate5m[1h]) > 14.4 * 0.0001
-          and shop:checkouts_failed:rate5m / shop:checkouts:rate5m > 14.4 * 0.0001
-          and sum_over_time(shop:checkouts_failed:rate5m[1h]) * 60 > 10
+          sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[1h])
+            / sum_over_time(shop:journey_requests:rate5m{journey="checkout"}[1h]) > 14.4 * 0.0001
+          and shop:journey_errors:rate5m{journey="checkout"}
+            / shop:journey_requests:rate5m{journey="checkout"} > 14.4 * 0.0001
+          and sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[1h]) * 60 > 10
         labels: {severity: critical, window: 1h}
         annotations: &checkouts
           summary: Checkouts of {{ $labels.namespace }}/{{ $labels.shop }} fail
-          description: "{{ $value | humanizePercentage }} of them failed in this window; 0.01% may."
-          dashboard: shop-checkout
+          description: Customers got an error for {{ $value | humanizePercentage }} of their checkouts; 0.01% may fail.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopCheckoutErrorBudgetBurn.md
       - alert: ShopCheckoutErrorBudgetBurn
         expr: |
-          sum_over_time(shop:checkouts_failed:rate5m[6h]) / sum_over_time(shop:checkouts:rate5m[6h]) > 6 * 0.0001
-          and sum_over_time(shop:checkouts_failed:rate5m[30m]) / sum_over_time(shop:checkouts:rate5m[30m]) > 6 * 0.0001
-          and sum_over_time(shop:checkouts_failed:rate5m[6h]) * 60 > 10
+          sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[6h])
+            / sum_over_time(shop:journey_requests:rate5m{journey="checkout"}[6h]) > 6 * 0.0001
+          and sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[30m])
+            / sum_over_time(shop:journey_requests:rate5m{journey="checkout"}[30m]) > 6 * 0.0001
+          and sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[6h]) * 60 > 10
         labels: {severity: critical, window: 6h}
         annotations: *checkouts
       - alert: ShopCheckoutErrorBudgetBurn
         expr: |
-          sum_over_time(shop:checkouts_failed:rate5m[1d]) / sum_over_time(shop:checkouts:rate5m[1d]) > 3 * 0.0001
-          and sum_over_time(shop:checkouts_failed:rate5m[2h]) / sum_over_time(shop:checkouts:rate5m[2h]) > 3 * 0.0001
-          and sum_over_time(shop:checkouts_failed:rate5m[1d]) * 60 > 10
+          sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[1d])
+            / sum_over_time(shop:journey_requests:rate5m{journey="checkout"}[1d]) > 3 * 0.0001
+          and sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[2h])
+            / sum_over_time(shop:journey_requests:rate5m{journey="checkout"}[2h]) > 3 * 0.0001
+          and sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[1d]) * 60 > 10
         labels: {severity: warning, window: 1d}
         annotations: *checkouts
       - alert: ShopCheckoutErrorBudgetBurn
         expr: |
-          sum_over_time(shop:checkouts_failed:rate5m[3d]) / sum_over_time(shop:checkouts:rate5m[3d]) > 0.0001
-          and sum_over_time(shop:checkouts_failed:rate5m[6h]) / sum_over_time(shop:checkouts:rate5m[6h]) > 0.0001
-          and sum_over_time(shop:checkouts_failed:rate5m[3d]) * 60 > 10
+          sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[3d])
+            / sum_over_time(shop:journey_requests:rate5m{journey="checkout"}[3d]) > 0.0001
+          and sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[6h])
+            / sum_over_time(shop:journey_requests:rate5m{journey="checkout"}[6h]) > 0.0001
+          and sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[3d]) * 60 > 10
         labels: {severity: warning, window: 3d}
         annotations: *checkouts
 
-      # The same for reads. The gateway repeats a read up to twice when a service answers 503, so customers see fewer
-      # errors than are counted here.
+      # The same for reads: of the catalogue, and of what is a customer's own.
       - alert: ShopReadErrorBudgetBurn
         expr: |
-          sum_over_time(shop:reads_failed:rate5m[1h]) / sum_over_time(shop:reads:rate5m[1h]) > 14.4 * 0.0001
-          and shop:reads_failed:rate5m / shop:reads:rate5m > 14.4 * 0.0001
-          and sum_over_time(shop:reads_failed:rate5m[1h]) * 60 > 10
+          sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[1h]))
+            / sum without (journey) (sum_over_time(shop:journey_requests:rate5m{journey=~"browse|read"}[1h]))
+            > 14.4 * 0.0001
+          and sum without (journey) (shop:journey_errors:rate5m{journey=~"browse|read"})
+            / sum without (journey) (shop:journey_requests:rate5m{journey=~"browse|read"})
+            > 14.4 * 0.0001
+          and sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[1h])) * 60 > 10
         labels: {severity: critical, window: 1h}
         annotations: &reads
           summary: Reads of {{ $labels.namespace }}/{{ $labels.shop }} fail
-          description: "{{ $value | humanizePercentage }} of them failed in this window; 0.01% may."
-          dashboard: shop-services
+          description: Customers got an error for {{ $value | humanizePercentage }} of their reads; 0.01% may fail.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReadErrorBudgetBurn.md
       - alert: ShopReadErrorBudgetBurn
         expr: |
-          sum_over_time(shop:reads_failed:rate5m[6h]) / sum_over_time(shop:reads:rate5m[6h]) > 6 * 0.0001
-          and sum_over_time(shop:reads_failed:rate5m[30m]) / sum_over_time(shop:reads:rate5m[30m]) > 6 * 0.0001
-          and sum_over_time(shop:reads_failed:rate5m[6h]) * 60 > 10
+          sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[6h]))
+            / sum without (journey) (sum_over_time(shop:journey_requests:rate5m{journey=~"browse|read"}[6h]))
+            > 6 * 0.0001
+          and sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[30m]))
+            / sum without (journey) (sum_over_time(shop:journey_requests:rate5m{journey=~"browse|read"}[30m]))
+            > 6 * 0.0001
+          and sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[6h])) * 60 > 10
         labels: {severity: critical, window: 6h}
         annotations: *reads
       - alert: ShopReadErrorBudgetBurn
         expr: |
-          sum_over_time(shop:reads_failed:rate5m[1d]) / sum_over_time(shop:reads:rate5m[1d]) > 3 * 0.0001
-          and sum_over_time(shop:reads_failed:rate5m[2h]) / sum_over_time(shop:reads:rate5m[2h]) > 3 * 0.0001
-          and sum_over_time(shop:reads_failed:rate5m[1d]) * 60 > 10
+          sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[1d]))
+            / sum without (journey) (sum_over_time(shop:journey_requests:rate5m{journey=~"browse|read"}[1d]))
+            > 3 * 0.0001
+          and sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[2h]))
+            / sum without (journey) (sum_over_time(shop:journey_requests:rate5m{journey=~"browse|read"}[2h]))
+            > 3 * 0.0001
+          and sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[1d])) * 60 > 10
         labels: {severity: warning, window: 1d}
         annotations: *reads
       - alert: ShopReadErrorBudgetBurn
         expr: |
-          sum_over_time(shop:reads_failed:rate5m[3d]) / sum_over_time(shop:reads:rate5m[3d]) > 0.0001
-          and sum_over_time(shop:reads_failed:rate5m[6h]) / sum_over_time(shop:reads:rate5m[6h]) > 0.0001
-          and sum_over_time(shop:reads_failed:rate5m[3d]) * 60 > 10
+          sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[3d]))
+            / sum without (journey) (sum_over_time(shop:journey_requests:rate5m{journey=~"browse|read"}[3d]))
+            > 0.0001
+          and sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[6h]))
+            / sum without (journey) (sum_over_time(shop:journey_requests:rate5m{journey=~"browse|read"}[6h]))
+            > 0.0001
+          and sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[3d])) * 60 > 10
         labels: {severity: warning, window: 3d}
         annotations: *reads
 
-      # Prometheus 3 writes the bound of a bucket as 1.0, earlier ones as 1.
-      - alert: ShopCheckoutSlow
+      # The objective of each journey: 99 % of its requests are answered in time.
+      - alert: ShopLatencyBudgetBurn
         expr: |
-          1 - sum by (namespace, shop) (rate(http_server_request_duration_seconds_bucket{
-              http_request_method="POST", http_route="/api/v1/orders", le=~"1|1[.]0"
-            }[10m]))
-            / sum by (namespace, shop) (rate(http_server_request_duration_seconds_count{
-              http_request_method="POST", http_route="/api/v1/orders"
-            }[10m]))
-            > 0.05
-          and sum_over_time(shop:checkouts:rate5m[10m]) * 60 > 100
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: Checkouts of {{ $labels.namespace }}/{{ $labels.shop }} are slow
-          description: "{{ $value | humanizePercentage }} of the checkouts take longer than 1 s."
-          dashboard: shop-checkout
-          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopCheckoutSlow.md
+          sum_over_time(shop:journey_slow:rate5m[1h])
+            / sum_over_time(shop:journey_requests:rate5m[1h]) > 14.4 * 0.01
+          and shop:journey_slow:rate5m
+            / shop:journey_requests:rate5m > 14.4 * 0.01
+          and sum_over_time(shop:journey_slow:rate5m[1h]) * 60 > 50
+        labels: {severity: critical, window: 1h}
+        annotations: &latency
+          summary: The journey {{ $labels.journey }} of {{ $labels.namespace }}/{{ $labels.shop }} is slow
+          description: Customers waited too long for {{ $value | humanizePercentage }} of the answers; 1% may be slow.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLatencyBudgetBurn.md
+      - alert: ShopLatencyBudgetBurn
+        expr: |
+          sum_over_time(shop:journey_slow:rate5m[6h])
+            / sum_over_time(shop:journey_requests:rate5m[6h]) > 6 * 0.01
+          and sum_over_time(shop:journey_slow:rate5m[30m])
+            / sum_over_time(shop:journey_requests:rate5m[30m]) > 6 * 0.01
+          and sum_over_time(shop:journey_slow:rate5m[6h]) * 60 > 50
+        labels: {severity: critical, window: 6h}
+        annotations: *latency
+      - alert: ShopLatencyBudgetBurn
+        expr: |
+          sum_over_time(shop:journey_slow:rate5m[3d])
+            / sum_over_time(shop:journey_requests:rate5m[3d]) > 0.01
+          and sum_over_time(shop:journey_slow:rate5m[6h])
+            / sum_over_time(shop:journey_requests:rate5m[6h]) > 0.01
+          and sum_over_time(shop:journey_slow:rate5m[3d]) * 60 > 50
+        labels: {severity: warning, window: 3d}
+        annotations: *latency
 
       # Synthetic payments always succeed, so the shop stays Ready. A call without an answer is repeated at least once a
       # minute. Stock is reserved for 15 minutes: an order that is paid later may find it sold.
@@ -184,8 +260,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The payment provider of {{ $labels.namespace }}/{{ $labels.shop }} does not answer
-          description: "{{ $value | humanizePercentage }} of the calls fail. Orders wait for their payment."
-          dashboard: shop-checkout
+          description: >-
+            {{ $value | humanizePercentage }} of the calls fail. All customers' orders wait for their payment.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentProviderFails.md
 
       # While the mail server cannot be reached, a waiting mail is tried every 10 s. One mail that the server defers is
@@ -199,7 +277,8 @@ groups:
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.shop }} sends no mails"
           description: No mail was sent in 30 minutes, and attempts fail. Customers miss their confirmations.
-          dashboard: shop-services
+          dashboard_url: >-
+            http://localhost:3000/d/shop-services?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMailsNotSent.md
 
   - name: shop-state
@@ -210,8 +289,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The spec of {{ $labels.namespace }}/{{ $labels.shop }} is refused
-          description: The last edit has no effect. The shop runs by the spec that was accepted before.
-          dashboard: shop-operator
+          description: The last edit has no effect. Customers are served by the spec that was accepted before.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-operator?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSpecRefused.md
 
       # A refused spec stalls a shop as well and has its own alert.
@@ -223,8 +303,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.shop }} waits for a person"
-          description: Pods cannot start, or the spec cannot be carried out. Waiting does not help.
-          dashboard: shop-operator
+          description: Pods cannot start, or the spec cannot be carried out. Customers usually notice nothing yet.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-operator?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopStalled.md
 
       # A rolling update, a restarted node or a new standby also degrade a part, for minutes.
@@ -241,7 +322,8 @@ groups:
             {{ $labels.component }}{{ with $labels.part }}/{{ . }}{{ end }} of
             {{ $labels.namespace }}/{{ $labels.shop }} is degraded
           description: It has not served as it should for 30 minutes. Customers may not notice yet.
-          dashboard: shop-overview
+          dashboard_url: >-
+            http://localhost:3000/d/shop-overview?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDegraded.md
 
       # Only for shops that were redundant within a week: one with single instances by choice never is.
@@ -255,7 +337,8 @@ groups:
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.shop }} is no longer redundant"
           description: Customers still buy. The loss of one more node or volume can stop them or lose orders.
-          dashboard: shop-databases
+          dashboard_url: >-
+            http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRedundant.md
 
   - name: shop-datastores
@@ -274,7 +357,8 @@ groups:
         annotations:
           summary: Database {{ $labels.part }} of {{ $labels.namespace }}/{{ $labels.shop }} has no primary
           description: It takes no writes. Customers whose data it holds cannot buy.
-          dashboard: shop-databases
+          dashboard_url: >-
+            http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
 
       # 16 MiB is the least WAL that a primary keeps. A standby further behind may have to be cloned again.
@@ -284,9 +368,36 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Standby {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.shop }} lags behind
-          description: It is {{ $value | humanize1024 }}B behind its primary and cannot take over.
-          dashboard: shop-databases
+          description: >-
+            It is {{ $value | humanize1024 }}B behind its primary and cannot take over. Customers notice nothing yet.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReplicationLag.md
+
+      # A change of the primary holds clients back as well, for seconds.
+      - alert: ShopPoolerSaturated
+        expr: sum by (namespace, shop, part) (pgbouncer_pools_client_waiting_connections) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.part }} of {{ $labels.namespace }}/{{ $labels.shop }} has no free connection"
+          description: "{{ $value }} clients wait. Customers whose data this database holds get slow answers or errors."
+          dashboard_url: >-
+            http://localhost:3000/d/shop-databases?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPoolerSaturated.md
+
+      # Those of the services take seconds at most.
+      - alert: ShopLongTransaction
+        expr: max by (namespace, shop, part, pod) (pg_stat_activity_max_tx_duration_seconds) > 5 * 60
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A transaction in {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} does not end
+          description: >-
+            It has been open for {{ $value | humanizeDuration }}. Tables bloat, and customers wait for what it locks.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-databases?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLongTransaction.md
 
       # Below 5 % a database refuses writes; below 100 MB, a tenth of its smallest volume, RabbitMQ takes no events.
       - alert: ShopVolumeFillsUp
@@ -298,15 +409,16 @@ groups:
           description: >-
             {{ $labels.persistentvolumeclaim }} has {{ $value | humanizePercentage }} free.
             Customers cannot buy when a database or RabbitMQ runs out of space.
-          dashboard: shop-databases
+          dashboard_url: >-
+            http://localhost:3000/d/shop-capacity?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopVolumeFillsUp.md
       # Or at the pace of the last six hours within three days, which leaves time over a weekend. One that took a lot at
-      # once, such as a new standby's, no longer fills up within the last hour.
+      # once, such as a new standby's, no longer fills up within the last hour. The store of logs makes room by itself.
       - alert: ShopVolumeFillsUp
         expr: |
           shop:volume_free:ratio < 0.15
           or (
-            shop:volume_free:ratio < 0.5
+            shop:volume_free:ratio{persistentvolumeclaim!~".+-logs-0"} < 0.5
             and predict_linear(shop:volume_free:ratio[6h], 3 * 86400) < 0.05
             and predict_linear(shop:volume_free:ratio[1h], 3 * 86400) < 0.05
           )
@@ -324,8 +436,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: RabbitMQ of {{ $labels.namespace }}/{{ $labels.shop }} refuses events
-          description: A node is short of disk space or memory. Orders are accepted, but none is confirmed.
-          dashboard: shop-messages
+          description: A node is short of disk space or memory. Customers can order, but no order is confirmed.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-messages?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPublishersBlocked.md
 
   - name: shop-events
@@ -333,15 +446,16 @@ groups:
       # Events leave within a second, and refused ones are tried again at least once a minute. After RabbitMQ lost its
       # data, those of the last hour are published again: they are old, but do not stay.
       - alert: ShopOutboxNotDraining
-        expr: max by (namespace, shop, outbox, tier) (shop_outbox_oldest_seconds) > 300
+        expr: max by (namespace, shop, outbox, tier) (shop_outbox_oldest_seconds) > 5 * 60
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Events of {{ $labels.namespace }}/{{ $labels.shop }} are not published
           description: >-
             The oldest in {{ $labels.outbox }} of {{ $labels.tier }} waits for {{ $value | humanizeDuration }}.
-            Orders or mails wait with it.
-          dashboard: shop-messages
+            Customers' orders or mails wait with it.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-messages?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOutboxNotDraining.md
 
       # For a day, so that one of last night is seen in the morning. RabbitMQ itself gives up a message whose worker
@@ -355,8 +469,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.shop }} gave up messages{{ with $labels.queue }} of {{ . }}{{ end }}"
-          description: About {{ $value | printf "%.0f" }} in 24 hours. What they should have done is not done.
-          dashboard: shop-messages
+          description: >-
+            About {{ $value | printf "%.0f" }} in 24 hours. Single customers may miss a confirmation or a mail.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-messages?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDeadLetters.md
 
       # What reconciliation finds it repairs, first after one minute, then after two and four more.
@@ -366,8 +482,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Orders, stock and payments of {{ $labels.namespace }}/{{ $labels.shop }} disagree
-          description: "{{ $value }} violations of {{ $labels.invariant }} were not repaired."
-          dashboard: shop-checkout
+          description: >-
+            {{ $value }} violations of {{ $labels.invariant }} were not repaired. Single customers' orders may be wrong.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationViolation.md
 
       # A round takes seconds. `money` is checked once all orders were read, which takes as long as there are orders.
@@ -375,13 +493,15 @@ groups:
         expr: |
           time() - min by (namespace, shop) (
             max by (namespace, shop, invariant) (shop_reconciliation_checked_timestamp_seconds{invariant!="money"})
-          ) > 900
+          ) > 15 * 60
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Orders, stock and payments of {{ $labels.namespace }}/{{ $labels.shop }} are not compared
-          description: The last complete check was {{ $value | humanizeDuration }} ago. Differences are not repaired.
-          dashboard: shop-checkout
+          description: >-
+            The last complete check was {{ $value | humanizeDuration }} ago. A customer's stuck order stays stuck.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationStale.md
 
   - name: shop-operator
@@ -395,8 +515,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The pods of {{ $labels.namespace }}/{{ $labels.shop }} are not scraped
-          description: Most alerts about this shop cannot fire.
-          dashboard: shop-databases
+          description: Customers notice nothing, but most alerts about this shop cannot fire.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-databases?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMetricsMissing.md
 
       # Shops run on without their operator, but nothing is repaired, and ShopNotReady cannot fire.
@@ -407,7 +528,7 @@ groups:
         annotations:
           summary: No shop-operator is at work{{ with $labels.namespace }} in {{ . }}{{ end }}
           description: Shops run on, but nothing is repaired, and nobody is told when customers cannot buy.
-          dashboard: shop-operator
+          dashboard_url: http://localhost:3000/d/shop-operator
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorDown.md
 
       # A task ends after 120 s at most and is tried again within 30 s, so one that keeps failing does so at least once
@@ -418,8 +539,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Task {{ $labels.task }} of the shop-operator in {{ $labels.namespace }} keeps failing
-          description: At least one shop is not changed or repaired as it should be.
-          dashboard: shop-operator
+          description: At least one shop is not changed or repaired as it should be. Customers usually notice nothing.
+          dashboard_url: http://localhost:3000/d/shop-operator
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorTaskFails.md
 
       # Only the leader works on its queue. Four shops are worked on at a time, each usually for milliseconds.
@@ -429,8 +550,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The shop-operator in {{ $labels.namespace }} cannot keep up
-          description: "{{ $value }} shops wait for their turn. Repairs and changes come late."
-          dashboard: shop-operator
+          description: "{{ $value }} shops wait for their turn. Customers notice only when a repair comes late."
+          dashboard_url: http://localhost:3000/d/shop-operator
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorOverloaded.md
 
       # A shop that another installation manages has conditions from there. Without them that installation is gone.
@@ -442,6 +563,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No running shop-operator manages {{ $labels.namespace }}/{{ $labels.shop }}
-          description: It is left to an installation that reports nothing. It runs on, but nothing is repaired.
-          dashboard: shop-operator
+          description: >-
+            It is left to an installation that reports nothing. Customers are served, but nothing is repaired.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-operator?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopManagedElsewhere.md

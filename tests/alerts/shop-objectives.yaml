@@ -1,0 +1,210 @@
+rule_files: [../../charts/shop-operator/files/alerts.yaml]
+evaluation_interval: 1m
+group_eval_order: [shop-recording, shop-customers]
+
+tests:
+  # Errors end after half an hour. `within` stays within its budget, and `quiet` has one failure in twelve minutes.
+  - name: ShopCheckoutErrorBudgetBurn
+    interval: 1m
+    input_series:
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="fast",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="2"}
+        values: 0+99x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="fast",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="5"}
+        values: 0+1x30 30x370
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="slow",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="2"}
+        values: 0+4999x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="slow",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="5"}
+        values: 0+1x30 30x370
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="within",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="2"}
+        values: 0+19999x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="within",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="5"}
+        values: 0+1x30 30x370
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="quiet",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="2"}
+        values: 0+1x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="quiet",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="5"}
+        values: 0x11 1x11 2x11 3x11 4x11 5x11 6x11 7x11 8x11 9x291
+    alert_rule_test:
+      - {eval_time: 5m, alertname: ShopCheckoutErrorBudgetBurn}
+      - eval_time: 30m
+        alertname: ShopCheckoutErrorBudgetBurn
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: fast, journey: checkout, severity: critical, window: 1h}
+            exp_annotations: &checkouts-fast
+              summary: Checkouts of shops/fast fail
+              description: Customers got an error for 1% of their checkouts; 0.01% may fail.
+              dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=fast
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopCheckoutErrorBudgetBurn.md
+          - exp_labels: {namespace: shops, shop: fast, journey: checkout, severity: critical, window: 6h}
+            exp_annotations: *checkouts-fast
+          - exp_labels: {namespace: shops, shop: fast, journey: checkout, severity: warning, window: 1d}
+            exp_annotations: *checkouts-fast
+          - exp_labels: {namespace: shops, shop: fast, journey: checkout, severity: warning, window: 3d}
+            exp_annotations: *checkouts-fast
+          - exp_labels: {namespace: shops, shop: slow, journey: checkout, severity: warning, window: 3d}
+            exp_annotations:
+              summary: Checkouts of shops/slow fail
+              description: Customers got an error for 0.02% of their checkouts; 0.01% may fail.
+              dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=slow
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopCheckoutErrorBudgetBurn.md
+      - {eval_time: 6h40m, alertname: ShopCheckoutErrorBudgetBurn}
+
+  - name: ShopReadErrorBudgetBurn
+    interval: 1m
+    input_series:
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="fast",
+          envoy_virtual_cluster="browse", envoy_response_code_class="2"}
+        values: 0+99x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="fast",
+          envoy_virtual_cluster="read", envoy_response_code_class="5"}
+        values: 0+1x30 30x370
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="slow",
+          envoy_virtual_cluster="browse", envoy_response_code_class="2"}
+        values: 0+4999x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="slow",
+          envoy_virtual_cluster="read", envoy_response_code_class="5"}
+        values: 0+1x30 30x370
+      # What customers ask for is not there, and what fails is no journey.
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="within",
+          envoy_virtual_cluster="browse", envoy_response_code_class="4"}
+        values: 0+100x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="within",
+          envoy_virtual_cluster="other", envoy_response_code_class="5"}
+        values: 0+100x400
+    alert_rule_test:
+      - {eval_time: 5m, alertname: ShopReadErrorBudgetBurn}
+      - eval_time: 30m
+        alertname: ShopReadErrorBudgetBurn
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: fast, severity: critical, window: 1h}
+            exp_annotations: &reads-fast
+              summary: Reads of shops/fast fail
+              description: Customers got an error for 1% of their reads; 0.01% may fail.
+              dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=fast
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReadErrorBudgetBurn.md
+          - exp_labels: {namespace: shops, shop: fast, severity: critical, window: 6h}
+            exp_annotations: *reads-fast
+          - exp_labels: {namespace: shops, shop: fast, severity: warning, window: 1d}
+            exp_annotations: *reads-fast
+          - exp_labels: {namespace: shops, shop: fast, severity: warning, window: 3d}
+            exp_annotations: *reads-fast
+          - exp_labels: {namespace: shops, shop: slow, severity: warning, window: 3d}
+            exp_annotations:
+              summary: Reads of shops/slow fail
+              description: Customers got an error for 0.02% of their reads; 0.01% may fail.
+              dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=slow
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReadErrorBudgetBurn.md
+      - {eval_time: 6h40m, alertname: ShopReadErrorBudgetBurn}
+
+  # For half an hour a fifth of what is browsed takes between 250 ms and 1 s. Checkouts may take that long, and `quiet` has
+  # too few requests.
+  - name: ShopLatencyBudgetBurn
+    interval: 1m
+    input_series:
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
+          envoy_virtual_cluster="browse", envoy_response_code_class="2"}
+        values: 0+50x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_time_count{namespace="shops", shop="demo",
+          envoy_virtual_cluster="browse"}
+        values: 0+50x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_time_bucket{namespace="shops", shop="demo",
+          envoy_virtual_cluster="browse", le="250.0"}
+        values: 0+40x30 1250+50x369
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_time_bucket{namespace="shops", shop="demo",
+          envoy_virtual_cluster="browse", le="1000.0"}
+        values: 0+50x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="2"}
+        values: 0+50x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_time_count{namespace="shops", shop="demo",
+          envoy_virtual_cluster="checkout"}
+        values: 0+50x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_time_bucket{namespace="shops", shop="demo",
+          envoy_virtual_cluster="checkout", le="250"}
+        values: "0x400"
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_time_bucket{namespace="shops", shop="demo",
+          envoy_virtual_cluster="checkout", le="1000"}
+        values: 0+50x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="quiet",
+          envoy_virtual_cluster="cart", envoy_response_code_class="2"}
+        values: 0+1x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_time_count{namespace="shops", shop="quiet",
+          envoy_virtual_cluster="cart"}
+        values: 0+1x400
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_time_bucket{namespace="shops", shop="quiet",
+          envoy_virtual_cluster="cart", le="500"}
+        values: 0x30 1+1x369
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ShopLatencyBudgetBurn}
+      - eval_time: 30m
+        alertname: ShopLatencyBudgetBurn
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, journey: browse, severity: critical, window: 1h}
+            exp_annotations: &slow
+              summary: The journey browse of shops/demo is slow
+              description: Customers waited too long for 20% of the answers; 1% may be slow.
+              dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLatencyBudgetBurn.md
+          - exp_labels: {namespace: shops, shop: demo, journey: browse, severity: critical, window: 6h}
+            exp_annotations: *slow
+          - exp_labels: {namespace: shops, shop: demo, journey: browse, severity: warning, window: 3d}
+            exp_annotations: *slow
+      - {eval_time: 6h40m, alertname: ShopLatencyBudgetBurn}
+
+  # All errors come between two scrapes, so their counter is born with its last value. Nobody reads.
+  - name: The first errors of a gateway count, and a budget without requests is unknown
+    interval: 1m
+    input_series:
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_total{namespace="shops", shop="demo",
+          envoy_virtual_cluster="checkout"}
+        values: 0+10000x30
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="2"}
+        values: 0+10000x30
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
+          envoy_virtual_cluster="checkout", envoy_response_code_class="5"}
+        values: _x10 14x20
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_total{namespace="shops", shop="demo",
+          envoy_virtual_cluster="browse"}
+        values: "0x30"
+    promql_expr_test:
+      - expr: round(shop:error_budget_left:ratio, 0.1)
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{namespace="shops", shop="demo", slo="checkouts"}', value: 0.5}
