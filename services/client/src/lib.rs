@@ -34,6 +34,7 @@ pub struct Client {
     base: Arc<str>,
     token: Option<Arc<str>>,
     synthetic_key: Option<Arc<str>>,
+    traceparent: Option<Arc<str>>,
 }
 
 impl Client {
@@ -44,6 +45,7 @@ impl Client {
             base: base.into(),
             token: None,
             synthetic_key: None,
+            traceparent: None,
         }
     }
 
@@ -59,6 +61,14 @@ impl Client {
     pub fn with_synthetic_key(&self, key: &str) -> Self {
         Self {
             synthetic_key: Some(key.into()),
+            ..self.clone()
+        }
+    }
+
+    /// The same caller within a trace, when it talks to a service directly: the gateway begins its own.
+    pub fn with_traceparent(&self, traceparent: &str) -> Self {
+        Self {
+            traceparent: Some(traceparent.into()),
             ..self.clone()
         }
     }
@@ -84,6 +94,9 @@ impl Client {
         }
         if let Some(key) = &self.synthetic_key {
             request = request.header(SYNTHETIC_HEADER, &**key);
+        }
+        if let Some(traceparent) = &self.traceparent {
+            request = request.header("traceparent", &**traceparent);
         }
         Request { method, path, request }
     }

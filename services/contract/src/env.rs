@@ -2,6 +2,8 @@
 
 /// The shop's name, for logs and metrics.
 pub const SHOP: &str = "SHOP_NAME";
+/// The pod's name, for spans. Set by the container runtime.
+pub const POD: &str = "HOSTNAME";
 /// Address the API listens on; default `[::]:8080`, which is every address, IPv4 too.
 pub const LISTEN: &str = "SHOP_LISTEN";
 /// Address of health and metrics; default `[::]:8081`.
@@ -65,3 +67,5 @@ pub const SYNTHETIC_KEY: &str = "SHOP_SYNTHETIC_KEY";
 pub const POOL_SIZE: &str = "SHOP_POOL_SIZE";
 /// Log filter, as `tracing` reads it; default `info`. Set in the spec of a shop, not by the operator.
 pub const LOG: &str = "RUST_LOG";
+/// Base URL to which spans are sent by OTLP/HTTP; without it nothing is traced.
+pub const OTLP_ENDPOINT: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";

@@ -93,3 +93,12 @@ pub const RECONCILIATION: BuiltIn = BuiltIn {
     workers: &["work"],
 };
 pub const ALL: &[BuiltIn] = &[USER, PRODUCT, ORDER, INVENTORY, PAYMENT, RECOMMENDATION, RECONCILIATION];
+
+/// The name of the service that answers at a path.
+pub fn of_path(path: &str) -> Option<&'static str> {
+    if path.starts_with(crate::api::RESERVATIONS) {
+        return Some(INVENTORY.name);
+    }
+    let answers = |service: &&BuiltIn| service.routes.iter().any(|route| path.starts_with(route));
+    ALL.iter().find(answers).map(|service| service.name)
+}

@@ -17,6 +17,7 @@ use shop_kit_events::Outgoing;
 use shop_kit_http::{ApiError, RequestId};
 use shop_kit_idempotency::{Ticket, answer, fingerprint, once};
 use shop_kit_postgres::{Shard, StoreError, Time};
+use shop_kit_telemetry::Scope;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use uuid::Uuid;
@@ -66,6 +67,7 @@ impl Checkout {
         // reserved.
         let shared = ticket.as_ref().map(|ticket| ticket.id()).filter(|id| is_recent(*id));
         for id in shared.into_iter().chain([Uuid::now_v7()]) {
+            Scope::current().set_order(id);
             let reserved = match self.synthetic {
                 true => Ok(true),
                 false => self.state.stock.reserve(id, lines, &self.request).await,
@@ -137,7 +139,10 @@ impl Checkout {
             cart,
         };
         let (error, advice) = match place(shard, &new).await {
-            Ok(Outcome::Placed) => return Ok(answer(StatusCode::CREATED, Some(&location), body)),
+            Ok(Outcome::Placed) => {
+                self.state.progress.placed(order, self.synthetic);
+                return Ok(answer(StatusCode::CREATED, Some(&location), body));
+            }
             Ok(Outcome::CartChanged) => return Err(Failure::certain(cart_changed())),
             Err(PlaceError::NotPlaced(error)) => return Err(Failure::certain(error.into())),
             Err(PlaceError::Unknown(error)) if ticket.is_some() => (error, "send it again with the same key"),
@@ -153,7 +158,7 @@ impl Checkout {
     /// has, unless it is `certain`. The shard knows, once it answers.
     fn release_unless_placed(&self, shard: &Shard, order: Uuid, ticket: Option<Arc<Ticket>>, certain: bool) {
         let (shard, stock, request) = (shard.clone(), self.state.stock.clone(), self.request.clone());
-        tokio::spawn(async move {
+        tokio::spawn(Scope::current().run(async move {
             if certain && ticket.is_none() && stock.release(order, &request).await {
                 return;
             }
@@ -163,11 +168,11 @@ impl Checkout {
                     Ok(Some(true)) => return,
                     Ok(Some(false)) if stock.release(order, &request).await => return,
                     Ok(_) => {}
-                    Err(error) => tracing::debug!(%order, "not known whether it was placed: {error}"),
+                    Err(error) => tracing::debug!("not known whether it was placed: {error}"),
                 }
             }
-            tracing::info!(%order, "reservation not released, it will expire");
-        });
+            tracing::info!("reservation not released, it will expire");
+        }));
     }
 
     fn event(&self, order: &Order) -> Outgoing {
@@ -184,7 +189,7 @@ impl Checkout {
             placed_at: order.created_at.clone(),
             at: order.created_at.clone(),
         };
-        Outgoing::new(event.event_id, ORDER_PLACED, &event)
+        Outgoing::new(event.event_id, ORDER_PLACED, &event).caused_by(Scope::current().span())
     }
 }
 

@@ -11,6 +11,7 @@ pub mod metrics;
 pub mod month;
 pub mod payment_token;
 pub mod prices;
+pub mod progress;
 pub mod router;
 pub mod service_client;
 pub mod start;

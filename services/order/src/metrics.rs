@@ -1,10 +1,13 @@
 //! The worker's metrics of orders.
 
+use crate::progress::Progress;
 use crate::store::order::AGES;
+use prometheus::core::Collector;
 use prometheus::{IntGaugeVec, Opts, Registry};
 
 #[derive(Clone)]
 pub struct OrderMetrics {
+    pub progress: Progress,
     unpaid: IntGaugeVec,
     months_ahead: IntGaugeVec,
 }
@@ -18,6 +21,7 @@ impl OrderMetrics {
         };
         let unpaid = "Orders that wait for their payment, by how long they have waited";
         Ok(Self {
+            progress: Progress::new(registry)?,
             unpaid: gauge("shop_orders_placed", unpaid, &["shard", "age"])?,
             months_ahead: gauge(
                 "shop_orders_months_ahead",
@@ -28,15 +32,58 @@ impl OrderMetrics {
     }
 
     /// Counts are in the order of [`AGES`].
-    pub fn set_unpaid(&self, shard: u16, counts: &[i64; 4]) {
-        let shard = shard.to_string();
-        for (age, count) in AGES.iter().zip(counts) {
-            self.unpaid.with_label_values(&[&shard, *age]).set(*count);
+    pub fn set_unpaid(&self, shard: u16, counts: Option<&[i64; 4]>) {
+        for (index, age) in AGES.iter().enumerate() {
+            set(
+                &self.unpaid,
+                &[&shard.to_string(), age],
+                counts.map(|counts| counts[index]),
+            );
         }
     }
 
-    pub fn set_months_ahead(&self, shard: u16, months: i32) {
-        let gauge = self.months_ahead.with_label_values(&[&shard.to_string()]);
-        gauge.set(i64::from(months));
+    pub fn set_months_ahead(&self, shard: u16, months: Option<i32>) {
+        set(&self.months_ahead, &[&shard.to_string()], months.map(i64::from));
+    }
+
+    /// Removes the series of shards that are gone.
+    pub fn retain(&self, exists: impl Fn(u16) -> bool) {
+        let families = [self.unpaid.collect(), self.months_ahead.collect()].concat();
+        let series = families.iter().flat_map(|family| family.get_metric());
+        let labels = series
+            .flat_map(|series| series.get_label())
+            .filter(|label| label.name() == "shard");
+        let shards = labels.filter_map(|label| label.value().parse().ok());
+        for shard in shards.filter(|shard| !exists(*shard)) {
+            self.set_unpaid(shard, None);
+            self.set_months_ahead(shard, None);
+        }
+    }
+}
+
+/// What is not known has no series.
+fn set(gauge: &IntGaugeVec, labels: &[&str], value: Option<i64>) {
+    match value {
+        Some(value) => gauge.with_label_values(labels).set(value),
+        None => drop(gauge.remove_label_values(labels)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shard_that_is_gone_or_silent_has_no_series() {
+        let registry = Registry::new();
+        let metrics = OrderMetrics::new(&registry).unwrap();
+        (0..3).for_each(|shard| metrics.set_unpaid(shard, Some(&[1; 4])));
+        metrics.set_unpaid(1, None);
+        metrics.retain(|shard| shard != 2);
+        let text = prometheus::TextEncoder::new()
+            .encode_to_string(&registry.gather())
+            .unwrap();
+        let shown = [0, 1, 2].map(|shard| text.contains(&format!("shard=\"{shard}\"")));
+        assert_eq!(shown, [true, false, false], "{text}");
     }
 }

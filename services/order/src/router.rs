@@ -3,6 +3,7 @@
 use crate::config::ApiConfig;
 use crate::http::{cart, change, fulfillment, place, read};
 use crate::prices::Prices;
+use crate::progress::Progress;
 use crate::service_client::ServiceClient;
 use crate::stock::Stock;
 use axum::Router;
@@ -25,6 +26,7 @@ pub struct AppState {
     pub shards: ShardedPool,
     pub prices: Prices,
     pub stock: Stock,
+    pub progress: Progress,
     pub verifier: Verifier,
     pub synthetic_key: SyntheticKey,
 }
@@ -43,6 +45,7 @@ impl AppState {
             shards,
             prices: Prices::new(service("service/product", &config.product_url), registry)?,
             stock: Stock::new(service("service/inventory", &config.inventory_url)),
+            progress: Progress::new(registry)?,
             verifier: config.verifier.clone(),
             synthetic_key: SyntheticKey::new(config.synthetic_key.expose()),
         })

@@ -6,6 +6,7 @@ use reqwest::{Client, Method, RequestBuilder, StatusCode};
 use serde::Serialize;
 use shop_contract::problem::Problem;
 use shop_kit_http::{ApiError, RequestId};
+use shop_kit_telemetry::trace::{Span, TRACEPARENT};
 use std::time::Duration;
 
 #[derive(Clone)]
@@ -39,15 +40,16 @@ impl ServiceClient {
     }
 
     pub async fn get(&self, path: &str, id: &RequestId) -> Result<Response, ApiError> {
-        self.call(|| self.request(Method::GET, path, id)).await
+        self.call("GET", || self.request(Method::GET, path, id)).await
     }
 
     pub async fn delete(&self, path: &str, id: &RequestId) -> Result<Response, ApiError> {
-        self.call(|| self.request(Method::DELETE, path, id)).await
+        self.call("DELETE", || self.request(Method::DELETE, path, id)).await
     }
 
     pub async fn post(&self, path: &str, body: &impl Serialize, id: &RequestId) -> Result<Response, ApiError> {
-        self.call(|| self.request(Method::POST, path, id).json(body)).await
+        self.call("POST", || self.request(Method::POST, path, id).json(body))
+            .await
     }
 
     /// The error for a status that was not expected. Names the tier the service blames, or the service.
@@ -68,7 +70,26 @@ impl ServiceClient {
         self.client.request(method, url).header("x-request-id", &id.0)
     }
 
-    async fn call(&self, request: impl Fn() -> RequestBuilder) -> Result<Response, ApiError> {
+    async fn call(&self, method: &'static str, request: impl Fn() -> RequestBuilder) -> Result<Response, ApiError> {
+        let service = self.tier.trim_start_matches("service/");
+        let mut span = Span::client(format_args!("{method} {service}"))
+            .with("http.request.method", method)
+            .with("peer.service", service);
+        let traced = || match span.context() {
+            Some(context) => request().header(TRACEPARENT, context.to_string()),
+            None => request(),
+        };
+        let response = self.send_with_retry(traced).await;
+        let response = response.inspect_err(|error| span.fail(error.kind, &error.detail))?;
+        span.set("http.response.status_code", i64::from(response.status.as_u16()));
+        // A 4xx, such as "out of stock", is an answer like any other here.
+        if response.status.is_server_error() {
+            span.fail(response.status.as_str().to_owned(), response.status);
+        }
+        Ok(response)
+    }
+
+    async fn send_with_retry(&self, request: impl Fn() -> RequestBuilder) -> Result<Response, ApiError> {
         let attempts = async {
             match send(request()).await {
                 Err(error) => {

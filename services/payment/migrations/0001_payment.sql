@@ -22,6 +22,8 @@ create table payments (
     -- Calls without an answer since the state was entered, and when the next one is due.
     attempts integer not null default 0,
     due_at timestamptz not null default now(),
+    -- The span that made the last call due: whoever makes the call continues its trace.
+    traceparent text,
     created_at timestamptz not null default now()
 );
 

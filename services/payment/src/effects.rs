@@ -9,6 +9,8 @@ use crate::store::{refund, write};
 use shop_contract::event::{PAYMENT_REFUNDED, PaymentEvent};
 use shop_kit_events::{Outgoing, append_all};
 use shop_kit_postgres::{StoreError, Time, Transaction};
+use shop_kit_telemetry::Scope;
+use shop_kit_telemetry::trace::SpanContext;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use uuid::Uuid;
@@ -18,11 +20,21 @@ use uuid::Uuid;
 pub struct Call {
     pub key: Key,
     pub charge: Charge,
+    /// The span that made it due.
+    pub cause: Option<SpanContext>,
+}
+
+/// What is left to do when the transaction is committed.
+#[derive(Default)]
+pub struct AfterCommit {
+    pub calls: Vec<Call>,
+    /// To be counted, with their kinds.
+    pub events: Vec<(&'static str, PaymentEvent)>,
 }
 
 #[derive(Default)]
 pub struct Effects {
-    calls: Vec<Call>,
+    after_commit: AfterCommit,
     events: Vec<Outgoing>,
     /// Payments whose remaining amount is to be refunded, and when.
     refunds: Vec<(Uuid, Duration)>,
@@ -43,11 +55,13 @@ impl Effects {
         }
         let Some(operation) = next.call else { return };
         (payment.attempts, payment.retry_after) = (0, lease);
+        payment.cause = Scope::current().span_of_order(payment.order_id).or(payment.cause);
         self.changed.insert(payment.id);
         match Key::of(operation, payment.id) {
-            Some(key) => self.calls.push(Call {
+            Some(key) => self.after_commit.calls.push(Call {
                 key,
                 charge: payment.charge(),
+                cause: payment.cause,
             }),
             None if payment.refunded_minor == payment.amount_minor => {
                 self.apply(payment, Input::Answered(Operation::Refund, Verdict::Done), lease);
@@ -74,12 +88,12 @@ impl Effects {
         self.changed.insert(payment.id);
     }
 
-    /// `locked` are the payments that were there before. Returns the calls to make after the commit.
+    /// `locked` are the payments that were there before.
     pub async fn write(
         self,
         transaction: &mut Transaction,
         locked: impl Iterator<Item = &Payment>,
-    ) -> Result<Vec<Call>, StoreError> {
+    ) -> Result<AfterCommit, StoreError> {
         let changed: Vec<&Payment> = locked.filter(|payment| self.changed.contains(&payment.id)).collect();
         if !changed.is_empty() {
             write::update(transaction, &changed).await?;
@@ -88,7 +102,7 @@ impl Effects {
             refund::insert_remaining(transaction, payment, delay).await?;
         }
         append_all(transaction, &TABLES, &self.events).await?;
-        Ok(self.calls)
+        Ok(self.after_commit)
     }
 
     fn publish(&mut self, payment: &Payment, kind: &'static str, amount_minor: i64) {
@@ -104,6 +118,8 @@ impl Effects {
             synthetic: payment.synthetic,
             at: Time::now().to_string(),
         };
-        self.events.push(Outgoing::new(event.event_id, kind, &event));
+        let outgoing = Outgoing::new(event.event_id, kind, &event);
+        self.events.push(outgoing.caused_by(payment.cause));
+        self.after_commit.events.push((kind, event));
     }
 }

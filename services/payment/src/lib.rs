@@ -8,6 +8,7 @@ pub mod effects;
 pub mod http;
 pub mod job;
 pub mod machine;
+pub mod metrics;
 pub mod provider;
 pub mod router;
 pub mod signature;

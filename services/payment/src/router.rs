@@ -1,6 +1,7 @@
 //! The routes of this service and what their handlers share.
 
 use crate::http::{payment, refund, webhook};
+use crate::metrics::PaymentMetrics;
 use axum::Router;
 use axum::extract::FromRef;
 use shop_contract::api::PAYMENTS;
@@ -17,6 +18,7 @@ pub struct AppState {
     pub payments: Pool,
     pub verifier: Verifier,
     pub webhook_secret: Secret,
+    pub metrics: PaymentMetrics,
 }
 
 pub fn router(state: AppState) -> Router {

@@ -3,6 +3,7 @@
 use crate::config::{ApiConfig, WorkConfig};
 use crate::job::calls::{CallSettings, Calls};
 use crate::job::work::Worker;
+use crate::metrics::PaymentMetrics;
 use crate::provider::TestProvider;
 use crate::router::{AppState, router};
 use crate::{MIGRATIONS_TABLE, migrator};
@@ -15,12 +16,13 @@ use shop_kit_postgres::DatabaseSettings;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-pub fn api(config: ApiConfig, _registry: &Registry, _stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<Router>> {
+pub fn api(config: ApiConfig, registry: &Registry, _stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<Router>> {
     async move {
         Ok(router(AppState {
             payments: config.payments.pool(),
             verifier: config.verifier,
             webhook_secret: config.webhook_secret,
+            metrics: PaymentMetrics::new(registry)?,
         }))
     }
     .boxed()

@@ -3,6 +3,7 @@
 //! only to the call it is waiting for.
 
 use crate::job::answers::{Answer, RetrySettings, apply_in};
+use crate::metrics::PaymentMetrics;
 use crate::provider::Outcome;
 use crate::signature;
 use axum::http::StatusCode;
@@ -24,6 +25,7 @@ const DUE_NOW: RetrySettings = RetrySettings {
 pub async fn receive(
     pool: &Pool,
     secret: &Secret,
+    metrics: &PaymentMetrics,
     signature: Option<&str>,
     now: u64,
     body: &[u8],
@@ -37,12 +39,14 @@ pub async fn receive(
     if transaction.execute(insert.bind(webhook.outcome.to_string())).await? == 0 {
         return Ok(());
     }
-    let (_, unknown) = apply_in(&mut transaction, &[answer], DUE_NOW).await?;
+    let (after_commit, unknown) = apply_in(&mut transaction, &[answer], DUE_NOW).await?;
     if let Some(unknown) = unknown.first() {
         // Nothing is written, so that the provider sends it again.
         return Err(ApiError::unavailable("service/payment", unknown.to_string()));
     }
-    Ok(transaction.commit().await?)
+    transaction.commit().await?;
+    metrics.count(&after_commit.events);
+    Ok(())
 }
 
 fn read(body: &[u8]) -> Result<(PaymentWebhook, Answer), ApiError> {

@@ -1,7 +1,8 @@
 //! Starts the API, the worker and the migrations of this service. Listens nowhere: a process may hold several services.
 
 use crate::config::{ApiConfig, WorkConfig};
-use crate::job::work::{ReconciliationMetrics, work as run_worker};
+use crate::job::work::work as run_worker;
+use crate::metrics::ReconciliationMetrics;
 use crate::read::Sources;
 use crate::router::{AppState, router};
 use crate::{MIGRATIONS_TABLE, migrator};

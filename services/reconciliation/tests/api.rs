@@ -80,7 +80,7 @@ async fn findings_and_repairs_can_be_read() {
     shop.pay(order, "captured", &[("authorize", TOTAL), ("capture", TOTAL)])
         .await;
     shop.reserve(order.id, "claimed").await;
-    reconcile_orders(&shop.sources, &[order.id], &Limits::default())
+    reconcile_orders(&shop.sources, &[order.id], &Limits::default(), &shop::metrics())
         .await
         .unwrap();
     let (_, reconciliation) = get(&app, "/api/v1/reconciliation", Some(&bearer(Role::Support))).await;
@@ -93,7 +93,7 @@ async fn findings_and_repairs_can_be_read() {
     for _ in 0..3 {
         let ago = "update reconciliation_findings set first_seen = now() - interval '1 day', repair_at = now() - interval '1 day'";
         shop.payments(ago.to_owned()).await;
-        reconcile_orders(&shop.sources, &[order.id], &Limits::default())
+        reconcile_orders(&shop.sources, &[order.id], &Limits::default(), &shop::metrics())
             .await
             .unwrap();
     }

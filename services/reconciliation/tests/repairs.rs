@@ -3,6 +3,7 @@
 
 mod shop;
 
+use prometheus::Registry;
 use serde_json::Value;
 use shop::{Placed, Shop, TOTAL};
 use shop_contract::event::{OrderEvent, PaymentEvent, StockEvent};
@@ -10,6 +11,7 @@ use shop_kit_postgres::Pool;
 use shop_reconciliation::check::Limits;
 use shop_reconciliation::job::reconcile::reconcile_orders;
 use shop_reconciliation::job::scan::run_round;
+use shop_reconciliation::metrics::ReconciliationMetrics;
 use shop_reconciliation::read::Sources;
 use shop_reconciliation::store::{audit, cursor, finding, lease};
 use uuid::Uuid;
@@ -19,9 +21,16 @@ const CAPTURED: &[(&str, i64)] = &[("authorize", TOTAL), ("capture", TOTAL)];
 
 /// Returns how many orders were repaired.
 async fn reconcile(sources: &Sources, order: Placed) -> usize {
-    let (_, repaired) = reconcile_orders(sources, &[order.id], &Limits::default())
+    let registry = Registry::new();
+    let metrics = ReconciliationMetrics::new(&registry).unwrap();
+    let (_, repaired) = reconcile_orders(sources, &[order.id], &Limits::default(), &metrics)
         .await
         .unwrap();
+    let text = prometheus::TextEncoder::new()
+        .encode_to_string(&registry.gather())
+        .unwrap();
+    let counted = |line: &&str| line.starts_with("shop_reconciliation_repairs_total") && line.ends_with(" 1");
+    assert_eq!(text.lines().filter(counted).count(), repaired, "{text}");
     repaired
 }
 
@@ -233,7 +242,9 @@ async fn a_round_continues_where_the_last_one_ended() {
     let broken = shop.confirmed(1).await;
     shop.note(broken.id, "capture", TOTAL).await;
     for _ in 0..2 {
-        run_round(&shop.sources, &Limits::default(), now).await.unwrap();
+        run_round(&shop.sources, &Limits::default(), &shop::metrics(), now)
+            .await
+            .unwrap();
     }
     let reached = cursor::read(&shop.payments, cursor::RECENT_ORDERS)
         .await
@@ -264,7 +275,9 @@ async fn a_round_continues_where_the_last_one_ended() {
         broken.id
     ))
     .await;
-    run_round(&shop.sources, &Limits::default(), now).await.unwrap();
+    run_round(&shop.sources, &Limits::default(), &shop::metrics(), now)
+        .await
+        .unwrap();
     let states = finding::states(&shop.payments).await.unwrap();
     assert_eq!(counted(states).0, ["money"], "the sums are those of the last scan");
 }

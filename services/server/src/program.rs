@@ -97,7 +97,13 @@ enum Output {
 
 #[tokio::main]
 pub async fn main() -> ExitCode {
-    match Arguments::parse().verb {
+    let code = run(Arguments::parse().verb).await;
+    shop_kit_telemetry::trace::flush().await;
+    code
+}
+
+async fn run(verb: Verb) -> ExitCode {
+    match verb {
         Verb::Serve { service: Some(service) } => finish(serve(service).await),
         Verb::Serve { service: None } => finish(serve_all().await),
         Verb::Work { service } => finish(work(service).await),

@@ -8,6 +8,7 @@ use futures::future::BoxFuture;
 use prometheus::Registry;
 use shop_kit_config::Env;
 use shop_kit_postgres::{DatabaseSettings, OrdersSettings};
+use shop_kit_telemetry::Scope;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -39,7 +40,8 @@ macro_rules! service {
             workers: |env| {
                 let config = $service::config::WorkConfig::read(env)?;
                 Some(Box::new(move |registry, stop| {
-                    async move { $service::start::work(config, &registry, stop).await }.boxed()
+                    let work = async move { $service::start::work(config, &registry, stop).await };
+                    Scope::service($name).run(work).boxed()
                 }))
             },
             tables: |env| {

@@ -82,6 +82,8 @@ create table user_mails (
     due_at timestamptz not null default now(),
     -- Who is sending it.
     claim uuid,
+    -- The span that handled its event.
+    traceparent text,
     -- Why it was not sent the last time.
     detail text,
     created_at timestamptz not null default now(),
@@ -129,6 +131,8 @@ create table user_webhook_deliveries (
     due_at timestamptz not null default now(),
     -- Who is delivering it.
     claim uuid,
+    -- The span that handled its event.
+    traceparent text,
     created_at timestamptz not null default now()
 );
 

@@ -1,6 +1,7 @@
 //! Metrics of the batcher.
 
-use prometheus::{Histogram, HistogramOpts, IntCounterVec, Opts, Registry};
+use prometheus::{Histogram, HistogramOpts, IntCounterVec, Registry};
+use shop_kit_telemetry::counters;
 
 #[derive(Clone)]
 pub struct BatchMetrics {
@@ -10,14 +11,15 @@ pub struct BatchMetrics {
 
 impl BatchMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
-        let outcomes = Opts::new("shop_reservations_total", "Orders that asked for stock, by outcome");
+        let help = "Orders that asked for stock, by outcome";
+        let outcomes = ["reserved", "out_of_stock", "known", "contended", "failed"];
+        let outcomes = counters(registry, "shop_reservations_total", help, "outcome", outcomes)?;
         let help = "Orders reserved for in one transaction";
         let sizes = HistogramOpts::new("shop_reservation_batch_orders", help);
         let metrics = Self {
-            outcomes: IntCounterVec::new(outcomes, &["outcome"])?,
+            outcomes,
             sizes: Histogram::with_opts(sizes.buckets(vec![1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0]))?,
         };
-        registry.register(Box::new(metrics.outcomes.clone()))?;
         registry.register(Box::new(metrics.sizes.clone()))?;
         Ok(metrics)
     }

@@ -61,6 +61,13 @@ impl ReservationBatcher {
     }
 
     pub async fn reserve(&self, request: Request) -> Answer {
+        // The statement itself is a worker's, for many requests.
+        let mut span = self.pool.span("select inventory_reserve");
+        let answer = self.enqueue(request).await;
+        answer.inspect_err(|error| span.fail("_OTHER", error))
+    }
+
+    async fn enqueue(&self, request: Request) -> Answer {
         let (answer, answered) = oneshot::channel();
         let queued = self.queue.try_send(Waiting { request, answer });
         queued.map_err(|_| self.unavailable("too many orders wait for stock"))?;

@@ -13,6 +13,7 @@ use axum::http::StatusCode;
 use shop_contract::api::{self, OrderLine, ReserveStock};
 use shop_contract::problem::FieldError;
 use shop_kit_http::{ApiError, Json, Path};
+use shop_kit_telemetry::Scope;
 use std::collections::HashSet;
 use uuid::Uuid;
 
@@ -23,6 +24,7 @@ pub async fn reserve(
     extract::State(batcher): extract::State<ReservationBatcher>,
     Json(body): Json<ReserveStock>,
 ) -> Result<(StatusCode, axum::Json<api::Reservation>), ApiError> {
+    Scope::current().set_order(body.order_id);
     ApiError::reject_if_any(validate(&body.lines))?;
     let lines: Vec<Line> = body.lines.iter().map(Line::from).collect();
     let request = Request {
@@ -65,6 +67,7 @@ pub async fn release(
     extract::State(state): extract::State<AppState>,
     Path(order): Path<Uuid>,
 ) -> Result<StatusCode, ApiError> {
+    Scope::current().set_order(order);
     let outcomes = execute(&state.pool, &[Command::Release { order }]).await?;
     if matches!(outcomes.first(), Some(Outcome::Unchanged(_))) {
         let detail = format!("the stock of order {order} is sold: cancel the order instead");

@@ -12,6 +12,7 @@ use shop_contract::event::{
 };
 use shop_kit_events::{HandleError, Handler, Message, Outgoing, append_all, record_new_events};
 use shop_kit_postgres::{Pool, Time};
+use shop_kit_telemetry::Scope;
 use uuid::Uuid;
 
 pub struct Saga {
@@ -88,5 +89,6 @@ fn event(notice: &Notice, outcome: &Outcome) -> Option<Outgoing> {
         synthetic: notice.synthetic,
         at: Time::now().to_string(),
     };
-    Some(Outgoing::new(event.event_id, kind, &event))
+    let cause = Scope::current().span_of_event(notice.event);
+    Some(Outgoing::new(event.event_id, kind, &event).caused_by(cause))
 }

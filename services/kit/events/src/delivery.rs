@@ -5,7 +5,7 @@ use crate::disposition::Disposition;
 use crate::in_flight::InFlight;
 use crate::metrics::QueueMetrics;
 use crate::publisher::Publisher;
-use crate::{HandleError, Handler, Message};
+use crate::{HandleError, Handler, Message, spans};
 use futures::{FutureExt, StreamExt, stream};
 use lapin::message::Delivery;
 use shop_contract::event::Queue;
@@ -63,11 +63,21 @@ impl<H: Handler> QueueHandler<H> {
             return Ok(());
         }
         let begun = Instant::now();
+        let (spans, scope) = spans::process(self.queue.name, messages);
         // A panic must not leave its messages behind: the next batch would acknowledge them with its own.
-        let done = AssertUnwindSafe(self.handler.handle(messages)).catch_unwind().await;
+        let done = AssertUnwindSafe(scope.run(self.handler.handle(messages)))
+            .catch_unwind()
+            .await;
         let done = done.unwrap_or_else(|_| Err(HandleError::Failed("the handler panicked".to_owned())));
         if let Some(metrics) = &self.metrics {
             metrics.handled(begun.elapsed());
+        }
+        if let Err(error) = &done {
+            // Which event of several is at fault shows when each is handled alone.
+            let failed = spans
+                .into_iter()
+                .filter(|span| messages.len() == 1 || span.is_sampled());
+            failed.for_each(|mut span| span.fail(error.kind(), error));
         }
         done
     }

@@ -6,6 +6,7 @@ use crate::delivery::QueueHandler;
 use crate::headers::{Failure, Retries};
 use crate::in_flight::{Envelope, InFlight};
 use crate::publisher::{Publication, Publisher};
+use crate::spans::Origin;
 use crate::{BrokerError, HandleError, Handler, Message};
 use shop_contract::event::{DEAD_LETTER_EXCHANGE, DELAYS, Delay};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -27,7 +28,8 @@ pub(crate) enum Disposition {
 impl<H: Handler> QueueHandler<H> {
     pub(crate) fn disposition(&self, message: &Message, envelope: &Envelope<'_>, error: HandleError) -> Disposition {
         let (queue, id, kind) = (self.queue.name, message.id, &message.kind);
-        tracing::warn!(queue, %id, kind, attempt = message.attempt, "not handled: {error}");
+        let (trace_id, order_id) = Origin::of(envelope.payload).log_fields();
+        tracing::warn!(trace_id, order_id, queue, %id, kind, attempt = message.attempt, "not handled: {error}");
         let Retries { attempts, waits } = Retries::of(&envelope.properties);
         match error {
             HandleError::Poison(reason) => Disposition::DeadLetter(reason),
@@ -104,7 +106,8 @@ impl<H: Handler> QueueHandler<H> {
         if let Some(metrics) = &self.metrics {
             metrics.dead_letters.inc();
         }
-        tracing::error!(queue = self.queue.name, "given up: {reason}");
+        let (trace_id, order_id) = Origin::of(envelope.payload).log_fields();
+        tracing::error!(trace_id, order_id, queue = self.queue.name, "given up: {reason}");
         let failure = Failure {
             reason,
             queue: self.queue.name.to_owned(),

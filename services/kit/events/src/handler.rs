@@ -37,8 +37,29 @@ pub trait Handler: Send + Sync + 'static {
 impl Message {
     /// The event in the payload. A malformed one is poison: it would never be read.
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, HandleError> {
-        serde_json::from_slice(&self.payload)
-            .map_err(|error| HandleError::Poison(format!("{} {} cannot be read: {error}", self.kind, self.id)))
+        serde_json::from_slice(&self.payload).map_err(|error| {
+            let why = without_values(&error);
+            HandleError::Poison(format!("{} {} cannot be read: {why}", self.kind, self.id))
+        })
+    }
+}
+
+/// serde quotes a value that it did not expect, which may be anything.
+fn without_values(error: &serde_json::Error) -> String {
+    let text = error.to_string();
+    if !error.is_data() || text.starts_with("missing field") {
+        return text;
+    }
+    format!("unexpected value at line {} column {}", error.line(), error.column())
+}
+
+impl HandleError {
+    pub(crate) fn kind(&self) -> &'static str {
+        match self {
+            Self::Unavailable(_) => "unavailable",
+            Self::Failed(_) => "failed",
+            Self::Poison(_) => "poison",
+        }
     }
 }
 

@@ -21,6 +21,7 @@ mod publisher;
 mod refill;
 mod relay;
 mod relays;
+mod spans;
 mod subscription;
 mod wake;
 

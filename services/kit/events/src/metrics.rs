@@ -30,8 +30,8 @@ pub struct EventMetrics {
 pub(crate) struct OutboxMetrics {
     pub published: IntCounter,
     pub refused: IntCounter,
-    waiting: prometheus::Gauge,
-    oldest: prometheus::Gauge,
+    all: EventMetrics,
+    labels: [String; 2],
 }
 
 /// Of one queue.
@@ -91,8 +91,8 @@ impl EventMetrics {
         OutboxMetrics {
             published: self.published.with_label_values(labels),
             refused: self.refused.with_label_values(labels),
-            waiting: self.waiting.with_label_values(labels),
-            oldest: self.oldest.with_label_values(labels),
+            all: self.clone(),
+            labels: labels.map(str::to_owned),
         }
     }
 
@@ -108,8 +108,27 @@ impl EventMetrics {
 
 impl OutboxMetrics {
     pub fn show(&self, backlog: Backlog) {
-        self.waiting.set(backlog.rows as f64);
-        self.oldest.set(backlog.oldest_seconds);
+        self.all
+            .waiting
+            .with_label_values(&self.labels)
+            .set(backlog.rows as f64);
+        self.all
+            .oldest
+            .with_label_values(&self.labels)
+            .set(backlog.oldest_seconds);
+    }
+
+    /// While it is not known.
+    pub fn hide_backlog(&self) {
+        let _ = self.all.waiting.remove_label_values(&self.labels);
+        let _ = self.all.oldest.remove_label_values(&self.labels);
+    }
+
+    /// When the outbox is gone.
+    pub fn remove(&self) {
+        self.hide_backlog();
+        let _ = self.all.published.remove_label_values(&self.labels);
+        let _ = self.all.refused.remove_label_values(&self.labels);
     }
 }
 

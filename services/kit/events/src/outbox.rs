@@ -4,6 +4,8 @@
 use crate::{Tables, wake};
 use serde::Serialize;
 use shop_kit_postgres::{StoreError, Transaction};
+use shop_kit_telemetry::Scope;
+use shop_kit_telemetry::trace::{SpanContext, TRACEPARENT};
 use sqlx::AssertSqlSafe;
 use uuid::Uuid;
 
@@ -20,9 +22,18 @@ impl Outgoing {
         let payload = serde_json::to_string(event).expect("events are structs of plain values, which become JSON");
         Self { id, kind, payload }
     }
+
+    /// Continues the trace of the span that caused the event.
+    pub fn caused_by(mut self, span: Option<SpanContext>) -> Self {
+        if let Some(span) = span.filter(|_| self.payload.starts_with("{\"")) {
+            let member = format!(",\"{TRACEPARENT}\":\"{span}\"");
+            self.payload.insert_str(self.payload.len() - 1, &member);
+        }
+        self
+    }
 }
 
-/// Adds an event to the transaction under way.
+/// Adds an event to the transaction under way, in the trace of the current request.
 pub async fn append(
     transaction: &mut Transaction,
     tables: &Tables,
@@ -30,7 +41,8 @@ pub async fn append(
     kind: &'static str,
     event: &impl Serialize,
 ) -> Result<(), StoreError> {
-    append_all(transaction, tables, &[Outgoing::new(id, kind, event)]).await
+    let event = Outgoing::new(id, kind, event).caused_by(Scope::current().span());
+    append_all(transaction, tables, &[event]).await
 }
 
 /// Adds several in one statement.

@@ -5,7 +5,7 @@
 use crate::backlog::{self, Claimed};
 use crate::bundle::{Bundle, bundles};
 use crate::publisher::mandatory;
-use crate::{BrokerError, Tables};
+use crate::{BrokerError, Tables, spans};
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use lapin::{Channel, Confirmation, PublisherConfirm};
@@ -47,8 +47,8 @@ pub async fn relay_batch(
 ) -> Result<(usize, usize), RelayError> {
     // A mark that a crash undoes is an event published twice, which its consumers recognise.
     let mut transaction = pool.begin_async_commit().await?;
-    let claimed = backlog::claim(&mut transaction, tables, BATCH as i64).await?;
-    let published = publish(channel, &claimed, timeout).await;
+    let mut claimed = backlog::claim(&mut transaction, tables, BATCH as i64).await?;
+    let published = publish_traced(channel, &mut claimed, pool.shard(), timeout).await;
     backlog::mark_published(&mut transaction, tables, &published.confirmed).await?;
     backlog::postpone(&mut transaction, tables, &published.refused).await?;
     transaction.commit().await?;
@@ -59,6 +59,20 @@ pub async fn relay_batch(
         })),
         None => Ok((published.confirmed.len(), published.refused.len())),
     }
+}
+
+async fn publish_traced(channel: &Channel, rows: &mut [Claimed], shard: Option<u16>, timeout: Duration) -> Published {
+    let spans: Vec<_> = rows.iter_mut().map(|row| spans::publish(row, shard)).collect();
+    let published = publish(channel, rows, timeout).await;
+    if published.confirmed.len() < rows.len() {
+        let why = published.lost.as_deref().unwrap_or("RabbitMQ refused it");
+        for (row, mut span) in rows.iter().zip(spans) {
+            if !published.confirmed.contains(&row.id) {
+                span.fail("unconfirmed", why);
+            }
+        }
+    }
+    published
 }
 
 async fn publish(channel: &Channel, rows: &[Claimed], timeout: Duration) -> Published {

@@ -10,6 +10,7 @@ use crate::relay::BATCH;
 use crate::{Broker, EventMetrics, RelayError, Tables, backlog, relay_batch, wake};
 use lapin::{Channel, Connection};
 use shop_kit_postgres::{Pool, ShardedPool};
+use shop_kit_telemetry::Scope;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::task::JoinHandle;
@@ -48,7 +49,7 @@ pub async fn relay_all_shards(
             running.entry(shard.index).or_insert_with(|| {
                 let source = Source::Shard(shards.clone(), shard.index);
                 let relay = Relay::new(source, tables, &broker, &metrics, shard.pool.tier());
-                tokio::spawn(relay.run(stop.clone()))
+                tokio::spawn(Scope::current().run(relay.run(stop.clone())))
             });
         }
         tokio::select! {
@@ -98,6 +99,9 @@ impl Relay {
             ended.cancel();
         };
         tokio::join!(relay, self.measure_and_purge(&ended));
+        if self.pool().is_none() {
+            self.metrics.remove();
+        }
     }
 
     /// `None` when the shard left the map.
@@ -126,7 +130,8 @@ impl Relay {
                     (if rows >= BATCH { Duration::ZERO } else { pace.pause() }, false)
                 }
                 Err(error) => {
-                    tracing::warn!(tier = &**pool.tier(), outbox = self.tables.outbox, "relay: {error}");
+                    let (tier, shard) = (&**pool.tier(), pool.shard());
+                    tracing::warn!(tier, shard, outbox = self.tables.outbox, "relay: {error}");
                     if matches!(error, RelayError::Broker(_)) {
                         broker = None;
                     }
@@ -184,7 +189,8 @@ impl Relay {
             }
             let Some(pool) = self.pool() else { return };
             let done = async {
-                self.metrics.show(backlog::backlog(&pool, &self.tables).await?);
+                let backlog = backlog::backlog(&pool, &self.tables).await;
+                self.metrics.show(backlog.inspect_err(|_| self.metrics.hide_backlog())?);
                 match count % PURGE {
                     1 => backlog::purge(&pool, &self.tables).await,
                     _ => Ok(()),

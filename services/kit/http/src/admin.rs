@@ -3,11 +3,11 @@
 
 use axum::Router;
 use axum::extract::State;
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::IntoResponse;
 use axum::routing::get;
 use shop_contract::probe::{LIVE, METRICS, READY};
-use shop_kit_telemetry::Metrics;
+use shop_kit_telemetry::{Metrics, OPEN_METRICS};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -40,6 +40,16 @@ async fn ready(State(health): State<Health>) -> impl IntoResponse {
     }
 }
 
-async fn print(State(metrics): State<Metrics>) -> impl IntoResponse {
-    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], metrics.text())
+/// Prometheus asks for OpenMetrics, and gets exemplars with it.
+async fn print(State(metrics): State<Metrics>, headers: HeaderMap) -> impl IntoResponse {
+    let accept = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
+    let (format, text) = if accept.is_some_and(|accept| accept.contains(OPEN_METRICS)) {
+        (
+            format!("{OPEN_METRICS}; version=1.0.0; charset=utf-8"),
+            metrics.open_metrics(),
+        )
+    } else {
+        ("text/plain; version=0.0.4".to_owned(), metrics.text())
+    };
+    ([(header::CONTENT_TYPE, format)], text)
 }

@@ -1,8 +1,8 @@
 //! The layer around every route: gives the request an id, ends it at its deadline, turns a panic and every refusal
-//! without a body into a problem, counts it by route template and logs it once.
+//! without a body into a problem, counts it by route template, traces it and logs it once.
 
-use crate::ApiError;
 use crate::error::problem_response;
+use crate::{ApiError, span};
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, MatchedPath, Request, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
@@ -10,10 +10,9 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
 use shop_contract::problem::Problem;
-use shop_kit_telemetry::Metrics;
+use shop_kit_telemetry::{Metrics, Scope};
 use std::panic::AssertUnwindSafe;
 use std::time::{Duration, Instant};
-use tracing::Instrument;
 use uuid::Uuid;
 
 /// Taken from the client when it is short and plain, made otherwise; returned with every answer.
@@ -63,21 +62,26 @@ async fn handle(State(layer): State<HttpLayer>, mut request: Request, next: Next
     let route = matched.unwrap_or_else(|| "unmatched".to_owned());
     let id = request_id(request.headers());
     request.extensions_mut().insert(RequestId(id.clone()));
-    let span = tracing::info_span!("request", request_id = id, method, route);
+    let span = span::start(request.headers(), method, &route);
+    // One process may run all services.
+    let service = shop_contract::service::of_path(&route).unwrap_or(layer.service);
+    let scope = Scope::request(service, id.clone(), route.clone(), span.context());
+    let span = span.in_scope(&scope);
 
-    let work = AssertUnwindSafe(next.run(request))
-        .catch_unwind()
-        .instrument(span.clone());
-    let response = match tokio::time::timeout(layer.deadline, work).await {
-        Ok(Ok(response)) => response,
-        Ok(Err(_panic)) => ApiError::internal(tier(&layer), "a handler panicked").into_response(),
-        Err(_late) => deadline_exceeded(&layer).into_response(),
+    let answer = async {
+        let work = AssertUnwindSafe(next.run(request)).catch_unwind();
+        let response = match tokio::time::timeout(layer.deadline, work).await {
+            Ok(Ok(response)) => response,
+            Ok(Err(_panic)) => ApiError::internal(tier(&layer), "a handler panicked").into_response(),
+            Err(_late) => deadline_exceeded(&layer).into_response(),
+        };
+        let (status, took) = (response.status().as_u16(), started.elapsed());
+        let exported = span::end(span, &response, &id);
+        layer.metrics.request(method, &route, status, took, exported);
+        tracing::debug!(method, status, took_ms = took.as_millis() as u64, "answered");
+        finish(response, &id)
     };
-    let response = finish(response, &id);
-    let (status, took) = (response.status().as_u16(), started.elapsed());
-    layer.metrics.request(method, &route, status, took);
-    span.in_scope(|| tracing::debug!(status, took_ms = took.as_millis() as u64, "answered"));
-    response
+    scope.run(answer).await
 }
 
 fn tier(layer: &HttpLayer) -> String {

@@ -10,6 +10,7 @@ pub mod openapi;
 mod page;
 mod run_to_completion;
 mod serve;
+mod span;
 mod synthetic;
 
 pub use admin::{Health, admin_router};

@@ -60,3 +60,8 @@ impl OrdersSettings {
 pub(crate) fn shard_tier(index: u16) -> String {
     format!("postgres/orders/{index}")
 }
+
+/// The reverse.
+pub(crate) fn shard_of_tier(tier: &str) -> Option<u16> {
+    tier.strip_prefix("postgres/orders/")?.parse().ok()
+}

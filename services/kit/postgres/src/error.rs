@@ -1,5 +1,6 @@
 //! What may go wrong in a store, with its tier. Sorted by what a caller does next: try again later, or give up.
 
+use crate::database::shard_of_tier;
 use shop_kit_http::ApiError;
 use std::sync::Arc;
 
@@ -68,11 +69,11 @@ impl From<StoreError> for ApiError {
     fn from(error: StoreError) -> Self {
         match &error {
             StoreError::Unavailable { tier, .. } => {
-                tracing::warn!(tier = &**tier, "{error}");
+                tracing::warn!(tier = &**tier, shard = shard_of_tier(tier), "{error}");
                 Self::unavailable(&**tier, format!("{tier} does not answer"))
             }
             StoreError::TimedOut { tier, .. } => {
-                tracing::warn!(tier = &**tier, "{error}");
+                tracing::warn!(tier = &**tier, shard = shard_of_tier(tier), "{error}");
                 Self::too_slow(&**tier, format!("{tier} was not done in time"))
             }
             StoreError::Failed { tier, .. } => Self::internal(&**tier, &error),

@@ -5,6 +5,7 @@
 
 use crate::error::{is_read_only, not_executed};
 use crate::pool::within;
+use crate::span::{self, Summary};
 use crate::{Pool, Unanswered};
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
@@ -31,6 +32,12 @@ impl Pool {
     }
 
     async fn ask(&self, statement: Statement) -> Result<Vec<Part>, Unanswered> {
+        let mut span = self.span(Summary(statement.0.as_str()));
+        let answer = self.ask_until_executed(statement).await;
+        answer.inspect_err(|unanswered| span::fail(&mut span, &unanswered.error))
+    }
+
+    async fn ask_until_executed(&self, statement: Statement) -> Result<Vec<Part>, Unanswered> {
         let mut attempts = self.attempts();
         loop {
             let mut connection = self.acquire(&mut attempts).await.map_err(Unanswered::unsent)?;

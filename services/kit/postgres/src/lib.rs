@@ -16,6 +16,7 @@ mod query;
 mod reads;
 mod settings;
 mod sharded;
+mod span;
 mod time;
 mod transaction;
 
@@ -27,5 +28,6 @@ pub use query::{parsed, parsed_optional};
 pub use reads::Reads;
 pub use settings::{Credentials, DatabaseSettings, OrdersSettings, Timeouts};
 pub use sharded::{Shard, ShardedPool};
+pub use span::traceparent;
 pub use time::Time;
 pub use transaction::Transaction;

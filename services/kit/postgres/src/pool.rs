@@ -2,6 +2,7 @@
 
 use crate::acquire_timeout::Attempts;
 use crate::connections::{Connections, PooledConnection};
+use crate::database::shard_of_tier;
 use crate::{Credentials, StoreError, Timeouts, Transaction};
 use shop_contract::shard_map::Address;
 use sqlx::postgres::{PgConnectOptions, PgPoolOptions, PgSslMode};
@@ -55,6 +56,11 @@ impl Pool {
 
     pub fn tier(&self) -> &Arc<str> {
         &self.tier
+    }
+
+    /// `None` for a database without shards.
+    pub fn shard(&self) -> Option<u16> {
+        shard_of_tier(&self.tier)
     }
 
     /// For functions of sqlx, such as `query_scalar(…).fetch_one(pool.executor())`.

@@ -6,6 +6,7 @@ use crate::map_file::{MapFile, POLL};
 use crate::{OrdersSettings, Pool, ShardsError, StoreError};
 use shop_contract::bucket::{Bucket, bucket_of, bucket_of_key};
 use shop_contract::shard_map::{Address, ShardMap};
+use shop_kit_telemetry::Scope;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
@@ -51,9 +52,11 @@ impl ShardedPool {
         MapFile::new(path).read()
     }
 
-    /// The shard a customer lies in.
+    /// The shard a customer lies in, which the current request's span and log lines name from now on.
     pub fn of_user(&self, user: Uuid) -> Result<Shard, StoreError> {
-        self.of_bucket(bucket_of(user))
+        let shard = self.of_bucket(bucket_of(user))?;
+        Scope::current().set_shard(shard.index);
+        Ok(shard)
     }
 
     /// What belongs to customers, by the shards they lie in.

@@ -2,7 +2,8 @@
 
 use crate::connections::PooledConnection;
 use crate::pool::LOST;
-use crate::{Pool, StoreError};
+use crate::{Pool, StoreError, span};
+use shop_kit_telemetry::trace::Span;
 use sqlx::{Executor, PgConnection, SqlStr};
 use std::ops::{Deref, DerefMut};
 use std::time::Duration;
@@ -13,6 +14,7 @@ const HAS_CONNECTION: &str = "there until the transaction ends";
 pub struct Transaction {
     pool: Pool,
     connection: Option<PooledConnection>,
+    span: Span,
 }
 
 impl Transaction {
@@ -20,11 +22,16 @@ impl Transaction {
     pub(crate) async fn begin(pool: &Pool, statement: SqlStr) -> Result<Self, StoreError> {
         let mut attempts = pool.attempts();
         loop {
-            let connection = pool.acquire(&mut attempts).await.map_err(|error| pool.error(&error))?;
+            let mut span = pool.span("transaction");
+            let connection = pool.acquire(&mut attempts).await.map_err(|error| {
+                span::fail(&mut span, &error);
+                pool.error(&error)
+            })?;
             // Before it is sent: a caller that is cancelled while waiting leaves no open transaction in the pool.
             let mut this = Self {
                 pool: pool.clone(),
                 connection: Some(connection),
+                span,
             };
             let Err(error) = this.execute(statement.clone()).await else {
                 return Ok(this);
@@ -56,8 +63,9 @@ impl Transaction {
         self.pool.limit()
     }
 
-    /// Names the tier in an error of one of its statements.
-    pub fn error(&self, error: &sqlx::Error) -> StoreError {
+    /// Names the tier in an error of one of its statements, and marks its span as failed.
+    pub fn error(&mut self, error: &sqlx::Error) -> StoreError {
+        span::fail(&mut self.span, error);
         self.pool.error(error)
     }
 }

@@ -1,4 +1,4 @@
-//! Starts and stops the process of a service. In: the service's name and its own environment. Out: logs, metrics,
+//! Starts and stops the process of a service. In: the service's name and its own environment. Out: logs, metrics, spans,
 //! health on the admin port and a token that is cancelled by SIGTERM or SIGINT. Knows no service.
 
 mod periodic;
@@ -10,7 +10,7 @@ use axum::Router;
 use shop_contract::{env, port};
 use shop_kit_config::{ConfigError, Env};
 use shop_kit_http::{Drain, Health, HttpLayer, admin_router, serve};
-use shop_kit_telemetry::{Metrics, start_logs};
+use shop_kit_telemetry::{Metrics, Resource, start_logs, trace};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::process::ExitCode;
 use std::time::Duration;
@@ -24,6 +24,9 @@ pub struct ProcessSettings {
     pub listen: SocketAddr,
     pub listen_admin: SocketAddr,
     pub log: String,
+    pub shop: Option<String>,
+    pub pod: Option<String>,
+    pub otlp_endpoint: Option<String>,
 }
 
 /// A process that has started.
@@ -46,7 +49,18 @@ impl ProcessSettings {
             listen: listen?,
             listen_admin: listen_admin?,
             log,
+            shop: env.optional(env::SHOP),
+            pod: env.optional(env::POD),
+            otlp_endpoint: env.optional(env::OTLP_ENDPOINT),
         })
+    }
+
+    fn resource(&self, service: &'static str) -> Resource {
+        Resource {
+            shop: self.shop.clone(),
+            pod: self.pod.clone(),
+            service,
+        }
     }
 }
 
@@ -70,14 +84,17 @@ pub fn finish(ended: anyhow::Result<()>) -> ExitCode {
 
 /// Logs only, for commands that end by themselves.
 pub fn logs(settings: &ProcessSettings) -> anyhow::Result<()> {
-    start_logs(&settings.log)
+    start_logs(&settings.log, settings.resource("command"))
 }
 
 impl Process {
-    /// Starts logs, signals and the admin server.
+    /// Starts logs, traces, signals and the admin server.
     pub async fn start(service: &'static str, settings: ProcessSettings) -> anyhow::Result<Self> {
-        start_logs(&settings.log)?;
+        start_logs(&settings.log, settings.resource(service))?;
         let (metrics, health, stop) = (Metrics::new(service)?, Health::default(), CancellationToken::new());
+        if let Some(endpoint) = &settings.otlp_endpoint {
+            trace::start(endpoint, settings.resource(service), metrics.registry())?;
+        }
         stop_on_signal(stop.clone())?;
         let admin = bind(settings.listen_admin).await?;
         let router = admin_router(health.clone(), metrics.clone());
@@ -94,7 +111,7 @@ impl Process {
     /// Serves the API until told to stop, then drains.
     pub async fn serve(&self, router: Router) -> anyhow::Result<()> {
         let listener = bind(self.settings.listen).await?;
-        tracing::info!(service = self.service, listen = %self.settings.listen, "serving");
+        tracing::info!(listen = %self.settings.listen, "serving");
         let router = HttpLayer::new(self.service, self.metrics.clone()).wrap(router);
         serve(
             listener,
@@ -109,7 +126,7 @@ impl Process {
 
     /// Runs background work until told to stop, then gives it `limit` to finish what it holds.
     pub async fn work(&self, work: impl Future<Output = anyhow::Result<()>>, limit: Duration) -> anyhow::Result<()> {
-        tracing::info!(service = self.service, "working");
+        tracing::info!("working");
         self.health.set_ready(true);
         let stop = self.stop.clone();
         let late = async {

@@ -3,6 +3,7 @@
 
 use crate::SERVICE;
 use crate::http::read::{SUPPORT, no_order};
+use crate::progress::Progress;
 use crate::router::AppState;
 use crate::state::{Input, Next, next};
 use crate::store::change::{StatusChange, lock, write};
@@ -16,6 +17,7 @@ use shop_contract::api::{Order, Role};
 use shop_kit_http::{ApiError, Path};
 use shop_kit_idempotency::{IdempotencyKey, Ticket, commit, fingerprint, once};
 use shop_kit_postgres::{Shard, Time};
+use shop_kit_telemetry::Scope;
 use shop_kit_token::Caller;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -123,6 +125,7 @@ struct Command {
 
 impl Command {
     async fn run(self, state: AppState, IdempotencyKey(key): IdempotencyKey) -> Result<Response, ApiError> {
+        Scope::current().set_order(self.id);
         let shard = match self.owner {
             Some(owner) => state.shards.of_user(owner)?,
             None => {
@@ -132,21 +135,23 @@ impl Command {
         };
         let print = fingerprint("change", &(self.id, format!("{:?}", self.input)))?;
         let (pool, actor) = (shard.pool.clone(), self.actor);
-        let work = move |ticket: Option<Arc<Ticket>>| async move { self.apply(&shard, ticket.as_deref()).await };
+        let work = move |ticket: Option<Arc<Ticket>>| async move {
+            self.apply(&shard, ticket.as_deref(), &state.progress).await
+        };
         once(&pool, IDEMPOTENCY, actor, key, print, work).await
     }
 
-    async fn apply(&self, shard: &Shard, ticket: Option<&Ticket>) -> Result<Response, ApiError> {
+    async fn apply(&self, shard: &Shard, ticket: Option<&Ticket>, progress: &Progress) -> Result<Response, ApiError> {
         let mut transaction = shard.pool.begin().await?;
         let locked = lock(&mut transaction, shard.index, &[self.id]).await?;
         let allowed = |stored: &StoredOrder| self.owner.is_none_or(|owner| stored.order.user_id == owner);
-        let mut stored = locked.into_iter().find(allowed).ok_or_else(|| no_order(self.id))?;
+        let stored = locked.into_iter().find(allowed).ok_or_else(|| no_order(self.id))?;
         // A retry reaches a pod of the later version in the end.
         let unknown = || ApiError::unavailable(SERVICE, stored.unknown_state());
         let state = stored.state.ok_or_else(unknown)?;
         match next(state, self.input) {
-            Next::Unchanged => {}
-            Next::Refused => return Err(self.refused(&stored)),
+            Next::Unchanged => commit(transaction, ticket, StatusCode::OK, None, &stored.order).await,
+            Next::Refused => Err(self.refused(&stored)),
             Next::To(state) => {
                 let change = StatusChange {
                     order: stored.in_state(state),
@@ -156,10 +161,11 @@ impl Command {
                     at: Time::now(),
                 };
                 write(&mut transaction, std::slice::from_ref(&change)).await?;
-                stored = change.order;
+                let answer = commit(transaction, ticket, StatusCode::OK, None, &change.order.order).await?;
+                progress.changed(&change);
+                Ok(answer)
             }
         }
-        commit(transaction, ticket, StatusCode::OK, None, &stored.order).await
     }
 
     fn refused(&self, stored: &StoredOrder) -> ApiError {

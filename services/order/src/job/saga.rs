@@ -1,6 +1,7 @@
 //! The order's part of the saga: events of payment and inventory change the status of orders. A batch of events is one
 //! transaction per shard, with the same few statements whatever its size.
 
+use crate::progress::Progress;
 use crate::state::{Input, Next, next};
 use crate::store::TABLES;
 use crate::store::change::{StatusChange, lock, write};
@@ -15,6 +16,7 @@ use uuid::Uuid;
 
 pub struct Saga {
     pub shards: ShardedPool,
+    pub progress: Progress,
 }
 
 /// An event, as far as it concerns an order.
@@ -30,8 +32,10 @@ impl Handler for Saga {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
         let notices: Result<Vec<Notice>, HandleError> = batch.iter().map(notice).collect();
         let by_shard = self.shards.group_by_user(notices?, |notice| notice.user)?;
-        let handled = join_all(by_shard.iter().map(|(shard, notices)| apply(shard, notices))).await;
-        handled.into_iter().collect()
+        let handled = by_shard
+            .iter()
+            .map(|(shard, notices)| apply(shard, notices, &self.progress));
+        join_all(handled).await.into_iter().collect()
     }
 }
 
@@ -57,7 +61,7 @@ fn notice(message: &Message) -> Result<Notice, HandleError> {
     })
 }
 
-async fn apply(shard: &Shard, notices: &[Notice]) -> Result<(), HandleError> {
+async fn apply(shard: &Shard, notices: &[Notice], progress: &Progress) -> Result<(), HandleError> {
     let mut transaction = shard.pool.begin().await?;
     let events: Vec<Uuid> = notices.iter().map(|notice| notice.event).collect();
     let mut new = record_new_events(&mut transaction, &TABLES, ORDER_WORK.name, &events).await?;
@@ -75,6 +79,7 @@ async fn apply(shard: &Shard, notices: &[Notice]) -> Result<(), HandleError> {
     let changes = changes(locked, &notices, Time::now());
     write(&mut transaction, &changes).await?;
     transaction.commit().await?;
+    changes.iter().for_each(|change| progress.changed(change));
     tracing::debug!(
         shard = shard.index,
         events = notices.len(),

@@ -14,6 +14,7 @@ pub async fn sweep_all_shards(
     keep_months: Option<u32>,
     metrics: &OrderMetrics,
 ) -> Result<(), String> {
+    metrics.retain(|shard| shards.get(shard).is_some());
     let (shards, now) = (shards.all(), Timestamp::now());
     let swept = join_all(shards.iter().map(|shard| sweep(shard, now, keep_months, metrics))).await;
     let errors: Vec<String> = swept.iter().flatten().map(StoreError::to_string).collect();
@@ -30,10 +31,10 @@ pub async fn sweep(shard: &Shard, now: Timestamp, keep_months: Option<u32>, metr
     let orders = order::delete_synthetic(pool).await.map(drop);
     let keys = shop_kit_idempotency::purge(pool, IDEMPOTENCY).await.map(drop);
     let months = maintain(pool, now, keep_months).await;
-    let months = months.map(|ahead| metrics.set_months_ahead(shard.index, ahead));
+    metrics.set_months_ahead(shard.index, months.as_ref().ok().copied());
     let unpaid = order::count_unpaid(pool).await;
-    let unpaid = unpaid.map(|counts| metrics.set_unpaid(shard.index, &counts));
-    [orders, keys, months, unpaid]
+    metrics.set_unpaid(shard.index, unpaid.as_ref().ok());
+    [orders, keys, months.map(drop), unpaid.map(drop)]
         .into_iter()
         .filter_map(Result::err)
         .collect()

@@ -23,7 +23,11 @@ pub async fn work(
     orders: OrderMetrics,
     stop: CancellationToken,
 ) {
-    let (broker, saga) = (config.broker, Saga { shards: shards.clone() });
+    let broker = config.broker;
+    let saga = Saga {
+        shards: shards.clone(),
+        progress: orders.progress.clone(),
+    };
     let consumer = Consumer::new(ORDER_WORK, broker.clone(), saga, stop.clone());
     let consumer = consumer.metrics(events.clone()).batch(BATCH);
     let sweep = || sweep_all_shards(&shards, config.keep_months, &orders);

@@ -9,6 +9,7 @@ use shop_contract::api::order::OrderActor;
 use shop_contract::event::{ORDER_CANCELLED, ORDER_CONFIRMED, ORDER_SHIPPED, OrderEvent};
 use shop_kit_events::{Outgoing, append_all};
 use shop_kit_postgres::{StoreError, Time, Transaction};
+use shop_kit_telemetry::Scope;
 use sqlx::AssertSqlSafe;
 use uuid::Uuid;
 
@@ -79,5 +80,6 @@ fn event(change: &StatusChange) -> Option<Outgoing> {
         placed_at: order.created_at.clone(),
         at: change.at.to_string(),
     };
-    Some(Outgoing::new(event.event_id, kind, &event))
+    let cause = Scope::current().span_of_order(order.id);
+    Some(Outgoing::new(event.event_id, kind, &event).caused_by(cause))
 }

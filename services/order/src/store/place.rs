@@ -45,6 +45,7 @@ pub enum PlaceError {
 }
 
 const PLACE: &str = "\
+/* insert orders */
 with ticket as (
     select from order_idempotency where owner = $2 and key = $8 and token = $9 and status is null for update
 ), cart as (

@@ -1,11 +1,13 @@
 //! Events of payment and inventory, in any order and more than once, one by one and in batches.
 
 use crate::shop::{Answer, Shop, bearer, call};
+use prometheus::Registry;
 use serde_json::json;
 use shop_contract::api::Role;
 use shop_contract::event::{PAYMENT_CAPTURED, PAYMENT_DECLINED, PaymentEvent, STOCK_REJECTED, StockEvent};
 use shop_kit_events::{HandleError, Handler, Message};
 use shop_order::job::saga::Saga;
+use shop_order::progress::Progress;
 use uuid::Uuid;
 
 const AT: &str = "2026-11-24T12:00:00.000000Z";
@@ -49,6 +51,7 @@ fn message(kind: &str, id: Uuid, event: &impl serde::Serialize) -> Message {
 impl Shop {
     pub fn saga(&self) -> Saga {
         Saga {
+            progress: Progress::new(&Registry::new()).unwrap(),
             shards: self.pools.clone(),
         }
     }
@@ -242,6 +245,7 @@ async fn an_unavailable_shard_is_not_the_events_fault() {
     let (here, there) = (shop.two.user_in(0), shop.two.user_in(1));
     let (mine, theirs) = (shop.order(here).await, shop.order(there).await);
     let saga = Saga {
+        progress: Progress::new(&Registry::new()).unwrap(),
         shards: shop.two.open_without(1).await.unwrap(),
     };
     let batch = [

@@ -5,8 +5,8 @@ use super::no_payment;
 use crate::IDEMPOTENCY;
 use crate::machine::Phase;
 use crate::router::AppState;
-use crate::store::payment;
 use crate::store::refund::{self, NewRefund};
+use crate::store::{payment, write};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
@@ -16,6 +16,7 @@ use shop_contract::problem::FieldError;
 use shop_kit_http::{ApiError, Json, Path};
 use shop_kit_idempotency::{IdempotencyKey, Ticket, commit, fingerprint, once};
 use shop_kit_postgres::{Pool, Transaction};
+use shop_kit_telemetry::Scope;
 use shop_kit_token::Caller;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -80,6 +81,7 @@ async fn insert(
         requested_by,
     };
     let created_at = refund::insert(&mut transaction, &refund).await?;
+    write::set_cause(&mut transaction, payment_id, Scope::current().span()).await?;
     let answer = Refund {
         id: refund.id,
         payment_id,
@@ -99,6 +101,7 @@ async fn refundable_minor(transaction: &mut Transaction, id: Uuid) -> Result<i64
         return Err(ApiError::conflict(unknown.to_string()));
     }
     let payment = locked.known.pop().ok_or_else(|| no_payment(id))?;
+    Scope::current().set_order(payment.order_id);
     match payment.state.phase {
         Phase::Captured => {
             let pending = refund::pending_minor(transaction, id).await?;

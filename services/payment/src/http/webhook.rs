@@ -24,6 +24,7 @@ use shop_kit_token::now;
 )]
 pub async fn receive(State(state): State<AppState>, headers: HeaderMap, body: Bytes) -> Result<StatusCode, ApiError> {
     let signature = headers.get(signature::HEADER).and_then(|value| value.to_str().ok());
-    webhook::receive(&state.payments, &state.webhook_secret, signature, now(), &body).await?;
+    let (pool, secret) = (&state.payments, &state.webhook_secret);
+    webhook::receive(pool, secret, &state.metrics, signature, now(), &body).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -2,7 +2,7 @@
 //! comes late or twice changes nothing.
 
 use crate::backoff;
-use crate::effects::{Call, Effects};
+use crate::effects::{AfterCommit, Effects};
 use crate::machine::{Input, Operation, Phase, Verdict};
 use crate::provider::{Key, Outcome};
 use crate::store::payment::{self, Locked, Payment, UnknownState};
@@ -35,16 +35,16 @@ impl RetrySettings {
     }
 }
 
-/// Returns the calls that follow.
-pub async fn apply(pool: &Pool, answers: &[Answer], retry: RetrySettings) -> Result<Vec<Call>, StoreError> {
+/// In a transaction of its own.
+pub async fn apply(pool: &Pool, answers: &[Answer], retry: RetrySettings) -> Result<AfterCommit, StoreError> {
     let mut transaction = pool.begin().await?;
-    let (calls, unknown) = apply_in(&mut transaction, answers, retry).await?;
+    let (after_commit, unknown) = apply_in(&mut transaction, answers, retry).await?;
     transaction.commit().await?;
     for unknown in unknown {
         // The later version calls again, under the same key.
         tracing::info!("an answer was not written: {unknown}");
     }
-    Ok(calls)
+    Ok(after_commit)
 }
 
 /// Also returns the payments whose answers were left out.
@@ -52,7 +52,7 @@ pub async fn apply_in(
     transaction: &mut Transaction,
     answers: &[Answer],
     retry: RetrySettings,
-) -> Result<(Vec<Call>, Vec<UnknownState>), StoreError> {
+) -> Result<(AfterCommit, Vec<UnknownState>), StoreError> {
     let ids: Vec<Uuid> = answers.iter().map(|answer| answer.key.payment()).collect();
     let Locked { known, unknown } = payment::lock_by_id(transaction, &ids).await?;
     let mut locked: BTreeMap<Uuid, Payment> = known.into_iter().map(|locked| (locked.id, locked)).collect();
@@ -67,8 +67,8 @@ pub async fn apply_in(
             (None, _) => tracing::warn!(%key, "an answer about a payment that does not exist"),
         }
     }
-    let calls = effects.write(transaction, locked.values()).await?;
-    Ok((calls, unknown))
+    let after_commit = effects.write(transaction, locked.values()).await?;
+    Ok((after_commit, unknown))
 }
 
 fn apply_to_payment(
@@ -117,7 +117,8 @@ async fn apply_to_refund(
         Outcome::Declined(reason) => {
             let ended = refund::end(transaction, id, Some(reason)).await?;
             if ended.is_some() && payment.state.phase == Phase::Refunding {
-                tracing::error!(payment = %payment.id, reason, "the refund of a cancelled order was declined");
+                let (trace_id, order_id) = (payment.cause.map(|span| span.trace_id()), payment.order_id);
+                tracing::error!(trace_id, %order_id, reason, "the refund of a cancelled order was declined");
                 effects.apply(
                     payment,
                     Input::Answered(Operation::Refund, Verdict::Declined),

@@ -4,9 +4,13 @@
 
 use crate::effects::Call;
 use crate::job::answers::{Answer, RetrySettings, apply};
+use crate::machine::Operation;
+use crate::metrics::PaymentMetrics;
 use crate::provider::{Outcome, Provider};
 use prometheus::{IntCounterVec, Opts, Registry};
 use shop_kit_postgres::Pool;
+use shop_kit_telemetry::Scope;
+use shop_kit_telemetry::trace::{Span, SpanKind};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc};
@@ -46,6 +50,7 @@ pub struct Calls<P> {
     answers: mpsc::UnboundedSender<Answer>,
     in_progress: TaskTracker,
     count: IntCounterVec,
+    pub metrics: PaymentMetrics,
 }
 
 impl<P> Clone for Calls<P> {
@@ -57,6 +62,7 @@ impl<P> Clone for Calls<P> {
             answers: self.answers.clone(),
             in_progress: self.in_progress.clone(),
             count: self.count.clone(),
+            metrics: self.metrics.clone(),
         }
     }
 }
@@ -64,12 +70,6 @@ impl<P> Clone for Calls<P> {
 impl<P: Provider> Calls<P> {
     /// [`AnswerWriter::run`] has to run beside the calls.
     pub fn new(provider: P, settings: CallSettings, registry: &Registry) -> prometheus::Result<(Self, AnswerWriter)> {
-        let count = Opts::new(
-            "shop_payment_calls_total",
-            "Calls to the provider, by operation and answer",
-        );
-        let count = IntCounterVec::new(count, &["operation", "answer"])?;
-        registry.register(Box::new(count.clone()))?;
         // Unbounded, but limited by the permits: an answer is sent while its call holds one.
         let (answers, received) = mpsc::unbounded_channel();
         let this = Self {
@@ -78,7 +78,8 @@ impl<P: Provider> Calls<P> {
             permits: Arc::new(Semaphore::new(settings.concurrency)),
             answers,
             in_progress: TaskTracker::new(),
-            count,
+            count: call_counters(registry)?,
+            metrics: PaymentMetrics::new(registry)?,
         };
         Ok((this, AnswerWriter(received)))
     }
@@ -90,12 +91,12 @@ impl<P: Provider> Calls<P> {
                 return;
             };
             let this = self.clone();
-            self.in_progress.spawn(async move {
+            self.in_progress.spawn(Scope::current().run(async move {
                 let answer = this.call(call).await;
                 // Nobody receives answers any more when the process ends; the call stays due.
                 let _ = this.answers.send(answer);
                 drop(permit);
-            });
+            }));
         }
     }
 
@@ -106,8 +107,11 @@ impl<P: Provider> Calls<P> {
         self.in_progress.wait().await;
     }
 
-    async fn call(&self, Call { key, charge }: Call) -> Answer {
+    async fn call(&self, Call { key, charge, cause }: Call) -> Answer {
         let (operation, text) = (key.operation(), key.to_string());
+        let mut span = Span::start(SpanKind::Client, cause, format_args!("{operation} payment"))
+            .order(Some(charge.order_id))
+            .with("peer.service", "payment-provider");
         let call = self.provider.call(operation, &text, &charge);
         let outcome = tokio::time::timeout(self.settings.timeout, call).await;
         let outcome = outcome.unwrap_or_else(|_| Outcome::Unknown("no answer in time".to_owned()));
@@ -116,13 +120,33 @@ impl<P: Provider> Calls<P> {
             Outcome::Declined(_) => "declined",
             Outcome::Pending => "pending",
             Outcome::Unknown(why) => {
-                tracing::info!(key = text, "to be called again: {why}");
+                span.fail("no_answer", why);
+                let (trace_id, order_id) = (span.trace_id(), charge.order_id);
+                tracing::info!(trace_id, %order_id, key = text, "to be called again: {why}");
                 "unknown"
             }
         };
+        span.set("payment.answer", answer);
         self.count.with_label_values(&[&*operation.to_string(), answer]).inc();
         Answer { key, outcome }
     }
+}
+
+fn call_counters(registry: &Registry) -> prometheus::Result<IntCounterVec> {
+    let help = "Calls to the provider, by operation and answer";
+    let count = IntCounterVec::new(Opts::new("shop_payment_calls_total", help), &["operation", "answer"])?;
+    registry.register(Box::new(count.clone()))?;
+    for operation in [
+        Operation::Authorize,
+        Operation::Capture,
+        Operation::Void,
+        Operation::Refund,
+    ] {
+        for answer in ["done", "declined", "pending", "unknown"] {
+            count.with_label_values(&[&operation.to_string(), answer]);
+        }
+    }
+    Ok(count)
 }
 
 /// Writes the answers of [`Calls`].
@@ -146,11 +170,11 @@ impl AnswerWriter {
                     written = apply(&pool, &batch, calls.settings.retry).await;
                 }
             }
-            match written {
+            match written.inspect(|next| calls.metrics.count(&next.events)) {
                 // In a task, because permits become free only while answers are received.
-                Ok(next) if !next.is_empty() => {
+                Ok(next) if !next.calls.is_empty() => {
                     let calls = calls.clone();
-                    tokio::spawn(async move { calls.start(next).await });
+                    tokio::spawn(Scope::current().run(async move { calls.start(next.calls).await }));
                 }
                 Ok(_) => {}
                 Err(error) => tracing::warn!("answers not written, to be called again: {error}"),

@@ -90,6 +90,7 @@ impl PaymentInput {
             synthetic: self.synthetic,
             attempts: 0,
             retry_after: Duration::ZERO,
+            cause: None,
         }
     }
 }
@@ -143,7 +144,8 @@ async fn apply_in(
     for payment in placed.iter().filter_map(|order| known.get(order)) {
         write::complete(transaction, payment).await?;
     }
-    Ok(Some(effects.write(transaction, known.values()).await?))
+    // There is nothing to count: only answers of the provider lead to events.
+    Ok(Some(effects.write(transaction, known.values()).await?.calls))
 }
 
 /// Without a token the provider declines. A card number is not stored, though `order` accepts none.

@@ -37,14 +37,9 @@ async fn take_due(pool: &Pool, lease: Duration) -> Result<Vec<Call>, StoreError>
     let payments = payment::take_due(pool, lease, BATCH).await?;
     let payments = payments.iter().filter_map(|payment| {
         let key = Key::of(payment.state.phase.call()?, payment.id)?;
-        let charge = payment.charge();
-        Some(Call { key, charge })
+        let (charge, cause) = (payment.charge(), payment.cause);
+        Some(Call { key, charge, cause })
     });
     let refunds = refund::take_due(pool, lease, BATCH).await?;
-    let refunds = refunds.into_iter().map(|(refund, charge)| {
-        let payment = charge.payment_id;
-        let key = Key::Refund { payment, refund };
-        Call { key, charge }
-    });
     Ok(payments.chain(refunds).collect())
 }

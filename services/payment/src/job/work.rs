@@ -54,11 +54,12 @@ impl<P: Provider> Worker<P> {
             all_begun.cancelled().await;
             calls.finish().await;
         };
+        let webhooks = || deliver_webhooks(&pool, &webhook_secret, &calls.metrics);
         tokio::join!(
             relay_one(pool.clone(), TABLES, broker, metrics, stop.clone()),
             begin,
             answers.run(pool.clone(), calls.clone(), ended),
-            run_periodically("webhooks", WEBHOOKS, &stop, || deliver_webhooks(&pool, &webhook_secret)),
+            run_periodically("webhooks", WEBHOOKS, &stop, webhooks),
             run_periodically("sweep", sweep::EVERY, &stop, || sweep(&pool)),
         );
     }

@@ -4,7 +4,8 @@
 use crate::machine::State;
 use crate::provider::Charge;
 use shop_contract::api::PricedLine;
-use shop_kit_postgres::{Pool, StoreError, Transaction, purge};
+use shop_kit_postgres::{Pool, StoreError, Transaction, purge, traceparent};
+use shop_kit_telemetry::trace::SpanContext;
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
 use std::fmt;
@@ -12,7 +13,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 const COLUMNS: &str = "id, order_id, user_id, state, claimed, cancelled, amount_minor, currency, token, lines, \
-     refunded_minor, reason, synthetic, attempts";
+     refunded_minor, reason, synthetic, attempts, traceparent";
 
 #[derive(Clone, Debug)]
 pub struct Payment {
@@ -31,6 +32,8 @@ pub struct Payment {
     pub attempts: i32,
     /// When the provider may be called again; written, never read.
     pub retry_after: Duration,
+    /// The span that made the last call due.
+    pub cause: Option<SpanContext>,
 }
 
 /// A payment in a state that only a later version of this service knows. Nobody here may change it.
@@ -135,5 +138,6 @@ fn read(row: &PgRow) -> sqlx::Result<Result<Payment, UnknownState>> {
         synthetic: row.try_get("synthetic")?,
         attempts: row.try_get("attempts")?,
         retry_after: Duration::ZERO,
+        cause: traceparent(row)?,
     }))
 }

@@ -1,8 +1,9 @@
 //! Refunds, each under a key of its own and written before the provider is called. Except for `take_due`, the caller has
 //! locked the payment, so the sums hold.
 
-use crate::provider::Charge;
-use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
+use crate::effects::Call;
+use crate::provider::{Charge, Key};
+use shop_kit_postgres::{Pool, StoreError, Time, Transaction, traceparent};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use std::time::Duration;
@@ -78,14 +79,14 @@ pub async fn retry(
     transaction.execute(update).await.map(drop)
 }
 
-/// Refunds whose call is due, with what to ask for. For the time of `lease` nobody else takes them.
-pub async fn take_due(pool: &Pool, lease: Duration, limit: i64) -> Result<Vec<(Uuid, Charge)>, StoreError> {
+/// The calls of refunds that are due. For the time of `lease` nobody else takes them.
+pub async fn take_due(pool: &Pool, lease: Duration, limit: i64) -> Result<Vec<Call>, StoreError> {
     let update = sqlx::query(
         "update payment_refunds as refund set due_at = now() + $1 * interval '1 second' from payments as payment \
          where payment.id = refund.payment_id and refund.id = any(array(select id from payment_refunds \
          where state = 'pending' and due_at <= now() order by due_at limit $2 for update skip locked)) \
          returning refund.id, refund.payment_id, refund.amount_minor, payment.order_id, payment.token, \
-         payment.currency, payment.synthetic",
+         payment.currency, payment.synthetic, payment.traceparent",
     );
     let read = |row: &PgRow| {
         let charge = Charge {
@@ -96,7 +97,12 @@ pub async fn take_due(pool: &Pool, lease: Duration, limit: i64) -> Result<Vec<(U
             currency: row.try_get("currency")?,
             synthetic: row.try_get("synthetic")?,
         };
-        Ok((row.try_get("id")?, charge))
+        let key = Key::Refund {
+            payment: charge.payment_id,
+            refund: row.try_get("id")?,
+        };
+        let cause = traceparent(row)?;
+        Ok(Call { key, charge, cause })
     };
     pool.fetch_all(update.bind(lease.as_secs_f64()).bind(limit), read).await
 }

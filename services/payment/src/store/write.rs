@@ -2,17 +2,20 @@
 
 use crate::store::payment::Payment;
 use shop_kit_postgres::{StoreError, Transaction};
+use shop_kit_telemetry::trace::SpanContext;
+use uuid::Uuid;
 
 /// Adds payments whose orders have none. Returns fewer than there are when another transaction was first.
 pub async fn insert(transaction: &mut Transaction, payments: &[&Payment]) -> Result<u64, StoreError> {
     let insert = sqlx::query(
         "insert into payments (id, order_id, user_id, state, claimed, cancelled, amount_minor, currency, token, lines, \
-         synthetic, due_at) \
+         synthetic, traceparent, due_at) \
          select id, order_id, user_id, state, claimed, cancelled, amount_minor, currency, token, lines, synthetic, \
-         now() + retry_after * interval '1 second' \
+         traceparent, now() + retry_after * interval '1 second' \
          from unnest($1::uuid[], $2::uuid[], $3::uuid[], $4::text[], $5::boolean[], $6::boolean[], $7::bigint[], \
-         $8::text[], $9::text[], $10::text[], $11::boolean[], $12::double precision[]) as payment (id, order_id, user_id, \
-         state, claimed, cancelled, amount_minor, currency, token, lines, synthetic, retry_after) \
+         $8::text[], $9::text[], $10::text[], $11::boolean[], $12::double precision[], $13::text[]) \
+         as payment (id, order_id, user_id, state, claimed, cancelled, amount_minor, currency, token, lines, synthetic, \
+         retry_after, traceparent) \
          on conflict (order_id) do nothing",
     );
     let insert = insert
@@ -27,7 +30,8 @@ pub async fn insert(transaction: &mut Transaction, payments: &[&Payment]) -> Res
         .bind(column(payments, |payment| payment.token.as_str()))
         .bind(column(payments, lines))
         .bind(column(payments, |payment| payment.synthetic))
-        .bind(column(payments, |payment| payment.retry_after.as_secs_f64()));
+        .bind(column(payments, |payment| payment.retry_after.as_secs_f64()))
+        .bind(column(payments, |payment| payment.cause.map(|span| span.to_string())));
     transaction.execute(insert).await
 }
 
@@ -35,10 +39,11 @@ pub async fn insert(transaction: &mut Transaction, payments: &[&Payment]) -> Res
 pub async fn update(transaction: &mut Transaction, payments: &[&Payment]) -> Result<(), StoreError> {
     let update = sqlx::query(
         "update payments set state = new.state, claimed = new.claimed, cancelled = new.cancelled, reason = new.reason, \
-         refunded_minor = new.refunded_minor, attempts = new.attempts, \
+         refunded_minor = new.refunded_minor, attempts = new.attempts, traceparent = new.traceparent, \
          due_at = now() + new.retry_after * interval '1 second' \
          from unnest($1::uuid[], $2::text[], $3::boolean[], $4::boolean[], $5::text[], $6::bigint[], $7::integer[], \
-         $8::double precision[]) as new (id, state, claimed, cancelled, reason, refunded_minor, attempts, retry_after) \
+         $8::double precision[], $9::text[]) \
+         as new (id, state, claimed, cancelled, reason, refunded_minor, attempts, retry_after, traceparent) \
          where payments.id = new.id",
     );
     let update = update
@@ -49,7 +54,8 @@ pub async fn update(transaction: &mut Transaction, payments: &[&Payment]) -> Res
         .bind(column(payments, |payment| payment.reason.as_deref()))
         .bind(column(payments, |payment| payment.refunded_minor))
         .bind(column(payments, |payment| payment.attempts))
-        .bind(column(payments, |payment| payment.retry_after.as_secs_f64()));
+        .bind(column(payments, |payment| payment.retry_after.as_secs_f64()))
+        .bind(column(payments, |payment| payment.cause.map(|span| span.to_string())));
     transaction.execute(update).await.map(drop)
 }
 
@@ -58,6 +64,17 @@ pub async fn complete(transaction: &mut Transaction, payment: &Payment) -> Resul
     let update = "update payments set amount_minor = $2, currency = $3, token = $4, lines = $5 where id = $1";
     let update = sqlx::query(update).bind(payment.id).bind(payment.amount_minor);
     let update = update.bind(&payment.currency).bind(&payment.token).bind(lines(payment));
+    transaction.execute(update).await.map(drop)
+}
+
+/// For a call that is due although the payment's state stays as it is.
+pub async fn set_cause(
+    transaction: &mut Transaction,
+    payment: Uuid,
+    cause: Option<SpanContext>,
+) -> Result<(), StoreError> {
+    let update = sqlx::query("update payments set traceparent = $2 where id = $1");
+    let update = update.bind(payment).bind(cause.map(|span| span.to_string()));
     transaction.execute(update).await.map(drop)
 }
 

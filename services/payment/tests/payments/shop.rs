@@ -21,6 +21,7 @@ use shop_payment::job::answers::RetrySettings;
 use shop_payment::job::calls::{CallSettings, Calls};
 use shop_payment::job::events::{PaymentHandler, PaymentInput, apply};
 use shop_payment::job::retry::retry_due;
+use shop_payment::metrics::PaymentMetrics;
 use shop_payment::provider::{Provider, TestProvider, TestSettings, deliver_webhooks};
 use shop_payment::router::{AppState, router};
 use shop_payment::{MIGRATIONS_TABLE, migrator};
@@ -73,6 +74,7 @@ impl Shop {
             payments: pool.clone(),
             verifier: Signer::from_seed(SEED).unwrap().verifier(),
             webhook_secret: Secret::new(WEBHOOK_SECRET),
+            metrics: PaymentMetrics::new(&Registry::new()).unwrap(),
         };
         let mut layer = HttpLayer::new("payment", Metrics::new("payment").unwrap());
         layer.deadline = TIMEOUT;
@@ -101,10 +103,13 @@ impl Shop {
         };
         tasks.spawn(answers.run(pool.clone(), calls.clone(), ended));
         tasks.spawn(retry_due(pool.clone(), calls.clone(), stop.clone()));
-        let (webhooks, stopped) = (pool.clone(), stop.clone());
+        let (webhooks, stopped, metrics) = (pool.clone(), stop.clone(), calls.metrics.clone());
         tasks.spawn(async move {
             let (secret, every) = (Secret::new(WEBHOOK_SECRET), Duration::from_millis(500));
-            run_periodically("webhooks", every, &stopped, || deliver_webhooks(&webhooks, &secret)).await;
+            run_periodically("webhooks", every, &stopped, || {
+                deliver_webhooks(&webhooks, &secret, &metrics)
+            })
+            .await;
         });
         Worker {
             handler: PaymentHandler { pool, calls },

@@ -8,6 +8,7 @@ use redis::cluster_async::ClusterConnection;
 use redis::{
     AsyncConnectionConfig, ConnectionAddr, ConnectionInfo, IntoConnectionInfo, RedisConnectionInfo, RedisError,
 };
+use shop_kit_telemetry::trace::Span;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 use tokio::sync::Notify;
@@ -118,11 +119,13 @@ impl RedisCache {
 
     async fn run<T: redis::FromRedisValue>(&self, command: &redis::Cmd) -> Result<T, Down> {
         let mut connection = self.connection().ok_or(Down)?;
+        let mut span = Span::client(operation(command)).with("db.system.name", "redis");
         let why = match tokio::time::timeout(self.inner.timeout, connection.query(command)).await {
             Ok(Ok(value)) => return Ok(value),
             Ok(Err(error)) => error.to_string(),
             Err(_) => format!("no answer within {} ms", self.inner.timeout.as_millis()),
         };
+        span.fail("unavailable", &why);
         if self.replace(None).is_some() {
             tracing::warn!("redis is not used until it answers again: {why}");
             self.inner.lost.notify_one();
@@ -204,4 +207,12 @@ async fn connect(settings: &RedisSettings, timeout: Duration) -> Result<Connecti
         .get_multiplexed_async_connection_with_config(&config)
         .await
         .map(Connection::Single)
+}
+
+/// Such as `GET`.
+fn operation(command: &redis::Cmd) -> &str {
+    match command.args_iter().next() {
+        Some(redis::Arg::Simple(name)) => str::from_utf8(name).unwrap_or_default(),
+        _ => "redis",
+    }
 }

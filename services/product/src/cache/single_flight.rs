@@ -3,6 +3,7 @@
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use shop_kit_postgres::StoreError;
+use shop_kit_telemetry::Scope;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -61,6 +62,7 @@ impl<V: Clone + Send + Sync + 'static> SingleFlight<V> {
         load: impl Future<Output = Result<V, StoreError>> + Send + 'static,
     ) -> Load<V> {
         let loads = self.0.clone();
+        let load = Scope::current().run(load);
         let task = tokio::spawn(async move {
             let _remove = RemoveOnDrop { loads, key, number };
             load.await

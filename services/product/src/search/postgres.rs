@@ -9,12 +9,12 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use shop_contract::api::product::{CatalogProduct, Facets};
 use shop_kit_postgres::{Pool, Reads, StoreError};
+use shop_kit_telemetry::Scope;
 use sqlx::postgres::PgRow;
 use sqlx::{Postgres, QueryBuilder, Row};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tracing::Instrument;
 
 /// After which the server ends a search: sooner than other statements, because anybody may search for anything.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(3);
@@ -49,7 +49,7 @@ impl PostgresSearch {
             drop(permit);
             answer
         };
-        let answer = tokio::spawn(search.in_current_span()).await;
+        let answer = tokio::spawn(Scope::current().run(search)).await;
         answer.unwrap_or_else(|error| {
             Err(StoreError::Failed {
                 tier: TIER.into(),

@@ -4,6 +4,7 @@
 use crate::check::{Finding, Limits, Sums, check_order, check_outbox, check_stock, order_object, product_object};
 use crate::facts::OrderFacts;
 use crate::invariant::Invariant;
+use crate::metrics::ReconciliationMetrics;
 use crate::read::Sources;
 use crate::repair::{RepairEvent, repair_for, send};
 use crate::store::{audit, finding};
@@ -41,6 +42,7 @@ pub async fn reconcile_orders(
     sources: &Sources,
     ids: &[Uuid],
     limits: &Limits,
+    metrics: &ReconciliationMetrics,
 ) -> Result<(CheckedOrders, usize), StoreError> {
     let checked = check_orders(sources, ids, limits).await?;
     let (findings, facts) = (&checked.findings, &checked.facts);
@@ -64,6 +66,7 @@ pub async fn reconcile_orders(
             && repair(sources, finding, facts).await?
         {
             repaired.insert(&finding.object);
+            metrics.repaired(finding.invariant);
         }
     }
     let repaired = repaired.len();
@@ -100,7 +103,7 @@ pub async fn record(pool: &Pool, objects: &[String], findings: &[Finding]) -> Re
     } in findings
     {
         if opened.iter().any(|(of, at)| of == invariant && at == object) {
-            tracing::warn!(%invariant, object, "violated: {detail}");
+            tracing::warn!(%invariant, object, order_id = object.strip_prefix("order/"), "violated: {detail}");
         }
     }
     resolved.iter().for_each(|object| tracing::info!(object, "resolved"));
@@ -117,7 +120,7 @@ async fn repair(sources: &Sources, finding: &Finding, facts: &OrderFacts) -> Res
     if !finding::take_repair(&sources.payments, finding).await? {
         return Ok(false);
     }
-    tracing::warn!(invariant = %finding.invariant, object = finding.object, kind, "repairing");
+    tracing::warn!(invariant = %finding.invariant, order_id = %facts.id, object = finding.object, kind, "repairing");
     let entry = audit::NewEntry {
         invariant: finding.invariant,
         object: finding.object.clone(),

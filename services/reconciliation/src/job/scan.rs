@@ -5,6 +5,7 @@
 use super::reconcile::{reconcile_orders, reconcile_outboxes, reconcile_products, record};
 use crate::check::{Finding, Limits, Sums, check_money, currency_object};
 use crate::invariant::Invariant;
+use crate::metrics::ReconciliationMetrics;
 use crate::read::Sources;
 use crate::store::{cursor, finding, total};
 use shop_kit_postgres::{StoreError, purge};
@@ -30,14 +31,19 @@ const ORDER_INVARIANTS: [Invariant; 7] = [
 ];
 
 /// Every part is tried, whatever became of the others; returns the first error.
-pub async fn run_round(sources: &Sources, limits: &Limits, now_seconds: i64) -> Result<(), StoreError> {
+pub async fn run_round(
+    sources: &Sources,
+    limits: &Limits,
+    metrics: &ReconciliationMetrics,
+    now_seconds: i64,
+) -> Result<(), StoreError> {
     let settled = settled_before(now_seconds, limits);
     let old = "resolved_at < now() - interval '7 days'";
     let results = [
         reconcile_outboxes(sources, limits).await,
-        late_and_open(sources, limits).await,
-        recent_orders(sources, limits, settled).await,
-        all_orders(sources, limits, settled).await,
+        late_and_open(sources, limits, metrics).await,
+        recent_orders(sources, limits, metrics, settled).await,
+        all_orders(sources, limits, metrics, settled).await,
         all_products(sources).await,
         purge(&sources.payments, "reconciliation_findings", old).await.map(drop),
     ];
@@ -50,14 +56,14 @@ pub fn settled_before(now_seconds: i64, limits: &Limits) -> Uuid {
     Uuid::from_u128(millis << 80)
 }
 
-async fn late_and_open(sources: &Sources, limits: &Limits) -> Result<(), StoreError> {
+async fn late_and_open(sources: &Sources, limits: &Limits, metrics: &ReconciliationMetrics) -> Result<(), StoreError> {
     let mut orders = sources
         .late_orders(limits.order_seconds, limits.reservation_seconds)
         .await;
     orders.extend(finding::open_ids(&sources.payments, "order", OPEN).await?);
     orders.sort_unstable();
     orders.dedup();
-    reconcile_orders(sources, &orders, limits).await?;
+    reconcile_orders(sources, &orders, limits, metrics).await?;
     let products = finding::open_ids(&sources.payments, "product", OPEN).await?;
     if !products.is_empty() {
         reconcile_products(sources, &products).await?;
@@ -65,11 +71,16 @@ async fn late_and_open(sources: &Sources, limits: &Limits) -> Result<(), StoreEr
     Ok(())
 }
 
-async fn recent_orders(sources: &Sources, limits: &Limits, settled: Uuid) -> Result<(), StoreError> {
+async fn recent_orders(
+    sources: &Sources,
+    limits: &Limits,
+    metrics: &ReconciliationMetrics,
+    settled: Uuid,
+) -> Result<(), StoreError> {
     let mut position = cursor::read(&sources.payments, cursor::RECENT_ORDERS).await?.position;
     for _ in 0..RECENT_WINDOWS {
         let window = sources.window(position, settled).await?;
-        let (checked, _) = reconcile_orders(sources, &window.ids, limits).await?;
+        let (checked, _) = reconcile_orders(sources, &window.ids, limits, metrics).await?;
         if checked.unknown > 0 {
             return Ok(());
         }
@@ -83,7 +94,12 @@ async fn recent_orders(sources: &Sources, limits: &Limits, settled: Uuid) -> Res
 }
 
 /// Between two scans the position is the largest id.
-async fn all_orders(sources: &Sources, limits: &Limits, settled: Uuid) -> Result<(), StoreError> {
+async fn all_orders(
+    sources: &Sources,
+    limits: &Limits,
+    metrics: &ReconciliationMetrics,
+    settled: Uuid,
+) -> Result<(), StoreError> {
     let pool = &sources.payments;
     let cursor = cursor::read(pool, cursor::ALL_ORDERS).await?;
     if cursor.position == Uuid::max() {
@@ -93,7 +109,7 @@ async fn all_orders(sources: &Sources, limits: &Limits, settled: Uuid) -> Result
         return cursor::write(pool, cursor::ALL_ORDERS, Uuid::nil(), &Sums::default()).await;
     }
     let window = sources.window(cursor.position, settled).await?;
-    let (checked, _) = reconcile_orders(sources, &window.ids, limits).await?;
+    let (checked, _) = reconcile_orders(sources, &window.ids, limits, metrics).await?;
     if checked.unknown > 0 {
         return Ok(());
     }

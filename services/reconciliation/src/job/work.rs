@@ -1,13 +1,11 @@
-//! The worker: a round every few seconds by the instance that holds the lease. Every instance has the same metrics, because
-//! they are read from the tables.
+//! The worker: a round every few seconds by the instance that holds the lease.
 
 use super::scan::run_round;
 use crate::check::Limits;
-use crate::invariant::Invariant;
+use crate::metrics::ReconciliationMetrics;
 use crate::read::Sources;
-use crate::store::{finding, lease};
-use prometheus::{IntGaugeVec, Opts, Registry};
-use shop_kit_postgres::{StoreError, Time};
+use crate::store::lease;
+use shop_kit_postgres::Time;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
@@ -16,40 +14,6 @@ const EVERY: Duration = Duration::from_secs(5);
 const MAX_ROUND: Duration = Duration::from_secs(50);
 /// Longer than a round may take.
 const LEASE_SECONDS: f64 = 60.0;
-
-#[derive(Clone)]
-pub struct ReconciliationMetrics {
-    violations: IntGaugeVec,
-    checked: IntGaugeVec,
-}
-
-impl ReconciliationMetrics {
-    pub fn new(registry: &Registry) -> prometheus::Result<Self> {
-        let gauge = |name: &str, help: &str| IntGaugeVec::new(Opts::new(name, help), &["invariant"]);
-        let violations = gauge("shop_reconciliation_violations", "Findings that last, by invariant")?;
-        let checked = gauge(
-            "shop_reconciliation_checked_timestamp_seconds",
-            "When the invariant was last checked",
-        )?;
-        registry.register(Box::new(violations.clone()))?;
-        registry.register(Box::new(checked.clone()))?;
-        for invariant in Invariant::ALL {
-            violations.with_label_values(&[&invariant.to_string()]).set(0);
-        }
-        Ok(Self { violations, checked })
-    }
-
-    async fn update(&self, sources: &Sources) -> Result<(), StoreError> {
-        for (invariant, violations, checked) in finding::states(&sources.payments).await? {
-            let invariant = invariant.to_string();
-            self.violations.with_label_values(&[&invariant]).set(violations);
-            if let Some(Time(checked)) = checked {
-                self.checked.with_label_values(&[&invariant]).set(checked.as_second());
-            }
-        }
-        Ok(())
-    }
-}
 
 pub async fn work(sources: Sources, metrics: ReconciliationMetrics, stop: CancellationToken) {
     let holder = Uuid::now_v7();
@@ -62,7 +26,7 @@ pub async fn work(sources: Sources, metrics: ReconciliationMetrics, stop: Cancel
         }
         let round = async {
             if lease::acquire(&sources.payments, holder, LEASE_SECONDS).await? {
-                run_round(&sources, &Limits::default(), Time::now().0.as_second()).await?;
+                run_round(&sources, &Limits::default(), &metrics, Time::now().0.as_second()).await?;
             }
             metrics.update(&sources).await
         };

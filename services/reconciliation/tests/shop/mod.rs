@@ -1,10 +1,12 @@
 //! A shop's four databases with the services' own tables, and rows as the services would write them.
 #![allow(dead_code)] // Each test file uses its own part.
 
+use prometheus::Registry;
 use serde_json::json;
 use shop_contract::api::PricedLine;
 use shop_kit_postgres::{Pool, ShardedPool};
 use shop_kit_testshards::{OneDatabase, TwoShards};
+use shop_reconciliation::metrics::ReconciliationMetrics;
 use shop_reconciliation::read::Sources;
 use sqlx::AssertSqlSafe;
 use sqlx::migrate::Migrator;
@@ -33,6 +35,11 @@ fn inventory() -> Migrator {
 
 fn payment() -> Migrator {
     sqlx::migrate!("../payment/migrations")
+}
+
+/// That nobody looks at.
+pub fn metrics() -> ReconciliationMetrics {
+    ReconciliationMetrics::new(&Registry::new()).unwrap()
 }
 
 pub struct Shop {

@@ -49,6 +49,9 @@ pub fn environment(servers: &Servers, folder: &Path) -> Vec<(&'static str, Strin
     let file = folder.join(FILE);
     std::fs::write(&file, serde_json::to_vec(&map).expect("a map is JSON")).expect("the map is written");
     let mut pairs = vec![
+        (env::SHOP, "tea".into()),
+        (env::POD, "tea-all-in-one-0".into()),
+        (env::LISTEN, servers.own.clone()),
         (env::SHARD_MAP, file.display().to_string()),
         (env::REDIS_ADDRESSES, servers.redis.clone()),
         (env::REDIS_MODE, "single".into()),

@@ -1,6 +1,11 @@
 //! The one process, with all services in it.
 
+mod collector;
 mod environment;
 mod fits;
+mod mail;
+mod process;
+mod secrets;
 mod sells;
 mod shop;
+mod traces;

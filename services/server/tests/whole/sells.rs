@@ -32,7 +32,20 @@ async fn orders_are_confirmed_declined_cancelled_and_sold_again() -> Result<()> 
     is_paid(&customer, sold.id, PaymentStatus::Refunded).await?;
     is_for_sale(&customer, product).await?;
     let again = customer.buy(product, FLAKY).await?;
-    is_confirmed(&customer, again.id).await
+    is_confirmed(&customer, again.id).await?;
+
+    for (name, label, value) in [
+        ("shop_revenue_minor_total", "EUR", 2500),
+        ("shop_refunds_minor_total", "EUR", 1250),
+        ("shop_orders_total", "placed", 3),
+        ("shop_orders_total", "confirmed", 2),
+        ("shop_orders_total", "cancelled", 2),
+        ("shop_payments_total", "declined", 1),
+        ("shop_reservations_total", "out_of_stock", 1),
+    ] {
+        shop.counts(name, label, value).await?;
+    }
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -46,10 +59,17 @@ async fn the_synthetic_order_goes_the_whole_way_whatever_merchants_do() -> Resul
     let (_, customer) = operator.new_customer().await?;
     let order = customer.buy(SYNTHETIC_PRODUCT, PAYS).await?;
     is_confirmed(&customer, order.id).await?;
-    is_paid(&customer, order.id, PaymentStatus::Captured).await
+    is_paid(&customer, order.id, PaymentStatus::Captured).await?;
+
+    // It is no business, and counters exist before there is any.
+    assert_eq!(shop.process.metric("shop_revenue_minor_total", "").await?, None);
+    for name in ["orders", "payments", "reservations", "mails", "reconciliation_repairs"] {
+        shop.counts(&format!("shop_{name}_total"), "", 0).await?;
+    }
+    shop.counts("shop_payment_calls_total", "refund", 0).await
 }
 
-async fn is_confirmed(customer: &Client, order: Uuid) -> Result<()> {
+pub async fn is_confirmed(customer: &Client, order: Uuid) -> Result<()> {
     let order = customer.wait_for_order(order, TIMEOUT).await?;
     assert_eq!(order.status, OrderStatus::Confirmed, "{order:?}");
     Ok(())

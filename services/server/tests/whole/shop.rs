@@ -1,39 +1,46 @@
-//! A whole shop in this test's process, on real servers of its own: migrated, serving on a loopback port, working.
+//! A whole shop in one process, on real servers of its own: migrated, serving on a loopback port, working.
 
 use crate::environment::{DATABASE_PASSWORD, Servers, environment, token_seed};
+use crate::mail::MailServer;
+use crate::process::{Process, free_address};
 use anyhow::{Context, Result, ensure};
 use shop_client::Client;
 use shop_contract::api::Role;
 use shop_contract::api::product::NewProduct;
-use shop_contract::database;
 use shop_contract::shard_map::Address;
-use shop_kit_config::Env;
-use shop_kit_http::HttpLayer;
-use shop_kit_telemetry::Metrics;
+use shop_contract::{database, env};
+use shop_kit_telemetry::trace::SpanContext;
 use shop_kit_testbed::{Postgres, Redis};
 use shop_kit_testbroker::TestBroker;
 use shop_kit_testshards::TIMEOUT;
 use shop_kit_token::{Claims, Signer};
-use shop_server::all::{Apis, Schemas, Workers};
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
-use tokio::net::TcpListener;
-use tokio_util::sync::{CancellationToken, DropGuard};
 use uuid::Uuid;
 
 pub struct Shop {
     /// Of nobody in particular.
     pub api: Client,
-    /// What it runs on, for as long as it runs.
-    _servers: (Postgres, TestBroker, TempDir),
-    _stop: DropGuard,
+    pub url: String,
+    pub process: Process,
+    pub broker: TestBroker,
+    /// The passwords and keys in its environment.
+    pub secrets: Vec<String>,
+    postgres: Postgres,
+    /// What else it needs for as long as it runs.
+    _rest: (MailServer, TempDir),
 }
 
 impl Shop {
+    /// Without tracing.
     pub async fn open() -> Result<Self> {
+        Self::exporting_to("").await
+    }
+
+    pub async fn exporting_to(collector: &str) -> Result<Self> {
         let (postgres, broker, redis) = (
             Postgres::start().await?,
             TestBroker::start().await,
@@ -42,8 +49,7 @@ impl Shop {
         for name in database::ALL {
             make_database(&postgres, name).await?;
         }
-        let listener = TcpListener::bind("127.0.0.1:0").await?;
-        let own = listener.local_addr()?.to_string();
+        let own = free_address()?.to_string();
         let at = &broker.broker.addresses[0];
         let servers = Servers {
             postgres: Address {
@@ -57,16 +63,46 @@ impl Shop {
             vhost: broker.broker.vhost.clone(),
             own: own.clone(),
         };
-        let folder = tempfile::tempdir()?;
-        let env = Env::of(environment(&servers, folder.path()));
-        let stop = CancellationToken::new();
-        start(&env, listener, &stop).await?;
-        let http = reqwest::Client::builder().no_proxy().timeout(TIMEOUT).build()?;
+        let (folder, mail) = (tempfile::tempdir()?, MailServer::start().await?);
+        let mut environment = environment(&servers, folder.path());
+        environment.extend(mail.environment());
+        let settings = [
+            (env::OTLP_ENDPOINT, collector),
+            (env::LOG, "trace"),
+            ("WEBHOOKS_PRIVATE", "allow"),
+        ];
+        environment.extend(settings.map(|(name, value)| (name, value.to_owned())));
+        let (http, url) = (
+            reqwest::Client::builder().no_proxy().timeout(TIMEOUT),
+            format!("http://{own}"),
+        );
         Ok(Self {
-            api: Client::new(http, &format!("http://{own}")),
-            _servers: (postgres, broker, folder),
-            _stop: stop.drop_guard(),
+            api: Client::new(http.build()?, &url),
+            url,
+            secrets: secrets(&environment),
+            process: Process::start(environment, folder.path()).await?,
+            broker,
+            postgres,
+            _rest: (mail, folder),
         })
+    }
+
+    pub async fn execute(&self, database: &str, statement: &'static str) -> Result<()> {
+        let mut connection = PgConnection::connect(&self.postgres.url(database)).await?;
+        sqlx::query(statement).execute(&mut connection).await?;
+        Ok(connection.close().await?)
+    }
+
+    /// Waits until a counter has this value.
+    pub async fn counts(&self, name: &str, label: &str, value: u64) -> Result<()> {
+        let counted = until(
+            async || self.process.metric(name, label).await,
+            |seen| *seen >= Some(value),
+        )
+        .await;
+        let counted = counted.with_context(|| format!("{name} {label}"))?;
+        assert_eq!(counted, Some(value), "{name} {label}");
+        Ok(())
     }
 
     /// A new product with so many in stock.
@@ -95,13 +131,13 @@ impl Shop {
 }
 
 /// Asks until the answer is the one wanted.
-pub async fn until<T: Debug>(
-    ask: impl AsyncFn() -> Result<T, shop_client::Error>,
+pub async fn until<T: Debug, E: Into<anyhow::Error>>(
+    ask: impl AsyncFn() -> Result<T, E>,
     wanted: impl Fn(&T) -> bool,
 ) -> Result<T> {
     let deadline = Instant::now() + TIMEOUT;
     loop {
-        let seen = ask().await?;
+        let seen = ask().await.map_err(Into::into)?;
         if wanted(&seen) {
             return Ok(seen);
         }
@@ -110,20 +146,20 @@ pub async fn until<T: Debug>(
     }
 }
 
-async fn start(env: &Env, listener: TcpListener, stop: &CancellationToken) -> Result<()> {
-    let metrics = Metrics::new("all")?;
-    let schemas = Schemas::read(env).context("settings")?;
-    schemas.migrate(tokio::time::Instant::now() + TIMEOUT).await?;
-    let (apis, workers) = (
-        Apis::read(env).context("settings")?,
-        Workers::read(env).context("settings")?,
-    );
-    let router = apis.start(metrics.registry(), stop).await?;
-    let router = HttpLayer::new("all", metrics.clone()).wrap(router);
-    tokio::spawn(async move { axum::serve(listener, router).await });
-    let stop = stop.clone();
-    tokio::spawn(async move { workers.run(metrics.registry(), &stop).await });
-    Ok(())
+/// The client within a new trace, as behind the gateway.
+pub fn traced(client: &Client, sampled: bool) -> (Client, SpanContext) {
+    let root = SpanContext::root(sampled);
+    (client.with_traceparent(&root.to_string()), root)
+}
+
+fn secrets(environment: &[(&str, String)]) -> Vec<String> {
+    let is_secret = |name: &str| {
+        ["PASSWORD", "SECRET", "SEED", "KEY"]
+            .iter()
+            .any(|end| name.ends_with(end))
+    };
+    let secrets = environment.iter().filter(|(name, _)| is_secret(name));
+    secrets.map(|(_, value)| value.clone()).collect()
 }
 
 async fn make_database(server: &Postgres, name: &str) -> Result<()> {

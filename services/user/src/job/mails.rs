@@ -7,6 +7,7 @@ use crate::store::mail::{NewMail, add};
 use shop_contract::event::{EMAIL_WORK, OrderEvent, PAYMENT_REFUNDED, PaymentEvent, USER_REGISTERED, UserRegistered};
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
 use shop_kit_postgres::{Pool, ShardedPool};
+use shop_kit_telemetry::Scope;
 use std::sync::Arc;
 use tokio::sync::Notify;
 use uuid::Uuid;
@@ -87,5 +88,6 @@ fn mail(message: &Message) -> Result<Option<NewMail>, HandleError> {
         kind: message.kind.clone(),
         user_id,
         data,
+        cause: Scope::current().span_of_event(message.id),
     }))
 }

@@ -8,6 +8,7 @@ use serde_json::json;
 use shop_contract::event::{NOTIFICATION_WORK, OrderEvent};
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
 use shop_kit_postgres::{Pool, ShardedPool};
+use shop_kit_telemetry::Scope;
 use std::sync::Arc;
 use tokio::sync::Notify;
 use uuid::Uuid;
@@ -53,6 +54,7 @@ async fn add(pool: &Pool, events: &[(&Message, OrderEvent)]) -> Result<u64, Hand
         user_id: event.user_id,
         kind: message.kind.clone(),
         body: body(&message.kind, event),
+        cause: Scope::current().span_of_event(message.id),
     });
     let added = webhook::add(&mut transaction, &deliveries.collect::<Vec<_>>()).await?;
     transaction.commit().await?;

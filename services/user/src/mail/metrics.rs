@@ -1,6 +1,7 @@
 //! What became of mails.
 
-use prometheus::{IntCounterVec, Opts, Registry};
+use prometheus::{IntCounterVec, Registry};
+use shop_kit_telemetry::counters;
 
 #[derive(Clone)]
 pub struct MailMetrics(IntCounterVec);
@@ -8,9 +9,8 @@ pub struct MailMetrics(IntCounterVec);
 impl MailMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
         let help = "Mails by what became of them: sent, to be retried, refused for good, kept because there is no mail server, or too old when there was one again";
-        let mails = IntCounterVec::new(Opts::new("shop_mails_total", help), &["outcome"])?;
-        registry.register(Box::new(mails.clone()))?;
-        Ok(Self(mails))
+        let outcomes = ["sent", "retried", "failed", "unsent", "expired"];
+        counters(registry, "shop_mails_total", help, "outcome", outcomes).map(Self)
     }
 
     pub fn sent(&self) {

@@ -122,6 +122,8 @@ fn without_server(detail: String) -> Outcome {
 
 fn outcome(answer: Answer, mail: &Mail, metrics: &MailMetrics) -> Outcome {
     let (kind, object) = (&mail.kind, mail.object_id);
+    let trace_id = mail.cause.map(|span| span.trace_id());
+    let order_id = mail.data.order_id.map(String::from);
     match answer {
         Answer::Accepted => {
             metrics.sent();
@@ -129,7 +131,7 @@ fn outcome(answer: Answer, mail: &Mail, metrics: &MailMetrics) -> Outcome {
         }
         Answer::Deferred(detail) if mail.attempts < ATTEMPTS => {
             metrics.retried();
-            tracing::info!(kind, %object, attempts = mail.attempts, "mail deferred: {detail}");
+            tracing::info!(trace_id, order_id, kind, %object, attempts = mail.attempts, "mail deferred: {detail}");
             let doubled = RETRY.0.saturating_mul(1 << mail.attempts.clamp(0, 10));
             Outcome::Retry {
                 detail,
@@ -139,12 +141,12 @@ fn outcome(answer: Answer, mail: &Mail, metrics: &MailMetrics) -> Outcome {
         }
         Answer::Unavailable(detail) => {
             metrics.retried();
-            tracing::warn!(kind, %object, "mails wait, the server takes none: {detail}");
+            tracing::warn!(trace_id, order_id, kind, %object, "mails wait, the server takes none: {detail}");
             without_server(detail)
         }
         Answer::Deferred(detail) | Answer::Refused(detail) => {
             metrics.failed();
-            tracing::warn!(kind, %object, "mail refused for good: {detail}");
+            tracing::warn!(trace_id, order_id, kind, %object, "mail refused for good: {detail}");
             Outcome::Failed { detail }
         }
     }

@@ -9,6 +9,7 @@ use lettre::transport::smtp::PoolConfig;
 use lettre::transport::smtp::authentication::Credentials;
 use lettre::transport::smtp::client::{Tls as Protection, TlsParameters};
 use lettre::{AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
+use shop_kit_telemetry::trace::{Span, SpanKind};
 use std::time::Duration;
 
 /// One mail, connecting included.
@@ -25,8 +26,6 @@ pub struct Smtp {
     transport: AsyncSmtpTransport<Tokio1Executor>,
     from: Mailbox,
     shop: String,
-    /// For the message when the server refuses the log-in.
-    user: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,11 +64,25 @@ impl Smtp {
             transport: builder.build(),
             from: server.from.clone(),
             shop: shop.to_owned(),
-            user: server.login.as_ref().map(|(user, _)| user.clone()),
         })
     }
 
     pub(super) async fn send(&self, mail: &Mail) -> Answer {
+        let mut span = Span::start(SpanKind::Client, mail.cause, "send mail")
+            .order(mail.data.order_id)
+            .with("peer.service", "mail-server")
+            .with("mail.kind", &mail.kind);
+        let answer = self.hand_over(mail).await;
+        match &answer {
+            Answer::Accepted => {}
+            Answer::Refused(detail) => span.fail("refused", detail),
+            Answer::Deferred(detail) => span.fail("deferred", detail),
+            Answer::Unavailable(detail) => span.fail("unavailable", detail),
+        }
+        answer
+    }
+
+    async fn hand_over(&self, mail: &Mail) -> Answer {
         let message = match message(&self.shop, &self.from, mail) {
             Ok(message) => message,
             Err(detail) => return Answer::Refused(detail),
@@ -88,11 +101,8 @@ impl Smtp {
             None => error.to_string(),
         };
         if LOGIN_REFUSED.contains(&code.as_str()) {
-            let user = self
-                .user
-                .as_deref()
-                .map_or("nobody".to_owned(), |user| format!("user `{user}`"));
-            Answer::Unavailable(format!("it does not let {user} in, look at the Secret: {detail}"))
+            // The user is not named: with some providers it is an API token.
+            Answer::Unavailable(format!("it does not let the shop in, look at the Secret: {detail}"))
         } else if error.is_permanent() && REFUSED.contains(&code.as_str()) {
             Answer::Refused(detail)
         } else if error.is_transient() && code != "421" {

@@ -2,7 +2,8 @@
 //! one at a time; only the holder of the claim may record what became of it.
 
 use crate::mail::MailData;
-use shop_kit_postgres::{Pool, StoreError, Transaction, purge};
+use shop_kit_postgres::{Pool, StoreError, Transaction, purge, traceparent};
+use shop_kit_telemetry::trace::SpanContext;
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
@@ -17,6 +18,8 @@ pub struct NewMail {
     pub kind: String,
     pub user_id: Uuid,
     pub data: MailData,
+    /// The span that handled its event.
+    pub cause: Option<SpanContext>,
 }
 
 /// A claimed mail.
@@ -27,6 +30,8 @@ pub struct Mail {
     pub recipient: String,
     pub name: String,
     pub data: MailData,
+    /// The span that handled its event.
+    pub cause: Option<SpanContext>,
     /// This one included.
     pub attempts: i32,
     pub claim: Uuid,
@@ -51,11 +56,13 @@ pub enum Outcome {
 /// Adds mails to customers of this shard: one per fact, none for a customer who is unknown, deleted or a test. Without
 /// a mail server they are `unsent` from the start. Returns how many are new.
 pub async fn add(transaction: &mut Transaction, mails: &[NewMail], to_be_sent: bool) -> Result<u64, StoreError> {
+    let causes = mails.iter().map(|mail| mail.cause.map(|span| span.to_string()));
     let query = sqlx::query(
-        "insert into user_mails (object_id, kind, user_id, recipient, name, data, state, settled_at) \
-         select new.object_id, new.kind, new.user_id, users.email, users.name, new.data, \
+        "insert into user_mails (object_id, kind, user_id, recipient, name, data, traceparent, state, settled_at) \
+         select new.object_id, new.kind, new.user_id, users.email, users.name, new.data, new.traceparent, \
          case when $5 then 'waiting' else 'unsent' end, case when $5 then null else now() end \
-         from unnest($1::uuid[], $2::text[], $3::uuid[], $4::jsonb[]) as new (object_id, kind, user_id, data) \
+         from unnest($1::uuid[], $2::text[], $3::uuid[], $4::jsonb[], $6::text[]) \
+         as new (object_id, kind, user_id, data, traceparent) \
          join users on users.id = new.user_id where users.deleted_at is null and not users.synthetic \
          order by new.object_id, new.kind on conflict do nothing",
     )
@@ -63,7 +70,8 @@ pub async fn add(transaction: &mut Transaction, mails: &[NewMail], to_be_sent: b
     .bind(mails.iter().map(|mail| mail.kind.as_str()).collect::<Vec<_>>())
     .bind(mails.iter().map(|mail| mail.user_id).collect::<Vec<_>>())
     .bind(mails.iter().map(|mail| Json(&mail.data)).collect::<Vec<_>>())
-    .bind(to_be_sent);
+    .bind(to_be_sent)
+    .bind(causes.collect::<Vec<_>>());
     transaction.execute(query).await
 }
 
@@ -74,7 +82,7 @@ pub async fn claim(pool: &Pool, limit: i64, lease: Duration) -> Result<Vec<Mail>
         "update user_mails set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
          where (object_id, kind) in (select object_id, kind from user_mails \
          where state = 'waiting' and due_at <= now() order by due_at limit $3 for update skip locked) \
-         returning object_id, kind, recipient, name, data, attempts",
+         returning object_id, kind, recipient, name, data, attempts, traceparent",
     );
     let read = |row: &PgRow| {
         let Json(data) = row.try_get("data")?;
@@ -84,6 +92,7 @@ pub async fn claim(pool: &Pool, limit: i64, lease: Duration) -> Result<Vec<Mail>
             recipient: row.try_get("recipient")?,
             name: row.try_get("name")?,
             data,
+            cause: traceparent(row)?,
             attempts: row.try_get("attempts")?,
             claim,
         })

@@ -4,7 +4,8 @@
 
 use crate::store::time;
 use shop_contract::api::notification::Webhook;
-use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction, purge};
+use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction, purge, traceparent};
+use shop_kit_telemetry::trace::SpanContext;
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use std::time::Duration;
@@ -17,6 +18,8 @@ pub struct NewDelivery {
     pub user_id: Uuid,
     pub kind: String,
     pub body: String,
+    /// The span that handled its event.
+    pub cause: Option<SpanContext>,
 }
 
 /// A claimed delivery, with where it goes now.
@@ -24,6 +27,8 @@ pub struct NewDelivery {
 pub struct Delivery {
     pub event_id: Uuid,
     pub body: String,
+    /// The span that handled its event.
+    pub cause: Option<SpanContext>,
     pub url: String,
     pub secret: String,
     /// This one included.
@@ -74,16 +79,19 @@ pub async fn remove(shards: &ShardedPool, user: Uuid) -> Result<bool, StoreError
 
 /// Adds deliveries for those who have a webhook, due at once. Returns how many are new.
 pub async fn add(transaction: &mut Transaction, new: &[NewDelivery]) -> Result<u64, StoreError> {
+    let causes = new.iter().map(|one| one.cause.map(|span| span.to_string()));
     let query = sqlx::query(
-        "insert into user_webhook_deliveries (event_id, user_id, kind, body) \
-         select new.event_id, new.user_id, new.kind, new.body \
-         from unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[]) as new (event_id, user_id, kind, body) \
+        "insert into user_webhook_deliveries (event_id, user_id, kind, body, traceparent) \
+         select new.event_id, new.user_id, new.kind, new.body, new.traceparent \
+         from unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[], $5::text[]) \
+         as new (event_id, user_id, kind, body, traceparent) \
          join user_webhooks using (user_id) order by new.event_id on conflict do nothing",
     )
     .bind(new.iter().map(|one| one.event_id).collect::<Vec<_>>())
     .bind(new.iter().map(|one| one.user_id).collect::<Vec<_>>())
     .bind(new.iter().map(|one| one.kind.as_str()).collect::<Vec<_>>())
-    .bind(new.iter().map(|one| one.body.as_str()).collect::<Vec<_>>());
+    .bind(new.iter().map(|one| one.body.as_str()).collect::<Vec<_>>())
+    .bind(causes.collect::<Vec<_>>());
     transaction.execute(query).await
 }
 
@@ -104,12 +112,13 @@ pub async fn claim(pool: &Pool, customers: i64, lease: Duration) -> Result<Vec<D
          update user_webhook_deliveries as delivery \
          set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
          from oldest where delivery.event_id = oldest.event_id and state = 'waiting' and due_at <= now() \
-         returning delivery.event_id, body, url, secret, attempts",
+         returning delivery.event_id, body, url, secret, attempts, traceparent",
     );
     let read = |row: &PgRow| {
         Ok(Delivery {
             event_id: row.try_get("event_id")?,
             body: row.try_get("body")?,
+            cause: traceparent(row)?,
             url: row.try_get("url")?,
             secret: row.try_get("secret")?,
             attempts: row.try_get("attempts")?,

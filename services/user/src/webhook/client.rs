@@ -131,7 +131,7 @@ impl Service<Name> for PublicResolver {
             let found = tokio::net::lookup_host((name.as_str(), 0)).await?;
             let allowed: Vec<SocketAddr> = found.filter(|address| rules.may_reach(address.ip())).collect();
             if allowed.is_empty() {
-                return Err(format!("{} does not lead to a public address", name.as_str()).into());
+                return Err("its host does not lead to a public address".into());
             }
             Ok(allowed.into_iter())
         })

@@ -6,13 +6,16 @@
 
 use crate::store::webhook::{Delivery, Outcome, claim, settle};
 use crate::webhook::WebhookClient;
-use prometheus::{IntCounterVec, Opts, Registry};
+use prometheus::{IntCounterVec, Registry};
 use shop_kit_postgres::{Pool, ShardedPool};
+use shop_kit_telemetry::trace::{Span, SpanKind};
+use shop_kit_telemetry::{Scope, counters};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
 
 /// Calls under way at a time.
 const AT_ONCE: usize = 64;
@@ -45,9 +48,8 @@ pub struct WebhookMetrics(IntCounterVec);
 impl WebhookMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
         let help = "Calls of customers' webhooks by what became of them: delivered, failed, or given up";
-        let calls = IntCounterVec::new(Opts::new("shop_webhooks_total", help), &["outcome"])?;
-        registry.register(Box::new(calls.clone()))?;
-        Ok(Self(calls))
+        let outcomes = ["delivered", "failed", "given_up"];
+        counters(registry, "shop_webhooks_total", help, "outcome", outcomes).map(Self)
     }
 
     fn count(&self, outcome: &Outcome) {
@@ -88,7 +90,7 @@ impl WebhookSender {
             }
             match claim(&shard.pool, room as i64, LEASE).await {
                 Ok(due) => due.into_iter().for_each(|delivery| {
-                    calls.spawn(self.clone().deliver(shard.pool.clone(), delivery));
+                    calls.spawn(Scope::current().run(self.clone().deliver(shard.pool.clone(), delivery)));
                 }),
                 Err(error) => tracing::warn!("webhook deliveries wait: {error}"),
             }
@@ -96,13 +98,24 @@ impl WebhookSender {
     }
 
     async fn deliver(self, pool: Pool, delivery: Delivery) {
+        // Without the URL, which often holds a token.
+        let mut span = Span::start(SpanKind::Client, delivery.cause, "POST webhook").order(order_of(&delivery));
         let called = self.client.deliver(&delivery).await;
+        if let Err(why) = &called {
+            span.fail("undelivered", why);
+        }
+        span.end();
         let outcome = outcome(called, delivery.attempts);
         self.metrics.count(&outcome);
         if let Err(error) = settle(&pool, &delivery, &outcome).await {
             tracing::warn!("a webhook may be called twice: {error}");
         }
     }
+}
+
+fn order_of(delivery: &Delivery) -> Option<Uuid> {
+    let body: serde_json::Value = serde_json::from_str(&delivery.body).ok()?;
+    body["data"]["order_id"].as_str()?.parse().ok()
 }
 
 fn outcome(called: Result<(), String>, attempts: i32) -> Outcome {

@@ -58,7 +58,7 @@ async fn with_a_wrong_password_no_mail_is_lost_or_gives_up() {
             assert_eq!((setup.count(0, UNTRIED).await, mail.mails().len()), (40, 0), "{tls:?}");
         }
         let reported =
-            "select count(*) from user_mails where detail like '%does not let nobody in, look at the Secret%'";
+            "select count(*) from user_mails where detail like '%does not let the shop in, look at the Secret%'";
         assert!(setup.count(0, reported).await > 0, "{tls:?}");
         while send_due(&setup.pool(0), &mail.smtp(), &metrics()).await.unwrap() {}
         assert_eq!((setup.count(0, SENT).await, mail.mails().len()), (40, 40), "{tls:?}");
@@ -73,7 +73,7 @@ async fn a_refused_log_in_is_reported_with_the_name_but_not_the_password() {
         server.login = Some(("shop".to_owned(), Secret::new("battery")))
     });
     send_due(&setup.pool(0), &wrong, &metrics()).await.unwrap();
-    let reported = "select count(*) from user_mails where detail like '%does not let user `shop` in%535%' \
+    let reported = "select count(*) from user_mails where detail like '%does not let the shop in%535%' \
                 and detail not like '%battery%'";
     assert_eq!(setup.count(0, reported).await, 1);
 }

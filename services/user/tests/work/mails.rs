@@ -33,6 +33,7 @@ pub async fn keep(setup: &Setup, address: &str, count: usize) {
 async fn keep_as(setup: &Setup, address: &str, count: usize, to_be_sent: bool) {
     let user = setup.customer(0, address).await;
     let mails = (0..count).map(|_| NewMail {
+        cause: None,
         object_id: Uuid::now_v7(),
         kind: ORDER_SHIPPED.to_owned(),
         user_id: user,

@@ -24,7 +24,7 @@ password = folder / sys.argv[4] if len(sys.argv) > 4 else None
 class Keep:
     async def handle_RCPT(self, server, session, envelope, address, options):
         if address.startswith("refused@"):
-            return "550 5.1.1 no such mailbox"
+            return f"550 5.1.1 <{address}>: no such mailbox"
         if address.startswith("later@"):
             return "451 4.7.1 try again later"
         envelope.rcpt_tos.append(address)

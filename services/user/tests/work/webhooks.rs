@@ -30,6 +30,7 @@ impl Setup {
         let user = self.customer(0, email).await;
         assert!(webhook::set(&self.pools, user, url, SECRET).await.unwrap());
         let new = (0..deliveries).map(|_| NewDelivery {
+            cause: None,
             event_id: Uuid::now_v7(),
             user_id: user,
             kind: ORDER_SHIPPED.to_owned(),

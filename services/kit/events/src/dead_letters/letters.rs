@@ -9,6 +9,7 @@ use lapin::message::BasicGetMessage;
 use lapin::options::{BasicAckOptions, BasicGetOptions};
 use serde::Serialize;
 use shop_contract::event::{DELAYS, Queue};
+use shop_kit_telemetry::redact;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -27,6 +28,7 @@ pub struct DeadLetter {
     pub events: usize,
     /// RFC 3339; unknown when RabbitMQ itself gave it up.
     pub died_at: Option<String>,
+    /// Without payment tokens.
     pub payload: String,
 }
 
@@ -142,7 +144,7 @@ fn letter(queue: &Queue, message: &BasicGetMessage) -> DeadLetter {
         attempts: Retries::of(properties).attempts,
         events: count(properties),
         died_at: died_at.map(|time| time.to_string()),
-        payload: String::from_utf8_lossy(&message.data).into_owned(),
+        payload: redact(&String::from_utf8_lossy(&message.data)).into_owned(),
     }
 }
 

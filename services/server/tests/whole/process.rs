@@ -1,0 +1,101 @@
+//! The program `shop-server` with all services, as a child process that ends with the value.
+
+use crate::shop::until;
+use anyhow::{Context, Result, ensure};
+use serde_json::Value;
+use shop_contract::env;
+use shop_contract::probe::{METRICS, READY};
+use shop_kit_telemetry::OPEN_METRICS;
+use std::fs::File;
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::path::{Path, PathBuf};
+use tokio::process::{Child, Command};
+use uuid::Uuid;
+
+pub struct Process {
+    admin: SocketAddr,
+    /// Standard output and standard error.
+    output: PathBuf,
+    _child: Child,
+}
+
+impl Process {
+    /// Returns when it is ready.
+    pub async fn start(environment: Vec<(&str, String)>, folder: &Path) -> Result<Self> {
+        let (admin, output) = (free_address()?, folder.join("output"));
+        let file = File::create(&output)?;
+        let mut command = Command::new(env!("CARGO_BIN_EXE_shop-server"));
+        command.arg("serve").env_clear().envs(environment);
+        command.env(env::LISTEN_ADMIN, admin.to_string());
+        let _child = command
+            .stdout(file.try_clone()?)
+            .stderr(file)
+            .kill_on_drop(true)
+            .spawn()?;
+        let this = Self { admin, output, _child };
+        until(async || anyhow::Ok(this.get(READY).await), Result::is_ok).await??;
+        Ok(this)
+    }
+
+    /// As Prometheus gets them.
+    pub async fn metrics(&self) -> Result<String> {
+        self.get(METRICS).await
+    }
+
+    /// The sum of the series whose line holds `label`; `None` if there is none.
+    pub async fn metric(&self, name: &str, label: &str) -> Result<Option<u64>> {
+        let text = self.metrics().await?;
+        let lines = text
+            .lines()
+            .filter(|line| line.starts_with(name) && line.contains(label));
+        let values = lines.filter_map(|line| line.rsplit(' ').next()?.parse::<u64>().ok());
+        Ok(values.reduce(|sum, value| sum + value))
+    }
+
+    /// The log lines so far whose message holds `text`. Fails if any line is not as all must be.
+    pub fn logged(&self, text: &str) -> Result<Vec<Value>> {
+        let output = std::fs::read_to_string(&self.output)?;
+        let mut found = Vec::new();
+        for line in output.split_inclusive('\n').filter(|line| line.ends_with('\n')) {
+            let line: Value = serde_json::from_str(line).with_context(|| format!("not JSON: {line}"))?;
+            for field in ["timestamp", "level", "message", "shop", "service"] {
+                ensure!(line[field].is_string(), "no {field}: {line}");
+            }
+            if line["message"].as_str().is_some_and(|message| message.contains(text)) {
+                found.push(line);
+            }
+        }
+        Ok(found)
+    }
+
+    /// Waits for the first of them.
+    pub async fn log_line(&self, text: &str) -> Result<Value> {
+        let lines = until(async || self.logged(text), |lines| !lines.is_empty()).await;
+        Ok(lines.with_context(|| format!("`{text}` in the log"))?.remove(0))
+    }
+
+    async fn get(&self, path: &str) -> Result<String> {
+        let http = reqwest::Client::builder().no_proxy().build()?;
+        let request = http
+            .get(format!("http://{}{path}", self.admin))
+            .header("accept", OPEN_METRICS);
+        Ok(request.send().await?.error_for_status()?.text().await?)
+    }
+}
+
+/// Its log is shown when the test has failed.
+impl Drop for Process {
+    fn drop(&mut self) {
+        let output = std::fs::read_to_string(&self.output).unwrap_or_default();
+        output
+            .lines()
+            .filter(|line| !line.contains("DEBUG"))
+            .for_each(|line| println!("{line}"));
+    }
+}
+
+/// On a loopback address of its own, so that nobody else takes the port.
+pub fn free_address() -> Result<SocketAddr> {
+    let [a, b, ..] = Uuid::new_v4().into_bytes();
+    Ok(TcpListener::bind((Ipv4Addr::new(127, a, b, 2), 0))?.local_addr()?)
+}
