@@ -130,7 +130,7 @@ pub struct Bench {
     /// Milliseconds one mail takes where a checkout does everything in line.
     #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u64).range(0..=10_000))]
     pub mail_ms: u64,
-    /// Folder with the program `shop-server`, for reads with and without cache.
+    /// Folder with the program `shop-server`, for reads with and without cache and for the cost of tracing.
     #[arg(long, env = "SHOP_LOAD_BIN")]
     pub bin: Option<PathBuf>,
     /// Redis for those reads: ip:port, comma-separated.
@@ -142,6 +142,9 @@ pub struct Bench {
     pub redis_user: String,
     #[arg(long, env = "SHOP_LOAD_REDIS_PASSWORD", hide_env_values = true, default_value = "")]
     pub redis_password: String,
+    /// Base URL of the shop's collector, for the cost of tracing.
+    #[arg(long, env = "SHOP_LOAD_OTLP_ENDPOINT")]
+    pub otlp_endpoint: Option<String>,
     #[arg(short, long, value_enum, default_value_t = Output::Text)]
     pub output: Output,
 }
@@ -166,6 +169,8 @@ pub enum Part {
     Reads,
     /// Memory of each service's process.
     Memory,
+    /// CPU and latency with tracing on and off, in ten pairs that each last `--for`.
+    Telemetry,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

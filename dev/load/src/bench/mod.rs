@@ -4,12 +4,15 @@
 mod cache;
 mod inline;
 mod noise;
+mod pairs;
 mod processes;
+mod program;
 mod raw;
 mod reads;
 mod report;
 mod saga;
 mod sql;
+mod telemetry;
 
 use crate::access;
 use crate::arguments::{Access, Bench, Part};
@@ -63,6 +66,10 @@ pub async fn run(access: &Access, bench: &Bench) -> anyhow::Result<bool> {
         report.noise.push(noise::spin());
         one_round(&setup, &mut report).await?;
     }
+    // It has rounds of its own.
+    if wanted(bench, Part::Telemetry) {
+        telemetry::measure(&setup, &mut report).await?;
+    }
     report.noise.push(noise::spin());
     report.print(bench.output);
     Ok(true)
@@ -77,7 +84,7 @@ async fn one_round(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()>
             Part::Saga => saga::measure(setup, report).await?,
             Part::Reads => reads::measure(setup, report).await?,
             Part::Cache => cache::measure(setup, report).await?,
-            Part::Memory => {}
+            Part::Memory | Part::Telemetry => {}
         }
     }
     Ok(())

@@ -24,6 +24,11 @@ pub fn cpu() -> BTreeMap<String, f64> {
     sums
 }
 
+/// The same of one process, in a pod or not.
+pub fn cpu_of(id: u32) -> Option<f64> {
+    cpu_millis(&std::fs::read_to_string(format!("/proc/{id}/stat")).ok()?)
+}
+
 /// What was used between two looks, per `count`.
 pub fn per(before: &BTreeMap<String, f64>, after: &BTreeMap<String, f64>, count: f64) -> BTreeMap<String, f64> {
     let used = |name: &String, millis: &f64| (millis - before.get(name).copied().unwrap_or(0.0)).max(0.0);
@@ -86,15 +91,19 @@ fn read(folder: &Path) -> Option<Process> {
     if name == "pause" {
         return None;
     }
-    // After the name, which may hold anything: the 12th and 13th fields are user and system time.
-    let fields: Vec<&str> = stat.rsplit_once(')')?.1.split_whitespace().collect();
-    let ticks = fields.get(11)?.parse::<f64>().ok()? + fields.get(12)?.parse::<f64>().ok()?;
     let pages: f64 = text("statm")?.split_whitespace().nth(1)?.parse().ok()?;
     Some(Process {
         name,
-        cpu_millis: ticks * TICK_MILLIS,
+        cpu_millis: cpu_millis(&stat)?,
         mib: pages * PAGE_KIB / 1024.0,
     })
+}
+
+fn cpu_millis(stat: &str) -> Option<f64> {
+    // After the name, which may hold anything: the 12th and 13th fields are user and system time.
+    let fields: Vec<&str> = stat.rsplit_once(')')?.1.split_whitespace().collect();
+    let ticks = fields.get(11)?.parse::<f64>().ok()? + fields.get(12)?.parse::<f64>().ok()?;
+    Some(ticks * TICK_MILLIS)
 }
 
 fn named(stat: &str, command: &str) -> Option<String> {

@@ -9,6 +9,7 @@ use hdrhistogram::Histogram;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use shop_contract::api::PRODUCTS;
+use shop_kit_telemetry::trace::{SpanContext, TRACEPARENT};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -20,15 +21,28 @@ use uuid::Uuid;
 pub struct Wanted {
     pub products: Vec<Uuid>,
     pub zipf: Zipf,
+    /// The share of sampled requests, where the bench stands in for the gateway.
+    sampled: Option<f64>,
 }
 
 impl Wanted {
     pub fn of(setup: &Setup<'_>) -> Arc<Self> {
+        Self::traced(setup, None)
+    }
+
+    pub fn traced(setup: &Setup<'_>, sampled: Option<f64>) -> Arc<Self> {
         let products: Vec<Uuid> = setup.products.iter().map(|product| product.id).collect();
         Arc::new(Self {
             zipf: Zipf::new(products.len()),
             products,
+            sampled,
         })
+    }
+
+    fn headers(&self, random: &mut StdRng) -> String {
+        let span = self.sampled.map(|share| SpanContext::root(random.random_bool(share)));
+        span.map(|span| format!("{TRACEPARENT}: {span}\r\n"))
+            .unwrap_or_default()
     }
 
     fn path(&self, random: &mut StdRng) -> String {
@@ -93,8 +107,8 @@ pub async fn as_fast_as_answered(
             let (mut random, mut times, mut failed) = (StdRng::seed_from_u64(number.into()), histogram(), 0);
             let mut connection = Connection::open(&base).await?;
             while begun.elapsed() < lasting {
-                let (path, since) = (wanted.path(&mut random), Instant::now());
-                failed += u64::from(connection.get(&path).await? != 200);
+                let (path, headers, since) = (wanted.path(&mut random), wanted.headers(&mut random), Instant::now());
+                failed += u64::from(connection.get(&path, &headers).await? != 200);
                 times.saturating_record(micros(since.elapsed()));
             }
             Ok((times, failed))
@@ -129,7 +143,7 @@ async fn scheduled(
                 if due > Instant::now() {
                     tokio::time::sleep_until(due).await;
                 }
-                failed += u64::from(connection.get(&wanted.path(&mut random)).await? != 200);
+                failed += u64::from(connection.get(&wanted.path(&mut random), "").await? != 200);
                 times.saturating_record(micros(due.elapsed()));
             }
         });
