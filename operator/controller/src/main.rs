@@ -4,6 +4,7 @@
 mod apply;
 mod body;
 mod cache;
+mod collector;
 mod context;
 mod events;
 mod execute;
@@ -26,6 +27,7 @@ mod watch;
 
 use clap::{CommandFactory, Parser, Subcommand};
 use context::Settings;
+use shop_collector::search;
 use shop_plan::inputs::Images;
 use std::net::SocketAddr;
 use std::process::ExitCode;
@@ -48,6 +50,12 @@ enum Command {
     Crd,
     /// Say what a spec would create or change, without touching anything.
     Plan(offline::PlanArguments),
+    /// Show the traces and log lines of an order, or of one trace.
+    Trace(search::TraceArguments),
+    /// Search the logs of all pods of a shop.
+    Logs(search::LogsArguments),
+    /// Collect the statistics, logs and spans of one shop; the operator runs this in a pod.
+    Collect(collector::CollectArguments),
     /// Print a completion script, for example `shop-operator completion bash`.
     Completion { shell: clap_complete::Shell },
 }
@@ -89,6 +97,9 @@ fn main() -> ExitCode {
         Command::Run(arguments) => run(arguments),
         Command::Crd => offline::print_crd(),
         Command::Plan(arguments) => offline::plan(&arguments),
+        Command::Trace(arguments) => collector::print(search::trace(arguments)),
+        Command::Logs(arguments) => collector::print(search::logs(arguments)),
+        Command::Collect(arguments) => collector::collect(arguments),
         Command::Completion { shell } => offline::print_completion(shell, &mut Arguments::command()),
     }
 }
@@ -123,6 +134,10 @@ fn run(arguments: RunArguments) -> ExitCode {
         runtime.shutdown_background();
         result
     });
+    exit_code(result)
+}
+
+fn exit_code(result: anyhow::Result<()>) -> ExitCode {
     match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {

@@ -4,16 +4,20 @@
 //! Knows neither the CRD nor the API server. Every call has a deadline; `read_*` never writes; `ensure_*` is idempotent
 //! and writes nothing when nothing differs. Passwords appear in no error, report or log line.
 
+pub mod https;
+mod observability;
 pub mod outcome;
 pub mod postgres;
 pub mod rabbitmq;
 pub mod redis;
+pub mod statistics;
 pub mod storage;
 
 pub use outcome::{Class, Report};
 
-use shop_plan::component::{DatastoreTask, Target, View};
+use shop_plan::component::{self, DatastoreTask, Target, View};
 use shop_plan::task::SecretRef;
+use statistics::{Instance, Session, Statistics};
 
 /// Why a question or a task failed, naming server and action.
 #[derive(Debug, thiserror::Error)]
@@ -28,6 +32,8 @@ pub enum Error {
     RabbitMq(#[from] rabbitmq::RabbitError),
     #[error(transparent)]
     Storage(#[from] storage::StorageError),
+    #[error(transparent)]
+    Observability(reqwest::Error),
 }
 
 impl From<String> for Error {
@@ -46,7 +52,22 @@ pub async fn read_view(target: &Target, secrets: &Secrets<'_>) -> Result<View, E
         Target::Redis(cluster) => View::Redis(redis::read_view(cluster, secrets).await?),
         Target::RabbitMq(broker) => View::RabbitMq(rabbitmq::read_view(broker, secrets).await?),
         Target::Storage(store) => View::Storage(storage::read_view(store, secrets).await?),
+        Target::Observability(url) => {
+            View::Observability(observability::read_view(url).await.map_err(Error::Observability)?)
+        }
     })
+}
+
+/// The statistics of one pod, within [`statistics::DEADLINE`]; none of a pod that is no datastore's. `session` is that
+/// pod's own.
+pub async fn read_statistics(instance: &Instance, session: &mut Session, secrets: &Secrets<'_>) -> Statistics {
+    match instance.component.as_str() {
+        component::postgres::NAME => postgres::statistics::read(instance, session, secrets).await,
+        component::redis::NAME => redis::statistics::read(instance, secrets).await,
+        component::rabbitmq::NAME => rabbitmq::statistics::read(instance).await,
+        component::observability::NAME => observability::statistics::read(instance).await,
+        _ => Statistics::default(),
+    }
 }
 
 /// Carries a task out; returns what was done, in words.

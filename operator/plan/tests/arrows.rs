@@ -1,20 +1,31 @@
-//! Which crate may know which: `contract ← api ← plan ← drivers ← controller`. Arrows of the workspace's own
-//! crates and a few that would make `plan` impure.
+//! Which crate may know which: `contract ← api ← plan ← drivers ← collector ← controller`. Arrows of the workspace's
+//! own crates and a few that would make `plan` impure.
 
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// What a crate may depend on, besides crates of others.
-const ALLOWED: [(&str, &[&str]); 6] = [
+const ALLOWED: [(&str, &[&str]); 7] = [
     ("shop-contract", &[]),
     ("shop-client", &["shop-contract"]),
     ("shop-api", &["shop-contract"]),
     ("shop-plan", &["shop-api", "shop-contract"]),
     ("shop-drivers", &["shop-contract", "shop-plan"]),
     (
+        "shop-collector",
+        &["shop-api", "shop-contract", "shop-drivers", "shop-plan"],
+    ),
+    (
         "shop-controller",
-        &["shop-api", "shop-client", "shop-contract", "shop-drivers", "shop-plan"],
+        &[
+            "shop-api",
+            "shop-client",
+            "shop-collector",
+            "shop-contract",
+            "shop-drivers",
+            "shop-plan",
+        ],
     ),
 ];
 

@@ -11,7 +11,7 @@ use sqlx::{AssertSqlSafe, Connection, PgConnection, Row};
 use std::time::Duration;
 
 /// For all of `ensure_database`: copying the template can be slow on a busy disk.
-const WHOLE: Duration = Duration::from_secs(60);
+pub(super) const WHOLE: Duration = Duration::from_secs(60);
 /// Key of the advisory lock that keeps two operators from making the same role at once.
 const LOCK: i64 = 0x73_68_6f_70;
 
@@ -61,7 +61,13 @@ async fn ensure(login: &Login, wanted: &Database) -> Result<Report, PostgresErro
     {
         write(&mut inside, login, wanted, Step::CloseSchema, &mut report).await?;
     }
-    if password_refused(login, wanted).await? {
+    let own = Login {
+        user: wanted.role.clone(),
+        password: wanted.role_password.clone(),
+        database: wanted.database.clone(),
+        ..login.clone()
+    };
+    if password_refused(&own).await? {
         write(&mut server, login, wanted, Step::SetPassword, &mut report).await?;
     }
     // The lock goes with the session; a failure to say goodbye changes nothing.
@@ -71,7 +77,7 @@ async fn ensure(login: &Login, wanted: &Database) -> Result<Report, PostgresErro
 }
 
 /// Keeps the password out of the server's log, makes it SCRAM, and waits for another operator at the same work.
-async fn prepare(server: &mut PgConnection) -> Result<(), sqlx::Error> {
+pub(super) async fn prepare(server: &mut PgConnection) -> Result<(), sqlx::Error> {
     for statement in [
         "set log_statement = 'none'",
         "set log_min_duration_statement = -1",
@@ -132,14 +138,8 @@ async fn everyone_can_create_tables(inside: &mut PgConnection) -> Result<bool, s
 }
 
 /// Only a wrong password counts: a full server, or one that just restarts, says nothing about the password.
-async fn password_refused(login: &Login, wanted: &Database) -> Result<bool, PostgresError> {
-    let own = Login {
-        user: wanted.role.clone(),
-        password: wanted.role_password.clone(),
-        database: wanted.database.clone(),
-        ..login.clone()
-    };
-    match connect(&own).await {
+pub(super) async fn password_refused(login: &Login) -> Result<bool, PostgresError> {
+    match connect(login).await {
         Ok(connection) => {
             let _ = connection.close().await;
             Ok(false)

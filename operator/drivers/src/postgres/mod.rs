@@ -7,14 +7,18 @@ mod connect;
 mod database;
 mod error;
 mod free_space;
+mod monitor;
 mod patroni;
+mod pooler;
 mod standby;
+pub(crate) mod statistics;
 mod wanted;
 
 pub use connect::{Login, connect};
 pub use database::ensure_database;
 pub use error::PostgresError;
 pub use free_space::free_space;
+pub use monitor::ensure_monitor;
 pub use standby::oldest_wal;
 pub use wanted::Database;
 
@@ -54,6 +58,7 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
             database,
             password,
             max_connections,
+            monitor_password,
         } => {
             let login = superuser(host, secrets(superuser_password)?);
             let wanted = Database {
@@ -62,7 +67,11 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
                 database: database.clone(),
                 max_connections: *max_connections,
             };
-            Ok(ensure_database(&login, &wanted).await?.to_string())
+            let mut report = ensure_database(&login, &wanted).await?;
+            for step in ensure_monitor(&login, &secrets(monitor_password)?).await?.steps {
+                report.wrote(step);
+            }
+            Ok(report.to_string())
         }
         Task::EnsureConfig { members, config, .. } => {
             let wrote = patroni::ensure_config(members, config).await?;

@@ -8,6 +8,7 @@ mod error;
 mod layout;
 mod password;
 mod seen;
+pub(crate) mod statistics;
 mod topology;
 
 pub use error::RabbitError;

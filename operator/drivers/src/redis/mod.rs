@@ -9,6 +9,7 @@ mod error;
 mod link;
 mod pair;
 mod seen;
+pub(crate) mod statistics;
 mod view;
 
 pub use error::RedisError;

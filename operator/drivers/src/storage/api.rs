@@ -1,19 +1,10 @@
-//! Signed HTTP calls to an S3 endpoint, in clear text or with TLS. (Not reqwest: its TLS features would apply to every
-//! client of the workspace.)
+//! Signed HTTP calls to an S3 endpoint, in clear text or with TLS.
 
 use super::{AccessKey, StorageError, sign};
+use crate::https::{self, Client, innermost};
 use http::{Method, Request, StatusCode};
 use http_body_util::BodyExt;
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::TokioExecutor;
 use jiff::Timestamp;
-use rustls::pki_types::CertificateDer;
-use rustls::pki_types::pem::PemObject;
-use rustls::{ClientConfig, RootCertStore};
-use std::error::Error;
-use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -22,7 +13,7 @@ const ANSWER: Duration = Duration::from_secs(8);
 pub(super) struct Api {
     endpoint: String,
     region: String,
-    client: Client<HttpsConnector<HttpConnector>, String>,
+    client: Client<String>,
 }
 
 /// One call as data.
@@ -65,16 +56,14 @@ impl Call {
 impl Api {
     /// `authority` is trusted besides the public ones: certificates in PEM.
     pub fn new(endpoint: &str, region: &str, authority: Option<&str>) -> Result<Self, StorageError> {
-        let tls = tls(authority).map_err(|error| StorageError::Invalid {
+        let client = https::client(authority).map_err(|error| StorageError::Invalid {
             endpoint: endpoint.to_owned(),
             cause: error.to_string(),
         })?;
-        let connector = HttpsConnectorBuilder::new().with_tls_config(tls);
-        let connector = connector.https_or_http().enable_http1().build();
         Ok(Self {
             endpoint: endpoint.to_owned(),
             region: region.to_owned(),
-            client: Client::builder(TokioExecutor::new()).build(connector),
+            client,
         })
     }
 
@@ -128,27 +117,6 @@ impl Api {
         sign::sign(&mut request, key, &self.region, Timestamp::now())?;
         Ok(request)
     }
-}
-
-fn tls(authority: Option<&str>) -> Result<ClientConfig, Box<dyn Error>> {
-    let mut roots = RootCertStore::from_iter(webpki_roots::TLS_SERVER_ROOTS.iter().cloned());
-    for certificate in CertificateDer::pem_slice_iter(authority.unwrap_or_default().as_bytes()) {
-        roots.add(certificate?)?;
-    }
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    Ok(ClientConfig::builder_with_provider(provider)
-        .with_safe_default_protocol_versions()?
-        .with_root_certificates(roots)
-        .with_no_client_auth())
-}
-
-/// The outer causes only repeat the address.
-fn innermost(error: &dyn Error) -> String {
-    let mut innermost = error;
-    while let Some(source) = innermost.source() {
-        innermost = source;
-    }
-    innermost.to_string()
 }
 
 /// A flat XML document.

@@ -28,6 +28,8 @@ pub const PROGRAMS: &str = "/usr/lib/postgresql/17/bin";
 /// Names of a member's ports.
 pub const POSTGRES_PORT: &str = "postgres";
 pub const PATRONI_PORT: &str = "patroni";
+/// That of a pooler's.
+pub const POOLER_PORT: &str = "pgbouncer";
 pub const SOCKETS: &str = "/run/postgresql";
 /// Patroni sets it on its pod: `primary` or `replica`.
 pub const ROLE_LABEL: &str = "role";
@@ -37,6 +39,8 @@ pub const OS_USER: i64 = 26;
 pub const SUPERUSER: &str = "postgres";
 pub const REPLICATION: &str = "replicator";
 pub const REWIND: &str = "rewind";
+/// Reads statistics and no data; also a user of the poolers.
+pub const MONITOR: &str = "monitor";
 
 /// The parameter by which transactions do not write unless they ask to.
 pub const READ_ONLY: &str = "default_transaction_read_only";
@@ -98,6 +102,13 @@ pub struct Static {
     restapi: RestApi,
     postgresql: Postgresql,
     watchdog: Watchdog,
+    log: Log,
+}
+
+#[derive(Serialize)]
+struct Log {
+    /// Levels by module.
+    loggers: BTreeMap<&'static str, &'static str>,
 }
 
 #[derive(Serialize)]
@@ -220,6 +231,10 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
             remove_data_directory_on_diverged_timelines: true,
         },
         watchdog: Watchdog { mode: "off" },
+        // It warns with 30 lines of every probe that has stopped waiting.
+        log: Log {
+            loggers: [("patroni.api", "ERROR")].into(),
+        },
     }
 }
 

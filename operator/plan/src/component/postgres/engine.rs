@@ -38,6 +38,19 @@ impl contract::Engine for Engine {
         credentials::all()
     }
 
+    fn monitoring_credentials(&self) -> Vec<String> {
+        vec![credentials::MONITOR.into()]
+    }
+
+    fn shard(&self, name: &str) -> Option<u16> {
+        name.strip_prefix(ORDERS)?.split('-').nth(1)?.parse().ok()
+    }
+
+    /// Patroni 4.0 could leave it out only together with its lines about failovers.
+    fn is_heartbeat(&self, line: &str) -> bool {
+        line.contains(" INFO: no action. I am (")
+    }
+
     fn is_locked_by(&self, credential: &str, name: &str) -> bool {
         credentials::is_locked_by(credential, name)
     }

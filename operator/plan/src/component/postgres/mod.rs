@@ -31,7 +31,8 @@ use crate::names::pod as pod_name;
 use crate::object::{ComponentId, Waiting};
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
-pub use config::{READ_ONLY, SUPERUSER};
+pub use config::{MONITOR, POOLER_PORT, POSTGRES_PORT, READ_ONLY, SUPERUSER};
+pub use credentials::MONITOR as MONITOR_PASSWORD;
 pub use engine::Engine;
 use instances::instances;
 use pooler::Upstream;
@@ -44,7 +45,7 @@ pub use tasks::Task;
 pub use view::{Cluster, Member, Patroni, View};
 
 /// Label value of everything here.
-const NAME: &str = "postgres";
+pub const NAME: &str = "postgres";
 
 pub struct Postgres {
     /// `catalog`, `orders` or `payments`.

@@ -40,6 +40,10 @@ const FIXED: &[(&str, &str)] = &[
     ("jit", "off"),
     ("log_checkpoints", "off"),
     ("log_lock_waits", "on"),
+    // Details of errors, statements and their parameters may hold mail addresses and passwords.
+    ("log_error_verbosity", "terse"),
+    ("log_min_error_statement", "panic"),
+    ("log_parameter_max_length", "0"),
     ("max_replication_slots", "10"),
     ("max_wal_senders", "10"),
     ("password_encryption", "scram-sha-256"),

@@ -3,7 +3,7 @@
 //! It knows the one role of its database, whose password comes by environment, never through the config map.
 //! See docs/decisions/connection-pooling.md.
 
-use super::config::OS_USER;
+use super::config::{MONITOR, OS_USER, POOLER_PORT};
 use super::{Shard, credentials, names};
 use crate::component::common_objects::{Backends, port};
 use crate::component::fragment::port::ports;
@@ -79,7 +79,7 @@ pub fn objects(shard: &Shard<'_>, upstream: Upstream) -> Vec<Object> {
     let mut objects = vec![
         owner.account(&name),
         owner.config_map(&name, &[(FILE, config(shard, upstream))]),
-        owner.service(&name, Backends::Pods([].into()), vec![port("pgbouncer", PGBOUNCER)]),
+        owner.service(&name, Backends::Pods([].into()), vec![port(POOLER_PORT, PGBOUNCER)]),
     ];
     if upstream == Upstream::Primary {
         objects.push(owner.headless(&upstream.pods(shard), Backends::Pods([].into()), Vec::new()));
@@ -104,6 +104,7 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
         ("auth_type", "scram-sha-256".into()),
         ("auth_file", format!("{USERS}/users.txt")),
         ("admin_users", ADMIN.into()),
+        ("stats_users", MONITOR.into()),
         ("pool_mode", "transaction".into()),
         ("default_pool_size", pooler.pool_size.to_string()),
         ("max_db_connections", pooler.pool_size.to_string()),
@@ -163,7 +164,7 @@ fn pod(shard: &Shard<'_>, upstream: Upstream) -> Pod {
 /// Writes `"role" "password"`, readable by PgBouncer alone, and becomes PgBouncer. The generated passwords have letters
 /// and digits only.
 const START: &str = r#"umask 077
-printf '"%s" "%s"\n' "$ROLE" "$PASSWORD" "$ADMIN" "$ADMIN_PASSWORD" > "$USERS"
+printf '"%s" "%s"\n' "$ROLE" "$PASSWORD" "$ADMIN" "$ADMIN_PASSWORD" "$MONITOR" "$MONITOR_PASSWORD" > "$USERS"
 exec /usr/sbin/pgbouncer "$0""#;
 
 fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
@@ -184,9 +185,11 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
             env::secret("PASSWORD", &password(credentials::of_database(&shard.id.database))),
             env::plain("ADMIN", ADMIN),
             env::secret("ADMIN_PASSWORD", &password(credentials::POOLER.into())),
+            env::plain("MONITOR", MONITOR),
+            env::secret("MONITOR_PASSWORD", &password(credentials::MONITOR.into())),
             env::plain("USERS", format!("{USERS}/users.txt")),
         ]),
-        ports: ports(&[("pgbouncer", PGBOUNCER)]),
+        ports: ports(&[(POOLER_PORT, PGBOUNCER)]),
         readiness_probe: Some(ready(&ProbeAction::Tcp(PGBOUNCER))),
         liveness_probe: Some(live(&ProbeAction::Tcp(PGBOUNCER))),
         lifecycle: Some(Lifecycle {

@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Task {
-    /// A database and the role of the same name that owns it, on the primary behind `host`.
+    /// A database, the role of the same name that owns it and the one that reads statistics, on the primary behind `host`.
     EnsureDatabase {
         scope: String,
         host: String,
@@ -26,6 +26,7 @@ pub enum Task {
         database: String,
         password: SecretRef,
         max_connections: u32,
+        monitor_password: SecretRef,
     },
     /// Patroni's dynamic configuration (`PATCH /config`): ttl, synchronous mode, parameters.
     EnsureConfig {
@@ -56,9 +57,10 @@ impl Task {
                 scope,
                 superuser_password,
                 password,
+                monitor_password,
                 ..
             } => Summary {
-                secrets: vec![superuser_password.clone(), password.clone()],
+                secrets: vec![superuser_password.clone(), password.clone(), monitor_password.clone()],
                 ..Summary::new("ensure_database", scope)
             },
             Task::EnsureConfig { scope, .. } => Summary::new("ensure_patroni_config", scope),
@@ -203,5 +205,6 @@ pub fn database(shard: &Shard<'_>) -> Task {
         database: database.clone(),
         password: SecretRef::of(&shop.name, credentials::of_database(database)),
         max_connections: shard.database.max_connections,
+        monitor_password: SecretRef::of(&shop.name, credentials::MONITOR),
     }
 }

@@ -25,7 +25,7 @@ use shop_contract::port::{AMQP, RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_MANAGE
 pub use tasks::Task;
 pub use view::{Broker, View};
 
-const NAME: &str = "rabbitmq";
+pub const NAME: &str = "rabbitmq";
 /// Administers through the management API; the operator's own.
 pub const ADMIN: &str = "operator";
 /// Of the services.

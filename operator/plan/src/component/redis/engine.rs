@@ -2,7 +2,7 @@
 
 use super::tasks::{server, shape};
 use super::view::{Cluster, View};
-use super::{NAME, PASSWORD, USER, object_name, password};
+use super::{MONITOR_PASSWORD, NAME, PASSWORD, USER, object_name, password};
 use crate::component::fragment::env::{plain, secret};
 use crate::component::workload_status::existing_replicas;
 use crate::component::{self, Target};
@@ -43,10 +43,14 @@ impl contract::Engine for Engine {
     }
 
     fn credentials(&self) -> Vec<String> {
-        vec![PASSWORD.into()]
+        vec![PASSWORD.into(), MONITOR_PASSWORD.into()]
     }
 
-    /// The password is in no data.
+    fn monitoring_credentials(&self) -> Vec<String> {
+        vec![MONITOR_PASSWORD.into()]
+    }
+
+    /// The passwords are in no data.
     fn is_locked_by(&self, _: &str, _: &str) -> bool {
         false
     }

@@ -29,11 +29,17 @@ use shop_contract::port::{REDIS, REDIS_BUS};
 pub use tasks::Task;
 pub use view::{Cluster, Member, SLOTS, Server, Shape, View};
 
-const NAME: &str = "redis";
+pub const NAME: &str = "redis";
 /// The ACL user of services, of replication and of the operator.
 pub const USER: &str = "shop";
 /// The key of its password in the shop's generated Secret.
 const PASSWORD: &str = "redis-password";
+/// The ACL user that reads statistics and no data, what it may do, and the key of its password.
+pub const MONITOR: &str = "monitor";
+pub const MONITOR_RULES: &str = "-@all +info";
+pub const MONITOR_PASSWORD: &str = "redis-monitor";
+/// The name of the port for clients.
+pub const PORT: &str = "redis";
 
 pub struct Redis;
 
@@ -106,8 +112,8 @@ fn objects(owner: &Owner<'_>, servers: u32, seen: &Observed) -> Vec<Object> {
     let mut objects = vec![
         owner.account(&name),
         owner.config_map(&name, &[(config::FILE, config::file(redis))]),
-        owner.service(&name, all(), vec![port("redis", REDIS)]),
-        owner.headless(&pods, all(), vec![port("redis", REDIS), port("bus", REDIS_BUS)]),
+        owner.service(&name, all(), vec![port(PORT, REDIS)]),
+        owner.headless(&pods, all(), vec![port(PORT, REDIS), port("bus", REDIS_BUS)]),
     ];
     if servers > 1 {
         // As many as one of three nodes has: with local volumes all of them stay away until that node is back.

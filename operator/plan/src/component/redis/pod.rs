@@ -1,13 +1,14 @@
 //! The pod of one server.
 
 use super::config::{DATA, FILE, SECRET_FILE, SECRETS};
-use super::{USER, config, object_name, password};
+use super::{MONITOR, MONITOR_PASSWORD, MONITOR_RULES, PORT, USER, config, object_name, password};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, security};
 use crate::component::workload::{CLAIM, Pod};
+use crate::task::SecretRef;
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{Container, ExecAction, Lifecycle, LifecycleHandler, PodSpec, Probe};
 use shop_contract::port::{REDIS, REDIS_BUS};
@@ -40,6 +41,7 @@ pub fn pod(owner: &Owner<'_>) -> Pod {
 const START_SCRIPT: &str = r#"umask 077
 printf 'user default off\nuser %s on >%s ~* &* +@all\nmasteruser %s\nmasterauth %s\n' \
   "$SHOP_USER" "$REDISCLI_AUTH" "$SHOP_USER" "$REDISCLI_AUTH" > "$USERS_FILE"
+printf 'user %s on >%s %s\n' "$MONITOR" "$MONITOR_PASSWORD" "$MONITOR_RULES" >> "$USERS_FILE"
 exec "$@"
 "#;
 
@@ -90,9 +92,12 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
         env: Some(vec![
             env::plain("SHOP_USER", USER),
             env::secret("REDISCLI_AUTH", &password(&owner.shop.name)),
+            env::plain("MONITOR", MONITOR),
+            env::secret("MONITOR_PASSWORD", &SecretRef::of(&owner.shop.name, MONITOR_PASSWORD)),
+            env::plain("MONITOR_RULES", MONITOR_RULES),
             env::plain("USERS_FILE", SECRET_FILE),
         ]),
-        ports: ports(&[("redis", REDIS), ("bus", REDIS_BUS)]),
+        ports: ports(&[(PORT, REDIS), ("bus", REDIS_BUS)]),
         lifecycle: redis.cluster().then(|| pre_stop(FAILOVER_SCRIPT)),
         // It may take as long as the others do, and a restart would not help. Each time it starts several processes,
         // for which a busy machine may need more than the usual 2 s.

@@ -1,0 +1,75 @@
+//! Calls to other servers, limited in time and size. A failure is told in few words that stay the same, and without the
+//! answer's body, because it may end up in the shop's status.
+
+use anyhow::Context as _;
+use axum::body::Bytes;
+use http::{Request, StatusCode, request};
+use http_body_util::{BodyExt, Full, Limited};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use shop_drivers::https::{self, innermost};
+use std::fmt;
+use std::time::Duration;
+
+/// For calls that are little work for the server.
+pub const DEADLINE: Duration = Duration::from_secs(10);
+const MAX_ANSWER_BYTES: usize = 4 << 20;
+
+pub struct Client(https::Client<Full<Bytes>>);
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum Failure {
+    Status(StatusCode),
+    Other(String),
+}
+
+impl Client {
+    /// `authority` is trusted besides the public ones: certificates in PEM.
+    pub fn new(authority: Option<&str>) -> Result<Self, String> {
+        https::client(authority).map(Self).map_err(|error| error.to_string())
+    }
+
+    pub async fn get(&self, url: &str) -> Result<String, Failure> {
+        self.send(Request::get(url), Bytes::new(), DEADLINE).await
+    }
+
+    pub async fn send(&self, request: request::Builder, body: Bytes, deadline: Duration) -> Result<String, Failure> {
+        let call = async {
+            let answer = self.0.request(request.body(Full::new(body))?).await?;
+            let status = answer.status();
+            let body = Limited::new(answer.into_body(), MAX_ANSWER_BYTES).collect().await?;
+            Ok::<_, axum::BoxError>((status, body.to_bytes()))
+        };
+        match tokio::time::timeout(deadline, call).await {
+            Ok(Ok((status, body))) if status.is_success() => Ok(String::from_utf8_lossy(&body).into_owned()),
+            Ok(Ok((status, _))) => Err(Failure::Status(status)),
+            Ok(Err(error)) => Err(Failure::Other(innermost(&*error))),
+            Err(_) => Err(Failure::Other(format!("no answer within {} s", deadline.as_secs()))),
+        }
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Status(status) => write!(out, "HTTP {status}"),
+            Self::Other(why) => out.write_str(why),
+        }
+    }
+}
+
+pub fn url(base: &str, path: &str, query: &[(&str, &str)]) -> String {
+    let mut url = format!("{}{path}", base.trim_end_matches('/'));
+    for (index, (name, value)) in query.iter().enumerate() {
+        let separator = if index == 0 { '?' } else { '&' };
+        url += &format!("{separator}{name}={}", utf8_percent_encode(value, NON_ALPHANUMERIC));
+    }
+    url
+}
+
+/// It does not retry: 503 is how the API server says that a store or the metrics API is down.
+pub async fn kubernetes() -> anyhow::Result<kube::Client> {
+    let config = kube::Config::infer().await;
+    let mut config = config.context("no cluster: neither in a pod nor a readable KUBECONFIG")?;
+    config.default_retry = false;
+    Ok(config.try_into()?)
+}

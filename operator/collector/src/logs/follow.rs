@@ -1,0 +1,154 @@
+//! Follows one container through restarts and broken connections, for as long as there is a pod of that name. Each round
+//! reads what is new of its previous run, then of its latest one, and then waits for more.
+
+use super::reader::{Reader, since};
+use super::{Source, line};
+use crate::Context;
+use crate::pods::Run;
+use crate::record::Record;
+use futures::AsyncBufRead;
+use http::header::{CONNECTION, HeaderValue};
+use jiff::Timestamp;
+use kube::api::LogParams;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{Semaphore, mpsc};
+use tokio::time::{Instant, sleep, timeout};
+
+/// For a node to answer, and to go on with a backlog.
+const ANSWER: Duration = Duration::from_secs(20);
+/// A quiet container cannot be told from a lost connection, so the stream is opened again.
+const SILENCE: Duration = Duration::from_secs(600);
+/// For the last lines of a run that has ended.
+const LAST_LINES: Duration = Duration::from_secs(5);
+const MIN_PAUSE: Duration = Duration::from_secs(1);
+const MAX_PAUSE: Duration = Duration::from_secs(30);
+
+pub struct Follower {
+    pub context: Arc<Context>,
+    pub source: Source,
+    /// The fields that all its lines have.
+    pub stream: Record,
+    /// The time of the last line that was handed on.
+    pub position: Timestamp,
+    pub lines: mpsc::Sender<Vec<u8>>,
+    pub backlogs: Arc<Semaphore>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Log {
+    Previous,
+    Backlog,
+    Live,
+}
+
+impl Follower {
+    pub async fn run(mut self) -> Source {
+        let (mut pause, mut is_failing) = (MIN_PAUSE, false);
+        while let Some(run) = self.latest_run() {
+            let began = Instant::now();
+            let result = self.round(&run).await;
+            if let (Err(error), false) = (&result, is_failing) {
+                tracing::info!(%error, "the log of {} is interrupted", self.source.0);
+            }
+            is_failing = result.is_err();
+            if run.has_ended && !is_failing {
+                self.changed(&run).await;
+            }
+            pause = if began.elapsed() > MAX_PAUSE {
+                MIN_PAUSE
+            } else {
+                MAX_PAUSE.min(pause * 2)
+            };
+            let _ = timeout(pause, self.changed(&run)).await;
+        }
+        self.source
+    }
+
+    async fn round(&mut self, run: &Run) -> anyhow::Result<()> {
+        // The node may know of a restart that the watch has not shown yet. Where there was none, it refuses.
+        if let Err(error) = self.copy(Log::Previous, run).await
+            && !matches!(error.downcast_ref(), Some(kube::Error::Api(status)) if status.code == 400)
+        {
+            return Err(error);
+        }
+        self.copy(Log::Backlog, run).await?;
+        // After a restart, the lines of the new run would move the position past the last ones of this run.
+        if !run.has_ended && self.latest_run().as_ref() == Some(run) {
+            self.copy(Log::Live, run).await?;
+        }
+        Ok(())
+    }
+
+    async fn copy(&mut self, log: Log, run: &Run) -> anyhow::Result<()> {
+        let mut reader = Reader::new(self.open(log).await?, self.position);
+        // Only now, so that a node that does not answer holds up no other.
+        let _turn = match log {
+            Log::Previous | Log::Backlog => Some(self.backlogs.clone().acquire_owned().await?),
+            Log::Live => None,
+        };
+        loop {
+            let next = match log {
+                Log::Previous | Log::Backlog => timeout(ANSWER, reader.next()).await??,
+                Log::Live => tokio::select! {
+                    biased;
+                    next = reader.next() => next?,
+                    () = self.give_up(run) => None,
+                },
+            };
+            let Some((time, text)) = next else { return Ok(()) };
+            if !line::is_heartbeat(&self.stream, &text) {
+                self.lines
+                    .send(line::record(&self.stream, time, &text).to_line())
+                    .await?;
+            }
+            self.position = self.position.max(time);
+        }
+    }
+
+    async fn open(&self, log: Log) -> anyhow::Result<impl AsyncBufRead + Unpin + use<>> {
+        let (pod, container) = &self.source;
+        let parameters = LogParams {
+            container: Some(container.clone()),
+            previous: log == Log::Previous,
+            follow: log == Log::Live,
+            since_time: since(self.position),
+            timestamps: true,
+            ..LogParams::default()
+        };
+        let pods = format!("/api/v1/namespaces/{}/pods", self.context.config.namespace);
+        let mut request = kube::core::Request::new(pods).logs(pod, &parameters)?;
+        if log == Log::Backlog {
+            // The connection would keep its large buffer.
+            request
+                .headers_mut()
+                .insert(CONNECTION, HeaderValue::from_static("close"));
+        }
+        Ok(Box::pin(
+            timeout(ANSWER, self.context.kube.request_stream(request)).await??,
+        ))
+    }
+
+    /// A stream from a node that has lost its power does not end.
+    async fn give_up(&self, run: &Run) {
+        let _ = timeout(SILENCE, self.changed(run)).await;
+        sleep(LAST_LINES).await;
+    }
+
+    async fn changed(&self, run: &Run) {
+        let mut pods = self.context.pods.subscribe();
+        while self.latest_run().as_ref() == Some(run) && pods.changed().await.is_ok() {}
+    }
+
+    fn latest_run(&self) -> Option<Run> {
+        let (pod, container) = &self.source;
+        self.context
+            .pods
+            .borrow()
+            .get(pod)?
+            .containers
+            .get(container)?
+            .run
+            .clone()
+    }
+}

@@ -1,0 +1,121 @@
+//! A scrape: all datastores and the API server are asked at once, each with a deadline, and a page is made of what they
+//! say. No sample outlives its scrape, so the series of a pod go with it.
+
+mod cluster;
+mod page;
+#[cfg(test)]
+mod tests;
+
+use crate::pods::Pod;
+use crate::{Context, lock};
+use axum::body::Bytes;
+use axum::response::IntoResponse;
+use futures::future::join_all;
+use http::header::CONTENT_TYPE;
+use page::Page;
+use shop_drivers::statistics::{Session, Statistics};
+use shop_plan::task::SecretRef;
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+/// How long a reading serves: scrapes that have waited for it share it, and no scraper can keep the datastores busy.
+const FRESH: Duration = Duration::from_secs(1);
+
+#[derive(Default)]
+pub struct Scrapes {
+    reader: tokio::sync::Mutex<Reader>,
+    has_happened: AtomicBool,
+}
+
+#[derive(Default)]
+struct Reader {
+    last: Option<(Instant, Bytes)>,
+    /// By pod and address.
+    targets: BTreeMap<(String, Option<String>), Target>,
+    /// The last known ones, so that a full volume is seen while the API server is away.
+    sizes: cluster::Sizes,
+}
+
+#[derive(Default)]
+struct Target {
+    session: Session,
+    is_failing: bool,
+}
+
+/// Records by signal, destination and outcome.
+#[derive(Default)]
+pub struct Counters(std::sync::Mutex<BTreeMap<[&'static str; 3], usize>>);
+
+pub async fn scrape(context: &Context) -> impl IntoResponse + use<> {
+    context.scrapes.has_happened.store(true, Ordering::Relaxed);
+    let mut reader = context.scrapes.reader.lock().await;
+    let (read_at, page) = match reader.last.take().filter(|(read_at, _)| read_at.elapsed() < FRESH) {
+        Some(last) => last,
+        None => {
+            let page = reader.read(context).await;
+            (Instant::now(), page.text().into())
+        }
+    };
+    reader.last = Some((read_at, page.clone()));
+    ([(CONTENT_TYPE, "text/plain; version=0.0.4")], page)
+}
+
+impl Scrapes {
+    pub fn has_happened(&self) -> bool {
+        self.has_happened.load(Ordering::Relaxed)
+    }
+}
+
+impl Reader {
+    async fn read(&mut self, context: &Context) -> Page {
+        let pods = Vec::from_iter(context.pods.borrow().values().filter(|pod| !pod.is_replaced).cloned());
+        let key = |pod: &Pod| (pod.instance.pod.clone(), pod.instance.ip.clone());
+        let mut kept = std::mem::take(&mut self.targets);
+        let readings = join_all(pods.iter().map(|pod| {
+            let target = kept.remove(&key(pod)).unwrap_or_default();
+            target.read(pod, &context.config.credentials)
+        }));
+        let (readings, sizes, usage) =
+            tokio::join!(readings, cluster::read_sizes(context), cluster::read_usage(context));
+        if let Some(sizes) = sizes {
+            self.sizes = sizes;
+        }
+        let mut page = Page::default();
+        for (pod, (target, statistics)) in pods.iter().zip(readings) {
+            self.targets.insert(key(pod), target);
+            page.add_datastore(pod, &statistics, &self.sizes);
+            page.add_containers(pod, &usage);
+        }
+        for (values, count) in lock(&context.counters.0).iter() {
+            let labels = ["signal", "destination", "outcome"].into_iter().zip(*values);
+            page.add("shop_collector_records_total", labels, *count as f64);
+        }
+        page
+    }
+}
+
+impl Target {
+    async fn read(mut self, pod: &Pod, credentials: &str) -> (Self, Statistics) {
+        let secrets = |secret: &SecretRef| {
+            let file = Path::new(credentials).join(&secret.key);
+            std::fs::read_to_string(&file).map_err(|error| format!("{}: {error}", file.display()))
+        };
+        let statistics = shop_drivers::read_statistics(&pod.instance, &mut self.session, &secrets).await;
+        if let (Some(error), false) = (&statistics.failure, self.is_failing) {
+            tracing::warn!(error, "no statistics of {}", pod.instance.pod);
+        }
+        self.is_failing = statistics.failure.is_some();
+        (self, statistics)
+    }
+}
+
+impl Counters {
+    /// Both series begin together, so that the first loss is an increase.
+    pub fn count(&self, signal: &'static str, destination: &'static str, stored: usize, dropped: usize) {
+        for (outcome, records) in [("stored", stored), ("dropped", dropped)] {
+            *lock(&self.0).entry([signal, destination, outcome]).or_default() += records;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! Takes spans by OTLP/HTTP and answers at once. The store and the user's endpoint each have a queue, so that neither
+//! holds up the other; what does not fit is dropped and counted.
+
+mod convert;
+mod forward;
+mod queue;
+#[cfg(test)]
+mod tests;
+
+use crate::client::{DEADLINE, Failure};
+use crate::record::SPAN;
+use crate::status::Grace;
+use crate::{Context, store};
+use axum::Router;
+use axum::body::Bytes;
+use axum::extract::{DefaultBodyLimit, FromRequest, Request, State};
+use axum::response::{IntoResponse, Result};
+use axum::routing::post;
+use forward::Forwarder;
+use http::StatusCode;
+use http::header::{CONTENT_ENCODING, CONTENT_TYPE};
+use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest as Export;
+use prost::Message;
+use queue::Queue;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::Semaphore;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+
+const PATH: &str = "/v1/traces";
+const PROTOBUF: &str = "application/x-protobuf";
+const MAX_REQUEST_BYTES: usize = 1 << 20;
+/// Requests that are read at once.
+static READING: Semaphore = Semaphore::const_new(16);
+/// Without spans, an empty export tells whether the endpoint works.
+const PROBE: Duration = Duration::from_secs(30);
+const RETRY: Duration = Duration::from_secs(3);
+
+#[derive(Default)]
+pub struct Queues {
+    store: Queue,
+    otlp: Queue,
+}
+
+pub fn router(context: &Arc<Context>) -> Router {
+    let route = post(receive).layer(DefaultBodyLimit::max(MAX_REQUEST_BYTES));
+    Router::new().route(PATH, route).with_state(context.clone())
+}
+
+pub fn start(context: &Arc<Context>, tasks: &mut JoinSet<()>) {
+    if let Some(url) = &context.config.logs_url {
+        tasks.spawn(store_all(context.clone(), url.clone()));
+    }
+    if let Some(otlp) = &context.config.otlp {
+        tasks.spawn(forward_all(context.clone(), Forwarder::new(otlp.clone())));
+    }
+}
+
+async fn receive(State(context): State<Arc<Context>>, request: Request) -> Result<impl IntoResponse> {
+    let headers = request.headers();
+    if headers.get(CONTENT_TYPE).is_none_or(|kind| kind != PROTOBUF) || headers.contains_key(CONTENT_ENCODING) {
+        return Err((
+            StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            format!("send {PROTOBUF}, uncompressed\n"),
+        )
+            .into());
+    }
+    let reading = async {
+        let _turn = READING.acquire().await;
+        Bytes::from_request(request, &()).await
+    };
+    let body = timeout(DEADLINE, reading)
+        .await
+        .map_err(|_| StatusCode::REQUEST_TIMEOUT)??;
+    let export = convert::decode(&body).map_err(|why| (StatusCode::BAD_REQUEST, format!("{why}\n")))?;
+    if context.config.logs_url.is_some() {
+        let records = convert::spans(&export).map(|(service, span)| convert::record(service, span));
+        let dropped = records.map(|record| record.map_or(1, |record| context.spans.store.push(&record.to_line(), 1)));
+        context.counters.count(SPAN, store::NAME, 0, dropped.sum());
+    }
+    if context.config.otlp.is_some() {
+        let dropped = context
+            .spans
+            .otlp
+            .push(&export.encode_to_vec(), convert::spans(&export).count());
+        context.counters.count(SPAN, forward::NAME, 0, dropped);
+    }
+    Ok([(CONTENT_TYPE, PROTOBUF)])
+}
+
+/// A store that is down is reported by whoever copies the logs.
+async fn store_all(context: Arc<Context>, url: String) {
+    let mut batch = (Bytes::new(), 0);
+    loop {
+        let result = store::insert(&context.http, &url, &convert::STREAM, batch.0.clone()).await;
+        if settle(&context, store::NAME, batch.1, &result).await {
+            batch = context.spans.store.pop(PROBE).await;
+        }
+    }
+}
+
+async fn forward_all(context: Arc<Context>, mut forwarder: Forwarder) {
+    let mut batch = (Bytes::new(), 0);
+    loop {
+        let result = forwarder.send(batch.0.clone()).await;
+        let problem = result.as_ref().err().map(|failure| forwarder.problem(failure));
+        context.board.report(forward::NAME, Grace::EXTERNAL, problem);
+        if settle(&context, forward::NAME, batch.1, &result).await {
+            batch = context.spans.otlp.pop(if result.is_ok() { PROBE } else { RETRY }).await;
+        }
+    }
+}
+
+/// Counts a batch that is done with. Otherwise waits, and it has to be sent again.
+async fn settle(context: &Context, destination: &'static str, spans: usize, result: &Result<(), Failure>) -> bool {
+    let (stored, dropped) = match result {
+        Ok(()) => (spans, 0),
+        // OTLP allows a retry after no other status.
+        Err(Failure::Status(status)) if !matches!(status.as_u16(), 429 | 502..=504) => (0, spans),
+        Err(_) => {
+            sleep(RETRY).await;
+            return false;
+        }
+    };
+    context.counters.count(SPAN, destination, stored, dropped);
+    true
+}

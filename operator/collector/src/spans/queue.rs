@@ -1,0 +1,50 @@
+//! Encoded spans that wait for one destination. Batches are made by appending: that works for lines of JSON, and for
+//! messages of protobuf, whose lists are then joined.
+
+use crate::lock;
+use axum::body::Bytes;
+use std::collections::VecDeque;
+use std::sync::Mutex;
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+pub const MAX_BYTES: usize = 4 << 20;
+const BATCH_BYTES: usize = 512 << 10;
+const BATCH_TIME: Duration = Duration::from_millis(250);
+
+/// Batches, each with the number of its spans.
+#[derive(Default)]
+pub struct Queue(Mutex<VecDeque<(Vec<u8>, usize)>>);
+
+impl Queue {
+    /// Returns how many spans were dropped.
+    pub fn push(&self, encoded: &[u8], spans: usize) -> usize {
+        let mut batches = lock(&self.0);
+        if batches.iter().map(|(batch, _)| batch.len()).sum::<usize>() + encoded.len() > MAX_BYTES {
+            return spans;
+        }
+        match batches.back_mut() {
+            Some((batch, count)) if batch.len() + encoded.len() <= BATCH_BYTES => {
+                batch.extend_from_slice(encoded);
+                *count += spans;
+            }
+            _ => batches.push_back((encoded.to_vec(), spans)),
+        }
+        0
+    }
+
+    /// The oldest batch; an empty one when none comes within `wait`.
+    pub async fn pop(&self, wait: Duration) -> (Bytes, usize) {
+        let end = Instant::now() + wait;
+        let waiting = || lock(&self.0).len();
+        // With a second one behind it, the first is full.
+        while waiting() < 2 && Instant::now() < end {
+            sleep(BATCH_TIME).await;
+            if waiting() > 0 {
+                break;
+            }
+        }
+        let (batch, spans) = lock(&self.0).pop_front().unwrap_or_default();
+        (batch.into(), spans)
+    }
+}

@@ -1,0 +1,95 @@
+use super::*;
+use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value::Value};
+use opentelemetry_proto::tonic::resource::v1::Resource;
+use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, span::SpanKind};
+use serde_json::json;
+use shop_plan::component::observability::collector::{HEADERS, Otlp};
+
+fn export(attributes: &[(&str, &str)]) -> Vec<u8> {
+    let attribute = |&(key, value): &(&str, &str)| KeyValue {
+        key: key.into(),
+        value: Some(AnyValue {
+            value: Some(Value::StringValue(value.into())),
+        }),
+        ..KeyValue::default()
+    };
+    let span = Span {
+        trace_id: vec![0x0a; 16],
+        span_id: vec![0xb0; 8],
+        name: "checkout".into(),
+        kind: SpanKind::Server.into(),
+        start_time_unix_nano: 1_000_000_000,
+        end_time_unix_nano: 1_002_500_000,
+        attributes: attributes.iter().map(attribute).collect(),
+        ..Span::default()
+    };
+    let resource_spans = vec![ResourceSpans {
+        resource: Some(Resource {
+            attributes: vec![attribute(&("service.name", "gateway"))],
+            ..Resource::default()
+        }),
+        scope_spans: vec![ScopeSpans {
+            spans: vec![span],
+            ..ScopeSpans::default()
+        }],
+        ..ResourceSpans::default()
+    }];
+    Export { resource_spans }.encode_to_vec()
+}
+
+#[test]
+fn a_span_becomes_a_record_without_what_the_customer_typed() {
+    let attributes = [
+        ("http.url", "http://shop/a?q=me"),
+        ("url.query", "q=me"),
+        ("signal", "log"),
+    ];
+    let export = convert::decode(&export(&attributes)).unwrap();
+    let (service, span) = convert::spans(&export).next().unwrap();
+    let wanted = json!({"signal": "span", "service": "gateway", "_time": "1970-01-01T00:00:01Z", "_msg": "checkout",
+        "trace_id": "0a".repeat(16), "span_id": "b0".repeat(8), "parent_span_id": "", "kind": "server",
+        "duration_us": "2500", "status": "unset", "status_message": "", "http.url": "http://shop/a",
+        "field.signal": "log"});
+    assert_eq!(json!(convert::record(service, span)), wanted);
+    assert_eq!(convert::record(service, &Span::default()), None);
+}
+
+#[tokio::test]
+async fn a_queue_joins_exports_and_drops_what_does_not_fit() {
+    let (queue, export) = (Queue::default(), export(&[]));
+    let room = queue::MAX_BYTES / export.len();
+    assert_eq!((0..room + 7).map(|_| queue.push(&export, 1)).sum::<usize>(), 7);
+    let (batch, spans) = queue.pop(Duration::ZERO).await;
+    assert!(spans > 1);
+    assert_eq!(convert::spans(&convert::decode(&batch).unwrap()).count(), spans);
+    assert_eq!(queue.push(&export, 1), 0);
+}
+
+#[tokio::test]
+async fn a_changed_secret_is_used_and_never_told() {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    let mut forwarder = Forwarder::new(Otlp {
+        endpoint: format!("http://{}/", listener.local_addr().unwrap()),
+        secret: Some(folder.path().display().to_string()),
+    });
+    let check = async |headers: http::HeaderMap| match headers.get("authorization") {
+        Some(value) if value == "Basic t0ken==" => StatusCode::OK,
+        _ => StatusCode::UNAUTHORIZED,
+    };
+    tokio::spawn(axum::serve(listener, Router::new().route(PATH, post(check))).into_future());
+    for (told, next_headers) in [
+        ("it is missing", "authorization: t0ken"),
+        ("headers is malformed", "authorization=t0ken"),
+        (
+            "(HTTP 401 Unauthorized): check the key headers",
+            "a=b, authorization=Basic%20t0ken==\n",
+        ),
+    ] {
+        let failure = forwarder.send(Bytes::new()).await.unwrap_err();
+        let problem = forwarder.problem(&failure);
+        assert!(problem.contains(told) && !problem.contains("t0ken"), "{problem}");
+        std::fs::write(folder.path().join(HEADERS), next_headers).unwrap();
+    }
+    assert_eq!(forwarder.send(Bytes::new()).await, Ok(()));
+}

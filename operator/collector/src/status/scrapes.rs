@@ -1,0 +1,60 @@
+//! Whether the user's Prometheus has found this shop. Any scrape counts, however it was configured.
+
+use super::{Grace, INTERVAL};
+use crate::Context;
+use crate::client::DEADLINE;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{Instant, sleep, timeout};
+
+const API: &str = "monitoring.coreos.com/v1";
+const KINDS: [&str; 2] = ["PodMonitor", "PrometheusRule"];
+/// For Prometheus to find a new pod.
+const DISCOVERY: Duration = Duration::from_secs(300);
+
+pub async fn watch(context: Arc<Context>) {
+    let started = Instant::now();
+    while !context.scrapes.has_happened() {
+        if let Some(kinds) = read_kinds(&context).await {
+            context
+                .board
+                .report("scrapes", Grace::NONE, problem(&kinds, started.elapsed()));
+        }
+        sleep(INTERVAL).await;
+    }
+    context.board.report("scrapes", Grace::NONE, None);
+    std::future::pending().await
+}
+
+/// Those of the Prometheus Operator that the cluster has; `None` while that is unknown.
+async fn read_kinds(context: &Context) -> Option<Vec<String>> {
+    match timeout(DEADLINE, context.kube.list_api_group_resources(API))
+        .await
+        .ok()?
+    {
+        Ok(list) => Some(list.resources.into_iter().map(|resource| resource.kind).collect()),
+        Err(kube::Error::Api(status)) if status.code == 404 => Some(Vec::new()),
+        Err(_) => None,
+    }
+}
+
+pub fn problem(kinds: &[String], waited: Duration) -> Option<String> {
+    let what = "spec.observability.mode is external, but nothing scrapes this shop";
+    let missing = Vec::from_iter(
+        KINDS
+            .into_iter()
+            .filter(|kind| !kinds.iter().any(|known| known == kind)),
+    );
+    if !missing.is_empty() {
+        return Some(format!(
+            "{what} and the cluster has no CRD for {} ({API}): install the Prometheus Operator, or use mode embedded",
+            missing.join(" and ")
+        ));
+    }
+    (waited >= DISCOVERY).then(|| {
+        format!(
+            "{what}: set the chart's values podMonitor.enabled, serviceMonitor.enabled, alerts.enabled and \
+             dashboards.enabled, with the labels that your Prometheus selects"
+        )
+    })
+}

@@ -1,0 +1,13 @@
+//! Asks a shop's collector what is wrong with its telemetry, and how much of the error budgets is left.
+
+pub mod statistics;
+
+use shop_plan::component::observability::collector::Status;
+use std::time::Duration;
+
+const DEADLINE: Duration = Duration::from_secs(5);
+
+pub async fn read_view(url: &str) -> reqwest::Result<Status> {
+    let client = reqwest::Client::builder().no_proxy().timeout(DEADLINE).build()?;
+    client.get(url).send().await?.error_for_status()?.json().await
+}

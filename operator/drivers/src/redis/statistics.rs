@@ -1,0 +1,70 @@
+//! The statistics of one server, from `INFO`. A login is cheap, so no connection is kept.
+
+use super::link::Link;
+use super::{Auth, RedisError, Server};
+use crate::Secrets;
+use crate::statistics::{Failure, Instance, Sample, Statistics};
+use shop_plan::component::redis::{MONITOR, MONITOR_PASSWORD, PORT};
+
+/// Metrics that are a field of `INFO` as it is.
+const NUMBERS: [(&str, &str); 7] = [
+    ("redis_connected_clients", "connected_clients"),
+    ("redis_memory_used_bytes", "used_memory"),
+    ("redis_memory_max_bytes", "maxmemory"),
+    ("redis_commands_processed_total", "total_commands_processed"),
+    ("redis_keyspace_hits_total", "keyspace_hits"),
+    ("redis_keyspace_misses_total", "keyspace_misses"),
+    ("redis_evicted_keys_total", "evicted_keys"),
+];
+/// Those that tell whether a field has a value.
+const FLAGS: [(&str, &str, &str); 2] = [
+    ("redis_is_primary", "role", "master"),
+    ("redis_master_link_up", "master_link_status", "up"),
+];
+
+pub async fn read(instance: &Instance, secrets: &Secrets<'_>) -> Statistics {
+    let Some(&port) = instance.ports.get(PORT) else {
+        return Statistics::default();
+    };
+    let reading = async {
+        let server = Server {
+            pod: instance.pod.clone(),
+            ip: instance.ip()?.to_owned(),
+            port,
+            node: String::new(),
+        };
+        let auth = Auth {
+            user: MONITOR.to_owned(),
+            password: instance.password(MONITOR_PASSWORD, secrets)?,
+        };
+        let info: String = Link::open(&server, &auth).await?.ask(&["INFO"]).await?;
+        Ok(Statistics {
+            samples: samples(&info),
+            ..Statistics::default()
+        })
+    };
+    Statistics::read(Some("redis_up"), reading).await
+}
+
+fn samples(info: &str) -> Vec<Sample> {
+    let field = |name: &str| info.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':'));
+    let number = |(metric, name)| Some(Sample::new(metric, field(name)?.parse::<f64>().ok()?));
+    let flag = |(metric, name, value)| Some(Sample::new(metric, field(name)? == value));
+    // An empty database is not listed.
+    let keys = field("db0").map_or(Some(0.0), |db| {
+        db.strip_prefix("keys=")?.split(',').next()?.parse().ok()
+    });
+    let keys = keys.map(|keys: f64| Sample::new("redis_db_keys", keys));
+    let samples = NUMBERS.map(number).into_iter().chain(FLAGS.map(flag));
+    samples.chain([keys]).flatten().collect()
+}
+
+impl From<RedisError> for Failure {
+    fn from(error: RedisError) -> Self {
+        if matches!(error, RedisError::LoginRefused { .. }) {
+            Self::NoAccess(error.to_string())
+        } else {
+            Self::Down(error.to_string())
+        }
+    }
+}
