@@ -129,7 +129,7 @@ tests:
               dashboard_url: http://localhost:3000/d/shop-capacity?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopVolumeFillsUp.md
       - {eval_time: 70m, alertname: ShopVolumeFillsUp}
-      - {eval_time: 5h, alertname: ShopVolumeFillsUp}
+      - {eval_time: 4h, alertname: ShopVolumeFillsUp}
 
   # One of two nodes is short of memory; that of `other` was for a moment.
   - name: ShopPublishersBlocked

@@ -10,4 +10,5 @@ pub mod install;
 pub mod progress;
 pub mod schemathesis;
 pub mod stock;
+pub mod stores;
 pub mod test_order;

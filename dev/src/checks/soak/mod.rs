@@ -3,7 +3,9 @@
 //! a failure can be repeated.
 
 mod accidents;
+pub mod alerts;
 mod customers;
+mod stores;
 mod week;
 
 use std::io::Write;
@@ -35,12 +37,16 @@ pub struct Soak {
     /// What a round consists of
     #[arg(long, value_enum, default_value_t = RoundKind::All)]
     pub what: RoundKind,
-    /// Rounds at most [default: as many as the time allows, and one with --act]
+    /// Rounds at most [default: as many as the time allows, and one of acts, alerts or stores]
     #[arg(long)]
     pub rounds: Option<u64>,
     /// An act for --what week instead of random ones; may be repeated, the seed still chooses on what
     #[arg(long = "act", value_name = "ACT", value_parser = PossibleValuesParser::new(act::names()))]
     pub acts: Vec<String>,
+    /// An alert for --what alerts instead of all; may be repeated
+    #[arg(long = "alert", value_name = "ALERT", conflicts_with = "acts")]
+    #[arg(value_parser = PossibleValuesParser::new(alerts::names()))]
+    pub alerts: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -55,6 +61,10 @@ pub enum RoundKind {
     Week,
     /// The random promises of the end-to-end tests
     Promises,
+    /// For each alert a fault that makes it fire, and its runbook; goes on where the last run stopped
+    Alerts,
+    /// Load while the collector and each store of metrics, logs and alerts hang and are killed
+    Stores,
 }
 
 /// Promises that choose moments or victims at random, beside those that are too long for each run.
@@ -69,18 +79,20 @@ struct Round<'a> {
     kube: Kube,
     seed: u64,
     what: RoundKind,
-    /// Names, instead of what the seed chooses.
-    acts: &'a [String],
+    /// Of acts or alerts, instead of those that the round chooses.
+    names: &'a [String],
     log: PathBuf,
 }
 
 pub fn run(place: &Place, flags: &Soak) -> Result<()> {
     owner::running(place)?;
-    let (what, rounds) = if flags.acts.is_empty() {
-        (flags.what, flags.rounds)
-    } else {
-        (RoundKind::Week, flags.rounds.or(Some(1)))
+    let (what, names) = match (&flags.acts[..], &flags.alerts[..]) {
+        ([], []) => (flags.what, &[][..]),
+        ([], alerts) => (RoundKind::Alerts, alerts),
+        (acts, _) => (RoundKind::Week, acts),
     };
+    let once = !names.is_empty() || matches!(what, RoundKind::Alerts | RoundKind::Stores);
+    let rounds = flags.rounds.or(once.then_some(1));
     let begun = Instant::now();
     let first = flags.seed.unwrap_or_else(|| u64::from(std::process::id()));
     let mut seed = first;
@@ -89,7 +101,7 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
         screen_text!(" seed {seed:<10} ");
         let _ = std::io::stdout().flush();
         let (log, began) = (place.log(&format!("soak-{seed}")), Instant::now());
-        let told = Round::new(place, seed, what, &flags.acts, log)?.go();
+        let told = Round::new(place, seed, what, names, log)?.go();
         let told = told.inspect_err(|_| screen_line!("failed"))?;
         screen_line!("{told} {}", screen::human(began.elapsed()));
         seed += 1;
@@ -109,7 +121,7 @@ pub fn check(place: &Place, step: &Step<'_>, what: RoundKind, acts: &[&str]) -> 
 
 impl<'a> Round<'a> {
     /// Its log starts anew.
-    fn new(place: &'a Place, seed: u64, what: RoundKind, acts: &'a [String], log: PathBuf) -> Result<Round<'a>> {
+    fn new(place: &'a Place, seed: u64, what: RoundKind, names: &'a [String], log: PathBuf) -> Result<Round<'a>> {
         let _ = std::fs::remove_file(&log);
         let kube = Cluster::kube(place)?;
         Ok(Round {
@@ -117,7 +129,7 @@ impl<'a> Round<'a> {
             kube,
             seed,
             what,
-            acts,
+            names,
             log,
         })
     }
@@ -129,14 +141,21 @@ impl<'a> Round<'a> {
             RoundKind::Power => accidents::power(self),
             RoundKind::Week => week::round(self),
             RoundKind::Promises => promises(self),
+            RoundKind::Alerts => alerts::table(self),
+            RoundKind::Stores => stores::round(self),
         };
         told.map_err(|error| Failure::of(&error).way_out(self.again()).log(&self.log).into())
     }
 
     fn again(&self) -> String {
-        let acts: String = self.acts.iter().map(|act| format!(" --act {act}")).collect();
+        let flag = if self.what == RoundKind::Alerts { "alert" } else { "act" };
+        let names: String = self.names.iter().map(|name| format!(" --{flag} {name}")).collect();
         let (seed, what) = (self.seed, self.what.name());
-        format!("./shop soak --rounds 1 --seed {seed} --what {what}{acts} repeats this round")
+        format!("./shop soak --rounds 1 --seed {seed} --what {what}{names} repeats this round")
+    }
+
+    fn wait_until_settled(&self) -> Result<()> {
+        act::Admin::new(self.place, &self.kube, self.seed)?.wait_until_settled()
     }
 
     /// Into the log, with the time, beside what Kubernetes and the shop log.

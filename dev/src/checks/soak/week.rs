@@ -16,7 +16,7 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
     admin
         .wait_until_settled()
         .context("the shop is not well to begin with")?;
-    let acts = acts(&mut admin, round.acts)?;
+    let acts = acts(&mut admin, round.names)?;
     let impact = under_load(round, LOAD, |_| {
         let mut done = Vec::new();
         for act in &acts {

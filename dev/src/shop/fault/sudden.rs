@@ -3,8 +3,8 @@
 
 use anyhow::{Context, Result};
 
-use super::demo::{NAME, NAMESPACE};
 use crate::kube::Kube;
+use crate::shop::demo::{NAME, NAMESPACE};
 
 /// What a fault hits: pods with these labels beside the shop's own.
 struct Fault {

@@ -1,0 +1,115 @@
+//! The rehearsal of each alert, beyond the fault and the mitigation that its runbook names.
+
+use crate::shop::fault::SeededRandom;
+
+#[derive(Debug)]
+pub struct Rehearsal {
+    pub alert: &'static str,
+    /// The label by which the alert has to name what the fault hit.
+    pub about: Option<(&'static str, &'static str)>,
+    /// Customers shop meanwhile, and their orders are audited afterwards.
+    pub under_load: bool,
+}
+
+const fn idle(alert: &'static str) -> Rehearsal {
+    Rehearsal {
+        alert,
+        about: None,
+        under_load: false,
+    }
+}
+
+const fn loaded(alert: &'static str) -> Rehearsal {
+    Rehearsal {
+        under_load: true,
+        ..idle(alert)
+    }
+}
+
+impl Rehearsal {
+    const fn about(self, label: &'static str, value: &'static str) -> Rehearsal {
+        Rehearsal {
+            about: Some((label, value)),
+            ..self
+        }
+    }
+}
+
+pub const ALL: &[Rehearsal] = &[
+    idle("ShopNotReady"),
+    idle("ShopReadyUnknown"),
+    loaded("ShopCheckoutErrorBudgetBurn"),
+    loaded("ShopReadErrorBudgetBurn"),
+    loaded("ShopLatencyBudgetBurn").about("journey", "checkout"),
+    loaded("ShopPaymentProviderFails"),
+    loaded("ShopMailsNotSent"),
+    idle("ShopSpecRefused"),
+    idle("ShopStalled"),
+    idle("ShopDegraded").about("part", "recommendation"),
+    idle("ShopNotRedundant"),
+    idle("ShopDatabaseWithoutPrimary").about("part", "orders-1"),
+    idle("ShopReplicationLag"),
+    loaded("ShopPoolerSaturated").about("part", "orders-0-pooler"),
+    idle("ShopLongTransaction").about("part", "payments-0"),
+    idle("ShopVolumeFillsUp"),
+    idle("ShopPublishersBlocked"),
+    loaded("ShopOutboxNotDraining").about("outbox", "outbox"),
+    idle("ShopDeadLetters").about("queue", "analytics.work"),
+    loaded("ShopReconciliationViolation").about("invariant", "order_settled"),
+    idle("ShopReconciliationStale"),
+    idle("ShopMetricsMissing"),
+    idle("ShopOperatorDown"),
+    idle("ShopOperatorTaskFails").about("task", "grow_volume"),
+    idle("ShopOperatorOverloaded"),
+    idle("ShopManagedElsewhere"),
+];
+
+/// They are quick and leave customers alone. Those of one row exclude each other: both edit the spec, or both need the
+/// same worker.
+const QUICK: [&[&str]; 3] = [
+    &["ShopSpecRefused", "ShopStalled"],
+    &["ShopDegraded"],
+    &["ShopLongTransaction"],
+];
+
+pub fn names() -> impl Iterator<Item = &'static str> {
+    ALL.iter().map(|rehearsal| rehearsal.alert)
+}
+
+/// Three that can run at once, and beside other checks.
+pub fn quick(seed: u64) -> Vec<&'static Rehearsal> {
+    let mut random = SeededRandom(seed);
+    let chosen = QUICK.map(|row| random.choose(row));
+    ALL.iter()
+        .filter(|rehearsal| chosen.contains(&Some(&rehearsal.alert)))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{rules, runbook::Runbook};
+    use super::*;
+    use crate::shop::fault;
+
+    #[test]
+    fn every_alert_has_a_rehearsal() {
+        let checkout = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        let rules = rules::all(&checkout).unwrap();
+        for alert in rules.iter().filter_map(|rule| rule["alert"].as_str()) {
+            assert!(names().any(|name| name == alert), "{alert} has no rehearsal");
+        }
+        for alert in names() {
+            rules::shortened(&rules, alert).unwrap();
+            let fault = Runbook::read(&checkout, alert).unwrap().fault;
+            assert!(
+                fault::script(&checkout, &fault).is_file(),
+                "{alert}: there is no fault {fault}"
+            );
+        }
+    }
+
+    #[test]
+    fn every_seed_chooses_three() {
+        assert!((0..50).all(|seed| quick(seed).len() == 3));
+    }
+}
