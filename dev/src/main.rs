@@ -41,7 +41,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 
 use checks::{soak, suite};
 use place::Place;
-use verbs::{down, fuzz, images as images_verb, load, node, seed, status, up};
+use verbs::{dashboards, down, fuzz, images as images_verb, load, node, seed, status, up};
 
 #[derive(Parser)]
 #[command(
@@ -66,6 +66,8 @@ enum Verb {
     Status,
     /// Print exports for KUBECONFIG and PATH: eval "$(./shop env)"
     Env,
+    /// Serve a shop's dashboards, alerts, traces and logs on this machine
+    Dashboards(dashboards::Dashboards),
     /// Build all images and push them to the embedded registry
     Images(images_verb::Images),
     /// Run every check: format, lints, tests, charts, cluster, end to end
@@ -112,6 +114,7 @@ fn run(cli: &Cli) -> anyhow::Result<()> {
         Verb::Down(flags) => down::run(&place, flags),
         Verb::Status => status::run(&place),
         Verb::Env => verbs::env::run(&place),
+        Verb::Dashboards(flags) => dashboards::run(&place, flags),
         Verb::Images(flags) => images_verb::run(&place, flags),
         Verb::Test(flags) => suite::run(&place, flags, std::env::var("CI").is_ok_and(|ci| ci == "true")),
         Verb::Soak(flags) => soak::run(&place, flags),

@@ -3,6 +3,7 @@
 
 pub mod cargo;
 pub mod charts;
+pub mod dashboards;
 pub mod outcome;
 pub mod soak;
 pub mod suite;

@@ -6,6 +6,7 @@
 
 pub mod list;
 pub mod python;
+pub mod viewer;
 
 use std::path::{Path, PathBuf};
 

@@ -1,0 +1,116 @@
+// Uses the viewer as a person would, on a running shop.
+
+import { type Dashboard, mayBeEmpty, type Panel, panelsOf } from "../dashboards/kit/model";
+import type { Stores } from "../stores";
+import { Tab } from "./browser";
+import { unknownMetrics } from "./metrics";
+import { checkRefusals } from "./server";
+
+export async function checkPages(stores: Stores, dashboards: Dashboard[], screenshots?: string) {
+  const tab = await Tab.open(stores.origin, screenshots);
+  await tab.expect("metrics", () => unknownMetrics(stores, dashboards));
+  for (const dashboard of dashboards) await tab.expect(dashboard.uid, () => everyPanelDraws(tab, dashboard));
+  await tab.expect("the variable shard", () => aVariableFilters(tab));
+  await tab.expect("an order's trace", () => anOrderLeadsToItsTrace(tab, stores));
+  await tab.expect("logs", () => logsAreListed(tab));
+  await tab.expect("alerts", () => alertsHaveRunbooks(tab));
+  await tab.expect("the theme switch", () => theThemeSwitches(tab));
+  await tab.page.context().browser()!.close();
+  return [...tab.problems, ...(await checkRefusals(stores))];
+}
+
+/** Runs in the browser. A chart's axes and grid are grey, so a coloured pixel is data. */
+function inspect(panels: HTMLElement[]) {
+  return panels.map((panel) => {
+    const canvas = panel.querySelector("canvas");
+    const pixels = canvas?.getContext("2d")!.getImageData(0, 0, canvas.width, canvas.height).data;
+    let drawn = !canvas && Boolean(panel.querySelector(".drawing")?.textContent);
+    for (let at = 0; pixels && !drawn && at < pixels.length; at += 4) {
+      drawn =
+        pixels[at + 3] > 64 && Math.abs(pixels[at] - pixels[at + 1]) + Math.abs(pixels[at + 1] - pixels[at + 2]) > 50;
+    }
+    return {
+      id: Number(panel.dataset.id),
+      error: panel.querySelector("[role=alert]")?.textContent,
+      unanswered: panel.dataset.unanswered ?? "",
+      drawn,
+    };
+  });
+}
+
+function problemOf(panel: Panel, seen?: ReturnType<typeof inspect>[number]) {
+  if (!seen) return "is not on the page";
+  if (seen.error) return seen.error;
+  const unanswered = panel.targets.filter(({ refId }) => seen.unanswered.includes(refId));
+  if (unanswered.length > 0) return mayBeEmpty(panel) ? undefined : `no data for ${unanswered[0].expr}`;
+  return seen.drawn ? undefined : "has data but draws nothing";
+}
+
+async function everyPanelDraws(tab: Tab, dashboard: Dashboard) {
+  await tab.visit(`/d/${dashboard.uid}`);
+  // A chart is drawn once its legend has been measured.
+  await tab.page.locator(".drawing.timeseries:not(:has(canvas))").first().waitFor({ state: "detached" });
+  const seen = await tab.page.locator(".panel").evaluateAll(inspect);
+  await tab.screenshot(dashboard.uid);
+  return panelsOf(dashboard).flatMap((panel) => {
+    const problem = problemOf(
+      panel,
+      seen.find(({ id }) => id === panel.id),
+    );
+    return problem ? `${dashboard.uid}, panel "${panel.title}": ${problem}` : [];
+  });
+}
+
+async function aVariableFilters(tab: Tab) {
+  await tab.visit("/d/shop-shards");
+  const member = (shard: string) => tab.page.locator(".timeline").getByText(shard).first();
+  await member("catalog-0").waitFor();
+  await tab.page.getByLabel("Shard", { exact: true }).selectOption("orders-0");
+  await tab.page.waitForURL(/var-shard=orders-0/);
+  await tab.settled();
+  await member("orders-0").waitFor();
+  await member("catalog-0").waitFor({ state: "detached" });
+}
+
+async function anOrderLeadsToItsTrace(tab: Tab, stores: Stores) {
+  const { page } = tab;
+  const logged = "_time:1h signal:=log order_id:* trace_id:* | fields trace_id";
+  const [span] = await stores.records(
+    `_time:1h offset 15s signal:=span kind:=server order_id:* trace_id:in(${logged}) | last by (_time)`,
+  );
+  if (!span) throw new Error("no order of the last hour has both spans and log lines");
+  await tab.visit("/traces");
+  await page.locator("a[href^='/traces/']").first().waitFor();
+  await tab.screenshot("traces");
+  await page.getByLabel("Order or trace ID").fill(span.order_id);
+  await page.keyboard.press("Enter");
+  await page.locator(".span .bar").nth(1).waitFor();
+  await page.locator(".log-line").first().waitFor();
+  await tab.screenshot("trace");
+  await page.locator(".span summary").first().click();
+  await page.locator(".span").getByText("span_id", { exact: true }).waitFor();
+}
+
+async function logsAreListed(tab: Tab) {
+  await tab.visit("/logs");
+  await tab.page.locator(".log-line").first().waitFor();
+  await tab.screenshot("logs");
+}
+
+async function alertsHaveRunbooks(tab: Tab) {
+  await tab.visit("/alerts");
+  await tab.screenshot("alerts");
+  await tab.visit("/runbooks/README.md");
+  await tab.page.getByRole("link", { name: "ShopNotReady", exact: true }).first().click();
+  await tab.page.getByRole("heading", { name: "Mitigation" }).waitFor();
+  await tab.screenshot("runbook");
+}
+
+async function theThemeSwitches(tab: Tab) {
+  await tab.visit("/d/shop-overview");
+  await tab.page.getByRole("button", { name: "Light theme" }).click();
+  await tab.page.getByRole("button", { name: "Dark theme" }).waitFor();
+  const background = await tab.page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+  if (!/^rgb\(2\d\d,/.test(background)) throw new Error(`the background is ${background}`);
+  await tab.screenshot("light");
+}

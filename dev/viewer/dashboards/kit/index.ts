@@ -1,0 +1,5 @@
+export * from "./dashboard";
+export * from "./field";
+export * from "./links";
+export * from "./panels";
+export * from "./promql";

@@ -1,0 +1,17 @@
+// What the checks may not expect of a metric, and why.
+
+/** These have no series until the first event. */
+export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_drift_total", "shop_primary_changes_total"];
+
+/** No load and no fault changes the value of these. */
+export const CONSTANT: Record<string, string> = {
+  ALERTS: "always 1: its series come and go",
+  ALERTS_FOR_STATE: "the time an alert began",
+  shop_component_state: "always 1: the state is a label",
+  pg_settings_max_connections: "a limit",
+  redis_memory_max_bytes: "a limit",
+  shop_container_cpu_request_cores: "a setting",
+  shop_container_memory_limit_bytes: "a limit",
+  shop_volume_size_bytes: "a limit",
+  patroni_is_paused: "only a person pauses Patroni",
+};

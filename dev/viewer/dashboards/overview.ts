@@ -1,0 +1,92 @@
+import { below, dashboard, min, of, runbook, see, stat, table, timeline } from "./kit";
+import {
+  componentStates,
+  condition,
+  DESCRIBE,
+  journeyErrors,
+  journeyLatency,
+  orders,
+  revenue,
+  unpaid,
+  yesOrNo,
+} from "./shared";
+
+const ready = condition("Ready");
+const timeOf = (end: "min" | "max", when: string) => `${end}_over_time((time() + 0 * (${when}))[1d:1m])`;
+const changedTo = (value: number) => `(${timeOf("max", `${ready} != ${value}`)} and ${ready} == ${value})`;
+const alerts = (metric: string, matcher: string) =>
+  `(${of(metric, matcher)} or ${metric}{alertname=~"ShopOperator.+",${matcher}})`;
+const began = alerts("ALERTS_FOR_STATE", 'severity!="none"');
+const firing = alerts("ALERTS", 'alertstate="firing"');
+
+const budget = (title: string, slo: string, alert: string) =>
+  stat(title, {
+    about: `Error budget left: of the ${slo} of 30 days, 0.01 % may fail. Covers less time where less is kept. Once it is spent, put stability before changes.`,
+    query: `clamp_min(${min(of("shop:error_budget_left:ratio", `slo="${slo}"`))}, 0)`,
+    unit: "percentunit",
+    decimals: 0,
+    thresholds: below(0.25, 0.01),
+    states: { 0: ["Spent", "red"] },
+    click: runbook(alert),
+  });
+
+export default dashboard(
+  { uid: "shop-overview", title: "Overview", about: "Can customers buy, where does it hurt, and since when?" },
+  [
+    [
+      3,
+      stat("Customers can buy", {
+        about: `The condition Ready: the last synthetic order was placed, paid and confirmed in every shard. If not, the red components are the cause, and ${DESCRIBE} says why.`,
+        query: ready,
+        ...yesOrNo("red"),
+        loud: true,
+        click: runbook("ShopNotReady"),
+        width: 4,
+      }),
+      stat("Since", {
+        about:
+          "When the answer to the left last changed, to the minute. Looks back one day, or as far as there are metrics.",
+        query: `1000 * (${changedTo(0)} or ${changedTo(1)} or (${timeOf("min", ready)} and ${ready}))`,
+        unit: "dateTimeFromNow",
+        width: 3,
+      }),
+      stat("Redundant", {
+        about: `Whether customers can go on buying, with no order lost, when any one node or volume is lost. If not, drain no nodes; ${DESCRIBE} says what is missing.`,
+        query: condition("Redundant"),
+        ...yesOrNo("orange"),
+        click: runbook("ShopNotRedundant"),
+        width: 3,
+      }),
+      { ...unpaid, width: 4 },
+      { ...budget("Checkout budget", "checkouts", "ShopCheckoutErrorBudgetBurn"), width: 4 },
+      budget("Read budget", "reads", "ShopReadErrorBudgetBurn"),
+      revenue,
+    ],
+    [
+      11,
+      timeline("Components", {
+        about: `Red does not serve, orange serves with less redundancy, blue is starting or being changed, purple could not be observed. ${DESCRIBE} says why.`,
+        ...componentStates("{{component}} {{part}}"),
+        links: [see("Services", "shop-services"), see("Shards", "shop-shards"), runbook("ShopDegraded")],
+        width: 14,
+      }),
+      table("Firing alerts", {
+        about:
+          "The alerts of this shop and of the operator that are firing, and when their cause began. Each name leads to its runbook.",
+        labels: {
+          alertname: { title: "Alert", width: 270, click: runbook("${__value.raw}") },
+          severity: { title: "Severity", states: { critical: ["critical", "red"], warning: ["warning", "orange"] } },
+        },
+        columns: {
+          Since: {
+            query: `1000 * ${min(`${began} and ignoring (alertstate) ${firing}`, "alertname, severity")}`,
+            unit: "dateTimeFromNow",
+          },
+        },
+        sortBy: "Severity",
+        empty: "No firing alerts",
+      }),
+    ],
+    [8, orders, journeyErrors, journeyLatency],
+  ],
+);
