@@ -137,3 +137,21 @@ impl QueueMetrics {
         self.handling.observe(took.as_secs_f64());
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backlog_that_is_not_known_and_an_outbox_that_is_gone_have_no_series() {
+        let registry = Registry::new();
+        let outbox = EventMetrics::new(&registry).unwrap().outbox("outbox", "postgres");
+        let has_age = || registry.gather().iter().any(|family| family.name().contains("oldest"));
+        assert!(!has_age());
+        let (rows, oldest_seconds) = (1, 2.0);
+        outbox.show(Backlog { rows, oldest_seconds });
+        assert!(has_age());
+        outbox.remove();
+        assert!(registry.gather().is_empty());
+    }
+}

@@ -42,6 +42,8 @@ where
         line.set("timestamp", format!("{:.6}", jiff::Timestamp::now()));
         line.set("level", event.metadata().level().as_str());
         line.set("target", event.metadata().target());
+        // Some libraries log fields only.
+        line.set("message", event.metadata().target());
         line.set("shop", self.0.shop.as_deref());
         line.set("service", scope.service.unwrap_or(self.0.service));
         line.set("trace_id", scope.span().map(|span| span.trace_id()));
