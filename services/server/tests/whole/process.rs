@@ -10,7 +10,14 @@ use std::fs::File;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use tokio::process::{Child, Command};
+use tokio::sync::Mutex;
 use uuid::Uuid;
+
+/// A process that starts opens dozens of connections. With several at once, a slow machine takes longer for a log-in
+/// than a request waits.
+static STARTING: Mutex<()> = Mutex::const_new(());
+/// Of user, product, order, inventory and payment.
+const OUTBOXES: usize = 5;
 
 pub struct Process {
     admin: SocketAddr,
@@ -20,8 +27,9 @@ pub struct Process {
 }
 
 impl Process {
-    /// Returns when it is ready.
+    /// Returns when it is ready and its workers have reached their databases.
     pub async fn start(environment: Vec<(&str, String)>, folder: &Path) -> Result<Self> {
+        let _turn = STARTING.lock().await;
         let (admin, output) = (free_address()?, folder.join("output"));
         let file = File::create(&output)?;
         let mut command = Command::new(env!("CARGO_BIN_EXE_shop-server"));
@@ -34,6 +42,8 @@ impl Process {
             .spawn()?;
         let this = Self { admin, output, _child };
         until(async || anyhow::Ok(this.get(READY).await), Result::is_ok).await??;
+        let measured = async || anyhow::Ok(this.metrics().await?.matches("shop_outbox_oldest_seconds{").count());
+        until(measured, |outboxes| *outboxes >= OUTBOXES).await?;
         Ok(this)
     }
 
