@@ -61,7 +61,11 @@ export function Menu({ path }: { path: string }) {
   return (
     <nav className="menu">
       <ShopPicker />
-      <Search label="Order or trace ID" onSearch={(id) => navigate(linkTo(`/traces/${encodeURIComponent(id)}`))} />
+      <Search
+        key={`search on ${path}`}
+        label="Order or trace ID"
+        onSearch={(id) => navigate(linkTo(`/traces/${encodeURIComponent(id)}`))}
+      />
       <h2>Dashboards</h2>
       {site.dashboards.map((it) => item(`/d/${it.uid}`, ICONS[it.uid] ?? "apps", shortTitle(it)))}
       <h2>Investigate</h2>

@@ -88,7 +88,7 @@ export class Tab {
     await this.page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
   }
 
-  async screenshot(name: string) {
-    if (this.screenshots) await this.page.screenshot({ path: join(this.screenshots, `${name}.png`), fullPage: true });
+  async screenshot(name: string, fullPage = false) {
+    if (this.screenshots) await this.page.screenshot({ path: join(this.screenshots, `${name}.png`), fullPage });
   }
 }

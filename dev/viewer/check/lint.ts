@@ -15,6 +15,7 @@ import { parse } from "./promql";
 const RAW_COUNTERS: Record<string, string> = {
   shop_drift_total: "appears with its first event, which `increase` would miss",
   shop_primary_changes_total: "the same",
+  shop_revenue_minor_total: "the same",
   shop_container_restarts_total: "the table shows the count that kubectl shows",
 };
 

@@ -10,7 +10,6 @@ export async function checkPages(stores: Stores, dashboards: Dashboard[], screen
   const tab = await Tab.open(stores.origin, screenshots);
   await tab.expect("metrics", () => unknownMetrics(stores, dashboards));
   for (const dashboard of dashboards) await tab.expect(dashboard.uid, () => everyPanelDraws(tab, dashboard));
-  await tab.expect("the variable shard", () => aVariableFilters(tab));
   await tab.expect("an order's trace", () => anOrderLeadsToItsTrace(tab, stores));
   await tab.expect("logs", () => logsAreListed(tab));
   await tab.expect("alerts", () => alertsHaveRunbooks(tab));
@@ -19,7 +18,7 @@ export async function checkPages(stores: Stores, dashboards: Dashboard[], screen
   return [...tab.problems, ...(await checkRefusals(stores))];
 }
 
-/** Runs in the browser. A chart's axes and grid are grey, so a coloured pixel is data. */
+/** Runs in the browser. A chart's axes and grid are grey, so a coloured pixel belongs to a line. */
 function inspect(panels: HTMLElement[]) {
   return panels.map((panel) => {
     const canvas = panel.querySelector("canvas");
@@ -48,10 +47,19 @@ function problemOf(panel: Panel, seen?: ReturnType<typeof inspect>[number]) {
 
 async function everyPanelDraws(tab: Tab, dashboard: Dashboard) {
   await tab.visit(`/d/${dashboard.uid}`);
+  const problems = await panelProblems(tab, dashboard);
+  await tab.screenshot(dashboard.uid, true);
+  if (problems.length > 0 || !dashboard.templating.list.some(({ name }) => name === "shard")) return problems;
+  await tab.page.getByLabel("Shard", { exact: true }).selectOption("orders-0");
+  await tab.page.locator(".grid").getByText("catalog-0").first().waitFor({ state: "detached" });
+  return (await panelProblems(tab, dashboard)).map((problem) => `with one shard selected, ${problem}`);
+}
+
+async function panelProblems(tab: Tab, dashboard: Dashboard) {
+  await tab.settled();
   // A chart is drawn once its legend has been measured.
   await tab.page.locator(".drawing.timeseries:not(:has(canvas))").first().waitFor({ state: "detached" });
   const seen = await tab.page.locator(".panel").evaluateAll(inspect);
-  await tab.screenshot(dashboard.uid);
   return panelsOf(dashboard).flatMap((panel) => {
     const problem = problemOf(
       panel,
@@ -59,17 +67,6 @@ async function everyPanelDraws(tab: Tab, dashboard: Dashboard) {
     );
     return problem ? `${dashboard.uid}, panel "${panel.title}": ${problem}` : [];
   });
-}
-
-async function aVariableFilters(tab: Tab) {
-  await tab.visit("/d/shop-shards");
-  const member = (shard: string) => tab.page.locator(".timeline").getByText(shard).first();
-  await member("catalog-0").waitFor();
-  await tab.page.getByLabel("Shard", { exact: true }).selectOption("orders-0");
-  await tab.page.waitForURL(/var-shard=orders-0/);
-  await tab.settled();
-  await member("orders-0").waitFor();
-  await member("catalog-0").waitFor({ state: "detached" });
 }
 
 async function anOrderLeadsToItsTrace(tab: Tab, stores: Stores) {

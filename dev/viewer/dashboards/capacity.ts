@@ -1,4 +1,4 @@
-import { above, anyOf, dashboard, graph, max, min, of, rate, ratio, runbook, stat, sum, table, total } from "./kit";
+import { above, anyOf, dashboard, graph, max, min, of, rate, ratio, runbook, stat, sum, table } from "./kit";
 import { COUNT, FULLNESS, volumeUsed } from "./shared";
 
 const COMPONENT = 'component=~"$component"';
@@ -33,7 +33,8 @@ export default dashboard(
       }),
       stat("Restarts", {
         about: "Containers that were restarted in the selected time. Normal: 0. `kubectl logs --previous` shows why.",
-        query: total(container("restarts_total")),
+        // Aggregated first, or a new pod of the collector would count them all again.
+        query: sum(`increase(${each("restarts_total")}[$__range:1m])`),
         ...COUNT,
         thresholds: above(0.5),
       }),
@@ -62,7 +63,7 @@ export default dashboard(
     [
       10,
       table("Volumes", {
-        about: "Every volume of the shop, the fullest first.",
+        about: "The volumes that hold data, the fullest first.",
         labels: { [CLAIM]: { title: "Claim", width: 220 } },
         columns: {
           Used: { query: volumeUsed(CLAIM, COMPONENT), ...FULLNESS },

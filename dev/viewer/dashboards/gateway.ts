@@ -1,5 +1,5 @@
 import { above, below, dashboard, graph, of, quantile, rate, relabel, see, share, stat, sum, traces } from "./kit";
-import { COUNT, FAILURES, journeyErrors, journeyLatency, journeys, LATENCY } from "./shared";
+import { COUNT, FAILURES, JOURNEY_COLORS, journeyErrors, journeyLatency, journeys, LATENCY } from "./shared";
 
 const upstream = (name: string, ...matchers: string[]) =>
   of(`envoy_cluster_upstream_${name}`, 'envoy_cluster_name=~"service/.+"', ...matchers);
@@ -48,6 +48,7 @@ export default dashboard(
           "What customers are doing, over five minutes. A sudden drop without errors: they do not reach the gateway.",
         query: { "{{journey}}": journeys("requests:rate5m") },
         unit: "reqps",
+        colors: JOURNEY_COLORS,
         stacked: true,
       }),
       journeyErrors,

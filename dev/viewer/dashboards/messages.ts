@@ -1,19 +1,4 @@
-import {
-  above,
-  below,
-  dashboard,
-  graph,
-  max,
-  of,
-  perMinute,
-  quantile,
-  rate,
-  runbook,
-  stat,
-  sum,
-  total,
-  traces,
-} from "./kit";
+import { above, dashboard, graph, max, of, perMinute, quantile, rate, runbook, stat, sum, total, traces } from "./kit";
 import { COUNT, outboxAge, yesOrNo } from "./shared";
 
 const [ready, unacked] = [sum(of("rabbitmq_queue_messages_ready")), sum(of("rabbitmq_queue_messages_unacked"))];
@@ -63,7 +48,7 @@ export default dashboard(
           refused: rate(of("shop_outbox_refused_total")),
         },
         unit: "suffix:/s",
-        colors: { refused: "red" },
+        colors: { refused: "red", user_outbox: "purple" },
       }),
       graph("Unpublished events", {
         about:
@@ -119,7 +104,6 @@ export default dashboard(
         about: "Below 100 MB a node blocks publishers. If no messages pile up, raise `spec.rabbitmq.storage.size`.",
         query: byNode("rabbitmq_disk_space_available_bytes"),
         unit: "bytes",
-        thresholds: below(1e8),
       }),
       graph("Connections", {
         about: "Connections of services and workers. None on a node: it has just started, or is cut off.",

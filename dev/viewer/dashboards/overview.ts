@@ -66,7 +66,7 @@ export default dashboard(
       11,
       timeline("Components", {
         about: `Red does not serve, orange serves with less redundancy, blue is starting or being changed, purple could not be observed. ${DESCRIBE} says why.`,
-        ...componentStates("{{component}} {{part}}"),
+        ...componentStates("{{component}} {{part}}", 'component!="shop"'),
         links: [see("Services", "shop-services"), see("Shards", "shop-shards"), runbook("ShopDegraded")],
         width: 14,
       }),

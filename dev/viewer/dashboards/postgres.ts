@@ -1,10 +1,11 @@
 import { health, pg, variables } from "./databases";
-import { above, dashboard, graph, max, rate, ratio, runbook, see, stat, sum, traces } from "./kit";
+import { above, dashboard, graph, max, of, rate, ratio, runbook, see, stat, sum, traces } from "./kit";
 import { COUNT, FULLNESS } from "./shared";
 
 const database = (name: string, by?: string) => rate(pg(`pg_stat_database_${name}_total`), by);
-const pool = (name: string) => sum(pg(`pgbouncer_pools_${name}_connections`));
-const pooled = (name: string) => rate(pg(`pgbouncer_stats_${name}_total`), "part");
+const pooler = (metric: string) => of(metric, 'part=~"$shard-pooler"');
+const pool = (name: string) => sum(pooler(`pgbouncer_pools_${name}_connections`));
+const pooled = (name: string) => rate(pooler(`pgbouncer_stats_${name}_total`), "part");
 const connections = `${sum(pg("pg_stat_activity_count"), "part, pod")} / ${max(pg("pg_settings_max_connections"), "part, pod")}`;
 
 export default dashboard(
@@ -21,7 +22,7 @@ export default dashboard(
       stat("Not answering", {
         about:
           "PostgreSQL servers and PgBouncers that the collector cannot query. Normal: 0. The dashboard of the shards shows which.",
-        query: `${sum(`1 - ${pg("pg_up")}`)} + ${sum(`1 - ${pg("pgbouncer_up")}`)}`,
+        query: `${sum(`1 - ${pg("pg_up")}`)} + ${sum(`1 - ${pooler("pgbouncer_up")}`)}`,
         ...COUNT,
         thresholds: above(1),
         click: see("Shards", "shop-shards"),
@@ -55,10 +56,10 @@ export default dashboard(
         unit: "short",
         colors: { clients: "blue", "clients waiting": "red", "servers busy": "green", "servers idle": "purple" },
       }),
-      graph("Mean wait for a connection", {
+      graph("Longest wait for a connection", {
         about:
-          "How long a query waited in PgBouncer for a server connection. Normal: near 0. Otherwise the pool is saturated.",
-        query: { "{{part}}": ratio(pooled("client_wait_seconds"), pooled("queries")) },
+          "How long the first client in line has waited in PgBouncer for a server connection. Normal: near 0. Otherwise the pool is saturated.",
+        query: { "{{part}}": max(pooler("pgbouncer_pools_client_maxwait_seconds"), "part") },
         unit: "s",
         thresholds: above(0.05, 0.5),
         links: [runbook("ShopPoolerSaturated")],
@@ -115,7 +116,8 @@ export default dashboard(
         unit: "short",
       }),
       graph("Rollbacks and deadlocks", {
-        about: "Normal: few rollbacks and no deadlocks. The server's log names the statements.",
+        about:
+          "Normal: rollbacks follow the load, and there are no deadlocks. The server's log names the statements of a deadlock.",
         query: { rollbacks: database("xact_rollback"), deadlocks: database("deadlocks") },
         unit: "suffix:/s",
         colors: { rollbacks: "blue", deadlocks: "red" },

@@ -74,9 +74,9 @@ export default dashboard(
     ],
     [
       7,
-      graph("Responses by status", {
+      graph("4xx and 5xx responses", {
         about:
-          "All but the successful ones. 503: a database or service is down. 504: one is slow. 500: a bug. 409: a conflict, such as out of stock. A jump in 401: somebody may be trying passwords.",
+          "503: a database or service is down. 504: one is slow. 500: a bug. 409: a conflict, such as out of stock. A jump in 401: somebody may be trying passwords.",
         query: {
           "{{http_response_status_code}}": rate(
             requests(SERVICE, 'http_response_status_code=~"[45].."'),

@@ -9,6 +9,7 @@ import {
   of,
   partOf,
   perMinute,
+  rareTotal,
   rate,
   runbook,
   see,
@@ -16,14 +17,13 @@ import {
   stat,
   type State,
   sum,
-  total,
   traces,
 } from "./kit";
 
 export const DESCRIBE = "`kubectl describe shop $shop -n $namespace`";
 
 export const FAILURES: Field = { unit: "percentunit", decimals: 2, thresholds: above(0.001, 0.01) };
-export const LATENCY: Field = { unit: "s", thresholds: above(0.25, 1) };
+export const LATENCY: Field = { unit: "s", thresholds: above(1, 2.5) };
 export const FULLNESS: Field = { unit: "percentunit", decimals: 0, max: 1, thresholds: above(0.8, 0.9) };
 export const COUNT: Field = { unit: "locale", decimals: 0 };
 export const yesOrNo = (no: Color): Field => ({ unit: "none", states: { 0: ["No", no], 1: ["Yes", "green"] } });
@@ -77,7 +77,7 @@ export const unpaid = stat("Unpaid over 5 min", {
 });
 
 /** Amounts are counted in minor units, of which most currencies have 100 to the major unit (ISO 4217). */
-export function money(metric: string, over: typeof total) {
+export function money(metric: string, over: typeof rareTotal) {
   const amount = (...matchers: string[]) => over(of(metric, ...matchers), "currency");
   const noDecimals = amount('currency=~"BIF|CLP|DJF|GNF|ISK|JPY|KMF|KRW|PYG|RWF|UGX|VND|VUV|XAF|XOF|XPF"');
   return `${noDecimals} or ${amount('currency=~"BHD|IQD|JOD|KWD|LYD|OMR|TND"')} / 1000 or ${amount()} / 100`;
@@ -85,23 +85,33 @@ export function money(metric: string, over: typeof total) {
 
 export const revenue = stat("Revenue", {
   about: "Payments captured in the selected time, before refunds. An estimate from counters: not for bookkeeping.",
-  query: { "{{currency}}": `round(${money("shop_revenue_minor_total", total)})` },
+  query: { "{{currency}}": `round(${money("shop_revenue_minor_total", rareTotal)})` },
   ...COUNT,
 });
+
+export const JOURNEY_COLORS = {
+  checkout: "green",
+  browse: "blue",
+  read: "purple",
+  cart: "yellow",
+  account: "orange",
+} as const;
 
 export const journeyErrors = graph("Errors by journey", {
   about:
     "Share of requests that the gateway answered with 5xx, over five minutes. Normal: 0. One journey: see the services. All at once: see the shards.",
   query: { "{{journey}}": share(journeys("errors:rate5m"), journeys("requests:rate5m")) },
   ...FAILURES,
+  colors: JOURNEY_COLORS,
   links: [traces("errors"), runbook("ShopReadErrorBudgetBurn")],
 });
 
 export const journeyLatency = graph("Latency by journey, p99", {
   about:
-    "99 % of requests were answered faster than this, measured at the gateway over five minutes. Normal: steady. Logins are slow by design, since they hash a password.",
+    "99 % of requests were answered faster than this, measured at the gateway over five minutes. Objectives: 250 ms for browse, 500 ms for read and cart, 1 s for checkout and account.",
   query: { "{{journey}}": journeys("latency_seconds:p99_5m") },
   ...LATENCY,
+  colors: JOURNEY_COLORS,
   links: [traces("slow"), runbook("ShopLatencyBudgetBurn")],
 });
 

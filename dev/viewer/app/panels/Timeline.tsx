@@ -40,7 +40,7 @@ export function Timeline({ frames, range, width }: PanelProps) {
           <Fragment key={name}>
             <span>{name}</span>
             <div>
-              {periods(frame, from, to).map(({ value, start, end }) => {
+              {periods(frame, from, to).map(({ value, start, end }, index) => {
                 const { text, color } = frame.fields[1].display!(value);
                 const style = {
                   left: percent(start - from),
@@ -51,7 +51,7 @@ export function Timeline({ frames, range, width }: PanelProps) {
                   <div key={start} className="state" style={style} title={`${text}, ${clock(start)} to ${clock(end)}`}>
                     <span>
                       {text}
-                      {end === to && start > from && ` since ${clock(start)}`}
+                      {end === to && index > 0 && ` since ${clock(start)}`}
                     </span>
                   </div>
                 );

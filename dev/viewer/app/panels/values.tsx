@@ -34,10 +34,9 @@ export function Stat({ panel, frames, width, height }: PanelProps) {
           height={height}
           colorMode={panel.options.colorMode as BigValueColorMode}
           textMode={panel.options.textMode as BigValueTextMode}
+          text={panel.options.text}
           graphMode={BigValueGraphMode.None}
           justifyMode={BigValueJustifyMode.Center}
-          // Short values are sized like longer ones, so that a row looks even.
-          alignmentFactors={{ ...value, text: value.text.padEnd(6, "0") }}
         />
       </a>
     );

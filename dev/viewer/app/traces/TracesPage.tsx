@@ -10,7 +10,7 @@ const LISTS = [
     value: "orders",
     label: "Orders",
     about: "The latest requests that concern an order",
-    query: "kind:=server order_id:* | last 100 by (_time)",
+    query: 'kind:=server order_id:* http.route:="/api/"* | last 100 by (_time)',
   },
   {
     value: "errors",

@@ -2,7 +2,7 @@
 
 import type { Link, Override } from "./model";
 
-export type Color = "green" | "orange" | "red" | "blue" | "purple" | "gray" | "text";
+export type Color = "green" | "yellow" | "orange" | "red" | "blue" | "purple" | "gray" | "text";
 export type State = [text: string, color: Color];
 /** By value; in a list, by position. */
 export type States = Record<string, State> | State[];

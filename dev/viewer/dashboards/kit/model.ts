@@ -35,7 +35,7 @@ export interface Panel extends Placed {
   datasource: { type: string; uid: string };
   targets: Target[];
   fieldConfig: { defaults: { unit: string; noValue?: string; [property: string]: unknown }; overrides: Override[] };
-  options: { colorMode?: string; textMode?: string; sortBy?: SortBy[]; [option: string]: unknown };
+  options: { colorMode?: string; textMode?: string; text?: object; sortBy?: SortBy[]; [option: string]: unknown };
   transformations?: { id: "merge" | "organize"; options: object }[];
   links?: Link[];
 }

@@ -56,10 +56,13 @@ export function stat(title: string, spec: Spec & { loud?: boolean }): Unplaced {
   const text = spec.empty ?? UNKNOWN;
   const missing = { type: "special", options: { match: "null+nan", result: { text, color: "gray" } } };
   const mappings = [...(fieldConfig(spec).mappings ?? []), missing];
-  const textMode = typeof spec.query === "string" ? "value" : "value_and_name";
+  const named = typeof spec.query !== "string" && {
+    textMode: "value_and_name",
+    text: { titleSize: 14, valueSize: 26 },
+  };
   return {
     ...panel("stat", title, spec, INSTANT, { noValue: text, mappings }),
-    options: { ...LAST, colorMode: spec.loud ? "background" : "value", graphMode: "none", textMode },
+    options: { ...LAST, colorMode: spec.loud ? "background" : "value", graphMode: "none", textMode: "value", ...named },
   };
 }
 
@@ -69,11 +72,11 @@ export function graph(
 ): Unplaced {
   const custom = {
     lineWidth: 1,
-    fillOpacity: spec.stacked ? 30 : 8,
+    fillOpacity: spec.stacked ? 30 : 0,
     showPoints: "auto",
     pointSize: 3,
     // Without it a flat line at 0 gets an axis up to 100, which is 10,000 % for a ratio.
-    axisSoftMax: ["percentunit", "s"].includes(spec.unit) ? 0.01 : 1,
+    axisSoftMax: spec.max ?? (["percentunit", "s"].includes(spec.unit) ? 0.01 : 1),
     stacking: spec.stacked && { mode: "normal", group: "A" },
     thresholdsStyle: spec.thresholds && { mode: "dashed" },
   };
@@ -82,7 +85,7 @@ export function graph(
     title,
     spec,
     { exemplar: spec.exemplars },
-    { min: 0, color: { mode: "palette-classic" }, custom },
+    { min: 0, decimals: undefined, color: { mode: "palette-classic" }, custom },
   );
   made.fieldConfig.overrides = Object.entries(spec.colors ?? {}).map(([name, fixedColor]) =>
     override(name, { color: { mode: "fixed", fixedColor } }),

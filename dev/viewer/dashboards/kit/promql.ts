@@ -16,9 +16,9 @@ export const perMinute = (counter: string, by?: string) => `60 * ${rate(counter,
 /** Over the selected time range. */
 export const total = (counter: string, by?: string) => sum(`increase(${counter}[$__range])`, by);
 
-/** As `total`, for a counter that appears with its first event, which Prometheus' `increase` would miss. */
+/** As `total`, for a counter that appears with its first event, which `increase` would miss. */
 export function rareTotal(counter: string, by?: string) {
-  const appeared = `max_over_time(${counter}[$__range]) unless ${counter} offset $__range`;
+  const appeared = `max_over_time(${counter}[$__range]) unless last_over_time(${counter}[1d] offset $__range)`;
   return sum(`(${appeared}) or increase(${counter}[$__range])`, by);
 }
 
