@@ -615,6 +615,767 @@ spec:
                 minLength: 3
                 pattern: ^[a-z0-9-]+/[a-z0-9.-]+$
                 type: string
+              observability:
+                default:
+                  alerts:
+                    storage: {}
+                  collectorResources:
+                    limits: {}
+                    requests: {}
+                  logs:
+                    resources:
+                      limits: {}
+                      requests: {}
+                    storage: {}
+                  metrics:
+                    resources:
+                      limits: {}
+                      requests: {}
+                    storage: {}
+                  mode: none
+                  traces: {}
+                description: "Metrics, logs, traces and alerts; default: nothing collects them."
+                properties:
+                  alerts:
+                    default:
+                      storage: {}
+                    description: Who is told of alerts; only with mode `embedded`.
+                    properties:
+                      dashboardsUrl:
+                        description: |-
+                          Where the links to dashboards lead, such as `https://grafana.example.com`; default: `http://localhost:3000`, where
+                          `./shop dashboards` serves them. A change restarts the store of metrics.
+                        maxLength: 512
+                        pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
+                        type: string
+                      heartbeat:
+                        description: |-
+                          Called about once a minute for as long as alerting works, for a dead man's switch outside the cluster; default:
+                          none, and nobody is told when alerting itself is down.
+                        properties:
+                          urlSecretRef:
+                            description: Holds the URL, which usually is a credential.
+                            properties:
+                              key:
+                                description: One of its keys.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
+                                type: string
+                              name:
+                                description: A Secret of the shop's namespace.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                                type: string
+                            required:
+                            - key
+                            - name
+                            type: object
+                        required:
+                        - urlSecretRef
+                        type: object
+                      receivers:
+                        description: "At most 16, each of which gets every alert of its severities; default: none, alerts are only shown."
+                        items:
+                          properties:
+                            email:
+                              description: By the mail server of `spec.email`.
+                              properties:
+                                to:
+                                  description: One address, such as `on-call@example.com`.
+                                  maxLength: 320
+                                  minLength: 3
+                                  pattern: ^[^@\s,<>{}]+@[A-Za-z0-9.-]+$
+                                  type: string
+                              required:
+                              - to
+                              type: object
+                            name:
+                              description: Lower-case letters, digits and `-`, such as `on-call`.
+                              maxLength: 40
+                              minLength: 1
+                              pattern: ^[a-z0-9][a-z0-9-]*$
+                              type: string
+                            pagerDuty:
+                              description: By PagerDuty's Events API v2.
+                              properties:
+                                routingKeySecretRef:
+                                  description: Holds the integration key.
+                                  properties:
+                                    key:
+                                      description: One of its keys.
+                                      maxLength: 253
+                                      minLength: 1
+                                      pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
+                                      type: string
+                                    name:
+                                      description: A Secret of the shop's namespace.
+                                      maxLength: 253
+                                      minLength: 1
+                                      pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                                      type: string
+                                  required:
+                                  - key
+                                  - name
+                                  type: object
+                                url:
+                                  description: "Default: `https://events.pagerduty.com/v2/enqueue`. Accounts in Europe have another one."
+                                  maxLength: 512
+                                  pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
+                                  type: string
+                              required:
+                              - routingKeySecretRef
+                              type: object
+                            severities:
+                              description: "`critical` should wake somebody, `warning` is for this working day; default: both."
+                              items:
+                                enum:
+                                - critical
+                                - warning
+                                type: string
+                              maxItems: 2
+                              type: array
+                            slack:
+                              description: An incoming webhook of Slack.
+                              properties:
+                                urlSecretRef:
+                                  description: Holds the URL, which usually is a credential.
+                                  properties:
+                                    key:
+                                      description: One of its keys.
+                                      maxLength: 253
+                                      minLength: 1
+                                      pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
+                                      type: string
+                                    name:
+                                      description: A Secret of the shop's namespace.
+                                      maxLength: 253
+                                      minLength: 1
+                                      pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                                      type: string
+                                  required:
+                                  - key
+                                  - name
+                                  type: object
+                              required:
+                              - urlSecretRef
+                              type: object
+                            webhook:
+                              description: A POST with Alertmanager's JSON.
+                              properties:
+                                urlSecretRef:
+                                  description: Holds the URL, which usually is a credential.
+                                  properties:
+                                    key:
+                                      description: One of its keys.
+                                      maxLength: 253
+                                      minLength: 1
+                                      pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
+                                      type: string
+                                    name:
+                                      description: A Secret of the shop's namespace.
+                                      maxLength: 253
+                                      minLength: 1
+                                      pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                                      type: string
+                                  required:
+                                  - key
+                                  - name
+                                  type: object
+                              required:
+                              - urlSecretRef
+                              type: object
+                          required:
+                          - name
+                          type: object
+                          x-kubernetes-validations:
+                          - message: needs at least one of email, webhook, slack and pagerDuty
+                            rule: has(self.email) || has(self.webhook) || has(self.slack) || has(self.pagerDuty)
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      storage:
+                        default: {}
+                        description: Alertmanager's volume, for silences; default 1Gi.
+                        properties:
+                          className:
+                            description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          size:
+                            description: |-
+                              Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
+                              raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                        x-kubernetes-validations:
+                        - fieldPath: .size
+                          message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                          rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
+                        - fieldPath: .className
+                          message: "cannot be changed after creation: create a new shop with the other class"
+                          rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
+                    type: object
+                  collectorResources:
+                    default:
+                      limits: {}
+                      requests: {}
+                    description: >-
+                      Of the collector, which takes traces and logs and reads the statistics of the
+                      datastores.
+                    properties:
+                      limits:
+                        default: {}
+                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                        properties:
+                          cpu:
+                            description: "Cores: `2` or `500m`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                          memory:
+                            description: "Bytes: `1Gi`, `512Mi`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                      requests:
+                        default: {}
+                        description: What the scheduler reserves.
+                        properties:
+                          cpu:
+                            description: "Cores: `2` or `500m`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                          memory:
+                            description: "Bytes: `1Gi`, `512Mi`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                    type: object
+                  logs:
+                    default:
+                      resources:
+                        limits: {}
+                        requests: {}
+                      storage: {}
+                    description: VictoriaLogs, which keeps logs and traces; only with mode `embedded`.
+                    properties:
+                      resources:
+                        default:
+                          limits: {}
+                          requests: {}
+                        description: Of the store.
+                        properties:
+                          limits:
+                            default: {}
+                            description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                            properties:
+                              cpu:
+                                description: "Cores: `2` or `500m`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                description: "Bytes: `1Gi`, `512Mi`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          requests:
+                            default: {}
+                            description: What the scheduler reserves.
+                            properties:
+                              cpu:
+                                description: "Cores: `2` or `500m`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                description: "Bytes: `1Gi`, `512Mi`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                        type: object
+                      retentionDays:
+                        description: 1 to 400; default 7. A change restarts the store.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 400
+                          rule: self >= 1 && self <= 400
+                      storage:
+                        default: {}
+                        description: >-
+                          Its volume. When that is 80 % full, the oldest days are dropped, but never the
+                          last two.
+                        properties:
+                          className:
+                            description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          size:
+                            description: |-
+                              Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
+                              raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                        x-kubernetes-validations:
+                        - fieldPath: .size
+                          message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                          rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
+                        - fieldPath: .className
+                          message: "cannot be changed after creation: create a new shop with the other class"
+                          rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
+                    type: object
+                  metrics:
+                    default:
+                      resources:
+                        limits: {}
+                        requests: {}
+                      storage: {}
+                    description: VictoriaMetrics; only with mode `embedded`.
+                    properties:
+                      resources:
+                        default:
+                          limits: {}
+                          requests: {}
+                        description: Of the store.
+                        properties:
+                          limits:
+                            default: {}
+                            description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                            properties:
+                              cpu:
+                                description: "Cores: `2` or `500m`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                description: "Bytes: `1Gi`, `512Mi`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          requests:
+                            default: {}
+                            description: What the scheduler reserves.
+                            properties:
+                              cpu:
+                                description: "Cores: `2` or `500m`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                description: "Bytes: `1Gi`, `512Mi`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                        type: object
+                      retentionDays:
+                        description: >-
+                          1 to 400; default 31. Error budgets are those of 30 days, or of as many as are
+                          kept. A change restarts the store.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 400
+                          rule: self >= 1 && self <= 400
+                      scrapeIntervalSeconds:
+                        description: >-
+                          Seconds between two scrapes of a pod, 10 to 60; default 30. A change restarts
+                          the store.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 10 and 60
+                          rule: self >= 10 && self <= 60
+                      storage:
+                        default: {}
+                        description: Its volume. When that is full, no more samples are taken.
+                        properties:
+                          className:
+                            description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          size:
+                            description: |-
+                              Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
+                              raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                        x-kubernetes-validations:
+                        - fieldPath: .size
+                          message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                          rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
+                        - fieldPath: .className
+                          message: "cannot be changed after creation: create a new shop with the other class"
+                          rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
+                    type: object
+                  mode:
+                    default: none
+                    description: |-
+                      `none` (default): pods export metrics and write logs, and nothing collects them. `embedded`: the shop runs its own
+                      VictoriaMetrics, VictoriaLogs and Alertmanager. `external`: your Prometheus, Grafana and trace store are used. A
+                      change from or to `none` replaces the pods of the gateway and the services gradually. Volumes are kept.
+                    enum:
+                    - none
+                    - embedded
+                    - external
+                    type: string
+                  pods:
+                    description: >-
+                      Of the collector and the stores, beside what `spec.pods` says of all. A change
+                      restarts them.
+                    properties:
+                      affinity:
+                        description: >-
+                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
+                          the nodes is up to the operator.
+                        properties:
+                          nodeAffinity:
+                            description: Node affinity is a group of node affinity scheduling rules.
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                description: >-
+                                  The scheduler will prefer to schedule pods to nodes that satisfy the affinity
+                                  expressions specified by this field, but it may choose a node that violates one or
+                                  more of the expressions. The node that is most preferred is the one with the
+                                  greatest sum of weights, i.e. for each node that meets all of the scheduling
+                                  requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
+                                  compute a sum by iterating through the elements of this field and adding "weight"
+                                  to the sum if the node matches the corresponding matchExpressions; the node(s)
+                                  with the highest sum are the most preferred.
+                                items:
+                                  description: >-
+                                    An empty preferred scheduling term matches all objects with implicit weight 0
+                                    (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
+                                    also a no-op).
+                                  properties:
+                                    preference:
+                                      description: A node selector term, associated with the corresponding weight.
+                                      properties:
+                                        matchExpressions:
+                                          description: A list of node selector requirements by node's labels.
+                                          items:
+                                            description: >-
+                                              A node selector requirement is a selector that contains values, a key, and an
+                                              operator that relates the key and values.
+                                            properties:
+                                              key:
+                                                description: The label key that the selector applies to.
+                                                type: string
+                                              operator:
+                                                description: >-
+                                                  Represents a key's relationship to a set of values. Valid operators are In,
+                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                type: string
+                                              values:
+                                                description: >-
+                                                  An array of string values. If the operator is In or NotIn, the values array
+                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                  be empty. If the operator is Gt or Lt, the values array must have a single
+                                                  element, which will be interpreted as an integer. This array is replaced during a
+                                                  strategic merge patch.
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchFields:
+                                          description: A list of node selector requirements by node's fields.
+                                          items:
+                                            description: >-
+                                              A node selector requirement is a selector that contains values, a key, and an
+                                              operator that relates the key and values.
+                                            properties:
+                                              key:
+                                                description: The label key that the selector applies to.
+                                                type: string
+                                              operator:
+                                                description: >-
+                                                  Represents a key's relationship to a set of values. Valid operators are In,
+                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                type: string
+                                              values:
+                                                description: >-
+                                                  An array of string values. If the operator is In or NotIn, the values array
+                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                  be empty. If the operator is Gt or Lt, the values array must have a single
+                                                  element, which will be interpreted as an integer. This array is replaced during a
+                                                  strategic merge patch.
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                      type: object
+                                    weight:
+                                      description: >-
+                                        Weight associated with matching the corresponding nodeSelectorTerm, in the
+                                        range 1-100.
+                                      format: int32
+                                      type: integer
+                                  required:
+                                  - preference
+                                  - weight
+                                  type: object
+                                type: array
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                description: >-
+                                  If the affinity requirements specified by this field are not met at scheduling
+                                  time, the pod will not be scheduled onto the node. If the affinity requirements
+                                  specified by this field cease to be met at some point during pod execution (e.g.
+                                  due to an update), the system may or may not try to eventually evict the pod from
+                                  its node.
+                                properties:
+                                  nodeSelectorTerms:
+                                    description: Required. A list of node selector terms. The terms are ORed.
+                                    items:
+                                      description: >-
+                                        A null or empty node selector term matches no objects. The requirements of them
+                                        are ANDed. The TopologySelectorTerm type implements a subset of the
+                                        NodeSelectorTerm.
+                                      properties:
+                                        matchExpressions:
+                                          description: A list of node selector requirements by node's labels.
+                                          items:
+                                            description: >-
+                                              A node selector requirement is a selector that contains values, a key, and an
+                                              operator that relates the key and values.
+                                            properties:
+                                              key:
+                                                description: The label key that the selector applies to.
+                                                type: string
+                                              operator:
+                                                description: >-
+                                                  Represents a key's relationship to a set of values. Valid operators are In,
+                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                type: string
+                                              values:
+                                                description: >-
+                                                  An array of string values. If the operator is In or NotIn, the values array
+                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                  be empty. If the operator is Gt or Lt, the values array must have a single
+                                                  element, which will be interpreted as an integer. This array is replaced during a
+                                                  strategic merge patch.
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchFields:
+                                          description: A list of node selector requirements by node's fields.
+                                          items:
+                                            description: >-
+                                              A node selector requirement is a selector that contains values, a key, and an
+                                              operator that relates the key and values.
+                                            properties:
+                                              key:
+                                                description: The label key that the selector applies to.
+                                                type: string
+                                              operator:
+                                                description: >-
+                                                  Represents a key's relationship to a set of values. Valid operators are In,
+                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                type: string
+                                              values:
+                                                description: >-
+                                                  An array of string values. If the operator is In or NotIn, the values array
+                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                  be empty. If the operator is Gt or Lt, the values array must have a single
+                                                  element, which will be interpreted as an integer. This array is replaced during a
+                                                  strategic merge patch.
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                      type: object
+                                    type: array
+                                required:
+                                - nodeSelectorTerms
+                                type: object
+                            type: object
+                        type: object
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: At most 32.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: annotations starting with shop-operator.io/ are set by the operator
+                          rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: At most 32. Those by which the operator finds its pods are refused.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: >-
+                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                          rule: >-
+                            self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                            !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                            'role']))
+                      nodeSelector:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
+                          cannot leave it: see to it that this node matches.
+                        maxProperties: 32
+                        type: object
+                      priorityClassName:
+                        description: An existing PriorityClass.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                        type: string
+                      tolerations:
+                        description: Taints of nodes that the pods tolerate.
+                        items:
+                          description: >-
+                            The pod this Toleration is attached to tolerates any taint that matches the
+                            triple <key,value,effect> using the matching operator <operator>.
+                          properties:
+                            effect:
+                              description: >-
+                                Effect indicates the taint effect to match. Empty means match all taint
+                                effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                              type: string
+                            key:
+                              description: >-
+                                Key is the taint key that the toleration applies to. Empty means match all
+                                taint keys. If the key is empty, operator must be Exists; this combination means to
+                                match all values and all keys.
+                              type: string
+                            operator:
+                              description: >-
+                                Operator represents a key's relationship to the value. Valid operators are
+                                Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
+                                that a pod can tolerate all taints of a particular category.
+                              type: string
+                            tolerationSeconds:
+                              description: >-
+                                TolerationSeconds represents the period of time the toleration (which must be
+                                of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
+                                default, it is not set, which means tolerate the taint forever (do not evict). Zero
+                                and negative values will be treated as 0 (evict immediately) by the system.
+                              format: int64
+                              type: integer
+                            value:
+                              description: >-
+                                Value is the taint value the toleration matches to. If the operator is Exists,
+                                the value should be empty, otherwise just a regular string.
+                              type: string
+                          type: object
+                        maxItems: 32
+                        type: array
+                    type: object
+                  prometheusUrl:
+                    description: |-
+                      With mode `external`: where your Prometheus answers without a login, such as `http://prometheus.monitoring:9090`.
+                      `status.errorBudgetLeft` is read there; default: none. A change restarts the collector.
+                    maxLength: 512
+                    pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
+                    type: string
+                  traces:
+                    default: {}
+                    description: Which requests are traced, and where else traces go.
+                    properties:
+                      checkoutSamplePercent:
+                        description: |-
+                          Percent of the checkouts that are traced, 0 to 100 in steps of 0.01; default: 100 up to a million daily users, 10
+                          above. A change replaces the pods of the gateway gradually.
+                        format: double
+                        maximum: 100.0
+                        minimum: 0.0
+                        type: number
+                      otlp:
+                        description: |-
+                          Your own trace store or OpenTelemetry Collector; default: none, and with mode `external` nothing is traced then.
+                          A change restarts the collector.
+                        properties:
+                          endpoint:
+                            description: Base URL for OTLP over HTTP (not gRPC), such as `http://tempo.monitoring:4318`.
+                            maxLength: 512
+                            pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
+                            type: string
+                          secretRef:
+                            description: |-
+                              A Secret of the shop's namespace with one or both of the keys `headers` (`name=value` pairs, separated by commas)
+                              and `ca.crt` (authorities besides the public ones, PEM); default: none.
+                            properties:
+                              name:
+                                description: Name of the Secret.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                                type: string
+                            required:
+                            - name
+                            type: object
+                        required:
+                        - endpoint
+                        type: object
+                      samplePercent:
+                        description: "The same for all other requests; default: 1 up to a million daily users, 0.1 above."
+                        format: double
+                        maximum: 100.0
+                        minimum: 0.0
+                        type: number
+                    type: object
+                type: object
               overcommit:
                 default: false
                 description: |-
@@ -3210,6 +3971,13 @@ spec:
               endpoint:
                 description: Where the gateway answers inside the cluster.
                 type: string
+              errorBudgetLeft:
+                additionalProperties:
+                  type: string
+                description: |-
+                  How much is left of the failures that the objective of 99.99 % allows in 30 days, in whole percent, for `checkouts`
+                  and for `reads`. Absent while no store of metrics tells (`spec.observability`).
+                type: object
               managedBy:
                 description: The installation of the operator that manages this shop.
                 type: string

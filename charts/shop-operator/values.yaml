@@ -7,7 +7,7 @@ imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
 # Images of what a shop consists of; a ShopDeployment may replace each. All are required:
-#   postgres, redis, rabbitmq, storage, gateway, server (every built-in service)
+#   postgres, redis, rabbitmq, storage, observability, gateway, server (every built-in service)
 images: {}
 
 # Processes of the operator: one leads, the others stand by.
@@ -24,7 +24,8 @@ resources:
   limits: {memory: 128Mi}
 
 # For the Prometheus Operator: metrics of the operator, metrics of all shops, and alerts (the page of each is in runbooks/).
-# The labels are those your Prometheus selects by.
+# The labels are those your Prometheus selects by. They are left out where its CRDs are missing; `helm template` needs
+# `--api-versions monitoring.coreos.com/v1`.
 serviceMonitor:
   enabled: false
   interval: 30s
@@ -35,6 +36,8 @@ podMonitor:
   labels: {}
 alerts:
   enabled: false
+  # Your Grafana, for the link in each alert.
+  dashboardsUrl: http://localhost:3000
   labels: {}
 
 # A ConfigMap for each dashboard, with the label that Grafana's side-car looks for.

@@ -41,3 +41,10 @@
 - apiGroups: [""]
   resources: [events]
   verbs: [list]
+# Not for itself: the Role of a shop's collector grants them.
+- apiGroups: [""]
+  resources: [pods/log]
+  verbs: [get]
+- apiGroups: [metrics.k8s.io]
+  resources: [pods]
+  verbs: [list]

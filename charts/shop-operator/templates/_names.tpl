@@ -23,3 +23,8 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- $image := .Values.image | default (index .Values.images "shop-operator") -}}
 {{- required "set `image` (or images.shop-operator) to the operator's image" $image -}}
 {{- end -}}
+
+{{/* Not empty where the Prometheus Operator's CRDs are installed. */}}
+{{- define "shop-operator.monitoring" -}}
+{{- if .Capabilities.APIVersions.Has "monitoring.coreos.com/v1" }}yes{{ end -}}
+{{- end -}}

@@ -6,11 +6,13 @@ metadata:
   labels:
     {{- include "shop-operator.labels" . | nindent 4 }}
 spec:
+  # Shops with their own store of metrics find every process of the operator by this name.
+  clusterIP: None
   selector:
     {{- include "shop-operator.selector" . | nindent 4 }}
   ports:
     - {name: http, port: 8080, targetPort: http}
-{{- if .Values.serviceMonitor.enabled }}
+{{- if and .Values.serviceMonitor.enabled (include "shop-operator.monitoring" .) }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -30,9 +32,9 @@ spec:
     # What the operator says of a shop has the shop's namespace, not the operator's.
     - {port: http, path: /metrics, interval: {{ .Values.serviceMonitor.interval }}, honorLabels: true}
 {{- end }}
-{{- if .Values.podMonitor.enabled }}
+{{- if and .Values.podMonitor.enabled (include "shop-operator.monitoring" .) }}
 ---
-# The pods of all shops: services and gateways, databases, RabbitMQ.
+# The pods of all shops: services and gateways, databases, RabbitMQ, collectors.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -58,13 +60,15 @@ spec:
     - port: {{ . }}
       path: /metrics
       interval: {{ $.Values.podMonitor.interval }}
+      # The collector speaks of other pods.
+      honorLabels: {{ eq . "metrics" }}
       relabelings:
         - {sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_instance], targetLabel: shop}
         - {sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component], targetLabel: component}
         - {sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name], targetLabel: part}
     {{- end }}
 {{- end }}
-{{- if .Values.alerts.enabled }}
+{{- if and .Values.alerts.enabled (include "shop-operator.monitoring" .) }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -77,7 +81,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | nindent 2 }}
+  {{- .Files.Get "files/alerts.yaml" | replace "http://localhost:3000" (trimSuffix "/" .Values.alerts.dashboardsUrl) | nindent 2 }}
 {{- end }}
 {{- if .Values.dashboards.enabled }}
 {{- if not (.Files.Glob "files/dashboards/*.json") }}

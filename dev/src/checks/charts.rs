@@ -47,7 +47,12 @@ pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
         };
         command::logged(&mut with_values(&["lint", "--strict"]), &log)
             .map_err(|_| Failure::new(format!("helm lint refuses charts/{chart}")).log(&log))?;
-        let rendered = command::output(&mut with_values(&["template", "test"]))?;
+        let rendered = command::output(&mut with_values(&[
+            "template",
+            "test",
+            "--api-versions",
+            "monitoring.coreos.com/v1",
+        ]))?;
         objects += well_formed(&rendered).with_context(|| format!("charts/{chart} renders badly"))?;
     }
     step.say("alerts");

@@ -5,11 +5,12 @@ use std::thread::JoinHandle;
 use anyhow::Result;
 
 use super::soak::{self, RoundKind};
-use super::{cargo, charts};
+use super::{cargo, charts, dashboards};
 use crate::failure::Failure;
 use crate::owner;
 use crate::place::Place;
 use crate::screen::{self, AlreadyPrinted, Screen};
+use crate::verbs::dashboards::Target;
 use crate::verbs::{down, fuzz, up};
 
 #[derive(clap::Args, Debug)]
@@ -30,7 +31,7 @@ type Verdict = (&'static str, bool);
 
 /// `ci`: nobody is watching, so another checkout's cluster is stopped and ours is not kept.
 pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
-    let screen = Screen::new(if flags.fast { 4 } else { 9 });
+    let screen = Screen::new(if flags.fast { 5 } else { 12 });
     let mut verdicts: Vec<Verdict> = vec![
         ("format", screen.step("format", |_| cargo::format(place)).is_ok()),
         (
@@ -48,6 +49,8 @@ pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
         charts::check(place, step)
     });
     verdicts.push(("charts", charts.is_ok()));
+    let linted = screen.step("dashboards", |step| dashboards::source(place, step));
+    verdicts.push(("dashboards", linted.is_ok()));
     if !flags.fast {
         verdicts.extend(on_the_cluster(place, &screen, flags.take_over || ci, ci)?);
     }
@@ -80,8 +83,7 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
     if up.is_ok() {
         let kept = screen.step("promises", |step| cargo::end_to_end(place, step));
         verdicts.push(("promises", kept.is_ok()));
-        let fuzzed = screen.step("fuzz", |step| fuzz::check(place, step));
-        verdicts.push(("fuzz", fuzzed.is_ok()));
+        verdicts.extend(beside_rehearsals(place, screen));
         let ordinary = screen.step("week", |step| soak::check(place, step, RoundKind::Week, WEEK));
         verdicts.push(("week", ordinary.is_ok()));
         let back = screen.step("power cut", |step| soak::check(place, step, RoundKind::Power, &[]));
@@ -91,6 +93,26 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
         down::stop(place)?;
     }
     Ok(verdicts)
+}
+
+/// Rehearsals mostly wait for the next scrape, so they run while other checks work.
+fn beside_rehearsals(place: &Place, screen: &Screen<'_>) -> [Verdict; 3] {
+    std::thread::scope(|scope| {
+        let rehearsals = scope.spawn(|| soak::alerts::check(place, u64::from(std::process::id())));
+        let fuzzed = screen.step("fuzz", |step| fuzz::check(place, step));
+        let drawn = screen.step("panels", |step| dashboards::pages(place, step, &Target::demo(), None));
+        let rehearsed = screen.step("alerts", |step| {
+            step.say("three faults, each ended by its runbook");
+            rehearsals
+                .join()
+                .map_err(|_| anyhow::anyhow!("the rehearsals panicked"))?
+        });
+        [
+            ("fuzz", fuzzed.is_ok()),
+            ("panels", drawn.is_ok()),
+            ("alerts", rehearsed.is_ok()),
+        ]
+    })
 }
 
 fn summary(verdicts: &[Verdict], screen: &Screen<'_>) -> Result<()> {

@@ -177,7 +177,7 @@ fn make(
             };
             let file = programs.get(program.binary);
             let file = file.with_context(|| format!("no program {}", program.binary))?;
-            with_program(request, &builder, item, file)?;
+            with_programs(request, &builder, item, std::slice::from_ref(file))?;
         }
         Ok(true)
     })
@@ -190,15 +190,16 @@ fn without_cargo(request: &Request<'_>, builder: &Builder, work: &Path, items: &
     debian::ensure(builder, work, request.log).context("the base image cannot be made")?;
     let place = request.place;
     for item in items {
-        let Content::Module(tool) = item.recipe.content else {
+        let Content::Module(wanted) = item.recipe.content else {
             one(request, builder, item, &item.recipe.context(&place.checkout))?;
             continue;
         };
-        if !tools::missing(place, &[tool])?.is_empty() {
+        for tool in tools::missing(place, wanted)? {
             (request.progress)(&format!("compiling {}", tool.name));
             tools::build(place, tool, request.log)?;
         }
-        with_program(request, builder, item, &tools::path(place, tool)?)?;
+        let programs: Result<Vec<PathBuf>> = wanted.iter().map(|tool| tools::path(place, tool)).collect();
+        with_programs(request, builder, item, &programs?)?;
     }
     Ok(())
 }
@@ -227,11 +228,11 @@ fn one(request: &Request<'_>, builder: &Builder, item: &Item, context: &Path) ->
     .with_context(|| format!("image {name} cannot be pushed to {registry}"))
 }
 
-/// The same with nothing but the Containerfile and a program in the build context.
-fn with_program(request: &Request<'_>, builder: &Builder, item: &Item, program: &Path) -> Result<()> {
+/// The same with nothing but the Containerfile and programs in the build context.
+fn with_programs(request: &Request<'_>, builder: &Builder, item: &Item, programs: &[PathBuf]) -> Result<()> {
     let folder = tempfile::tempdir_in(request.place.cache.join("images"))?;
     let recipe = item.recipe.context(&request.place.checkout).join("Containerfile");
-    for file in [recipe.as_path(), program] {
+    for file in programs.iter().chain([&recipe]) {
         let name = file.file_name().context("a file has a name")?;
         std::fs::copy(file, folder.path().join(name)).with_context(|| format!("cannot read {}", file.display()))?;
     }

@@ -8,7 +8,7 @@ use anyhow::Result;
 
 use super::debian;
 use super::source::Hash;
-use crate::tools::list::{Tool, VERSITYGW};
+use crate::tools::list::{STORAGE, Tool, VICTORIA};
 
 /// Raise it when a change of this crate alters what an unchanged recipe gives.
 const GENERATION: &str = "1";
@@ -21,8 +21,8 @@ pub enum Content {
     Packages,
     /// A program of this workspace.
     Program(Program),
-    /// A program of the Go module in its folder.
-    Module(&'static Tool),
+    /// Programs of the Go module in its folder.
+    Module(&'static [&'static Tool]),
 }
 
 /// A program of this workspace, and the crate it comes from.
@@ -56,11 +56,11 @@ const fn program(name: &'static str, folder: &'static str, program: Program) -> 
     }
 }
 
-const fn module(name: &'static str, tool: &'static Tool) -> Recipe {
+const fn module(name: &'static str, tools: &'static [&'static Tool]) -> Recipe {
     Recipe {
         name,
         folder: name,
-        content: Content::Module(tool),
+        content: Content::Module(tools),
     }
 }
 
@@ -79,7 +79,8 @@ pub const ALL: &[Recipe] = &[
     packages("redis"),
     packages("rabbitmq"),
     packages("gateway"),
-    module("storage", &VERSITYGW),
+    module("storage", STORAGE),
+    module("observability", VICTORIA),
     program("shop-operator", "operator", OPERATOR),
     program("server", "server", SERVER),
 ];

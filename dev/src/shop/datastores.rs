@@ -76,8 +76,8 @@ pub fn shard_map(kube: &Kube) -> Result<Value> {
 }
 
 /// Addresses of the ready pods of a component, such as `redis`.
-pub fn addresses(kube: &Kube, component: &str) -> Result<Vec<String>> {
-    let label = format!("app.kubernetes.io/instance={NAME},app.kubernetes.io/component={component}");
+pub fn addresses(kube: &Kube, name: &str) -> Result<Vec<String>> {
+    let label = format!("app.kubernetes.io/instance={NAME},app.kubernetes.io/name={name}");
     let pods = kube.items(&["-n", NAMESPACE, "get", "pods", "-l", &label])?;
     let ready = pods.iter().filter(|pod| kube::is_true(pod, "Ready"));
     Ok(ready

@@ -35,12 +35,13 @@ pub fn apply(place: &Place, kube: &Kube, size: Size, node_port: bool) -> Result<
     kube.apply(&[as_demo(shop, node_port)])
 }
 
-/// Name and address are the demo's own, and it requests little of a machine that has other work; everything else is the
-/// example's.
+/// Name and address are the demo's own, it watches itself, and it requests little of a machine that has other work;
+/// everything else is the example's.
 fn as_demo(mut shop: Value, node_port: bool) -> Value {
     shop["metadata"]["name"] = json!(NAME);
     shop["metadata"]["namespace"] = json!(NAMESPACE);
     shop["spec"]["overcommit"] = json!(true);
+    shop["spec"]["observability"]["mode"] = json!("embedded");
     if let Some(gateway) = shop.pointer_mut("/spec/gateway").and_then(Value::as_object_mut) {
         // It is called by an address.
         gateway.remove("hostname");

@@ -13,8 +13,10 @@ pub struct Tool {
 impl Tool {
     /// The folder of that module. Not a field: the digests of all tools would change, and Kubernetes be compiled again.
     pub fn module(&self) -> &'static str {
-        if *self == VERSITYGW {
+        if STORAGE.contains(&self) {
             "images/storage"
+        } else if VICTORIA.contains(&self) {
+            "images/observability"
         } else {
             "dev/tools"
         }
@@ -79,12 +81,35 @@ pub static PAUSE: Tool = plain("pause", "./pause");
 pub static VOLUME: Tool = plain("volume", "./volume");
 
 /// The program of an image. It shares nothing with the cluster, so it has a module of its own.
-pub static VERSITYGW: Tool = Tool {
+static VERSITYGW: Tool = Tool {
     name: "versitygw",
     package: "github.com/versity/versitygw/cmd/versitygw",
     tags: "",
     version_variables: &["main.Version"],
 };
+
+pub static STORAGE: &[&Tool] = &[&VERSITYGW, &plain("free-space", "./free-space")];
+
+const fn victoria(name: &'static str, package: &'static str) -> Tool {
+    Tool {
+        version_variables: &["github.com/VictoriaMetrics/VictoriaMetrics/lib/buildinfo.Version"],
+        ..plain(name, package)
+    }
+}
+
+pub static VMALERT: Tool = victoria("vmalert", "github.com/VictoriaMetrics/VictoriaMetrics/app/vmalert");
+/// The programs of another image, which share most of their packages.
+pub static VICTORIA: &[&Tool] = &[
+    &victoria(
+        "victoria-metrics",
+        "github.com/VictoriaMetrics/VictoriaMetrics/app/victoria-metrics",
+    ),
+    &victoria(
+        "victoria-logs",
+        "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs",
+    ),
+    &VMALERT,
+];
 
 /// What `--context` needs: someone else runs the cluster.
 pub static CLIENTS: &[&Tool] = &[&KUBECTL, &HELM];

@@ -36,6 +36,12 @@ pub fn run(place: &Place, verb: &str, passed: &ShopLoadArgs) -> Result<()> {
     if verb == "bench" {
         let server = binary(place, "shop-server")?;
         command.env("SHOP_LOAD_BIN", server.parent().context("a program lies in a folder")?);
+        if !help && let Some(collector) = datastores::addresses(&Cluster::kube(place)?, "collector")?.first() {
+            command.env(
+                "SHOP_LOAD_OTLP_ENDPOINT",
+                format!("http://{}", host_port(collector, 4318)),
+            );
+        }
     }
     let ended = command
         .arg(verb)

@@ -116,6 +116,7 @@ fn hints(context: Option<&str>, gateway: &str) -> Vec<(String, &'static str)> {
             ),
             ("kubectl get shop -o wide".to_string(), ""),
             products(gateway),
+            ("./shop dashboards".to_string(), "dashboards, alerts, traces and logs"),
             ("./shop down".to_string(), ""),
         ],
     }

@@ -192,6 +192,13 @@ pub fn a_password_is_not_sent_in_clear() -> Rule {
     }
 }
 
+pub fn a_receiver_has_a_channel() -> Rule {
+    rule(
+        "has(self.email) || has(self.webhook) || has(self.slack) || has(self.pagerDuty)",
+        "needs at least one of email, webhook, slack and pagerDuty",
+    )
+}
+
 pub fn replicas_or_autoscaling() -> Rule {
     rule(
         "!(has(self.replicas) && has(self.autoscaling))",

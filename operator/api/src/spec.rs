@@ -6,6 +6,7 @@
 
 pub use crate::component::email::{Email, EmailSecretRef, EmailTls};
 pub use crate::component::gateway::{Gateway, GatewayServiceType, IpFamilyPolicy};
+pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods};
 pub use crate::component::postgres::{Database, Postgres, ShardedDatabase};
 pub use crate::component::rabbitmq::RabbitMq;
@@ -98,6 +99,8 @@ pub struct ShopDeploymentSpec {
     /// Buckets for files; default: none, and no object store.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub storage: Option<ObjectStorage>,
+    /// Metrics, logs, traces and alerts; default: nothing collects them.
+    pub observability: Observability,
     /// The built-in services by name (`user`, `product`, `order`, `inventory`, `payment`, `recommendation`, `reconciliation`), and
     /// custom services (with `image` and `port`). A built-in service runs whether or not it is named here. At most 32.
     #[schemars(extend("maxProperties" = 32))]
@@ -131,6 +134,9 @@ impl ShopDeploymentSpec {
             &mut self.postgres.payments.storage,
             &mut self.redis.storage,
             &mut self.rabbitmq.storage,
+            &mut self.observability.metrics.storage,
+            &mut self.observability.logs.storage,
+            &mut self.observability.alerts.storage,
         ];
         volumes.into_iter().chain(own_store)
     }
@@ -148,6 +154,7 @@ impl Default for ShopDeploymentSpec {
             gateway: Gateway::default(),
             email: None,
             storage: None,
+            observability: Observability::default(),
             services: BTreeMap::new(),
             maintenance_windows: Vec::new(),
             suspend: false,

@@ -3,6 +3,7 @@
 use crate::condition::{CHECKOUT_FAILS, Condition, READY};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
@@ -31,6 +32,10 @@ pub struct ShopDeploymentStatus {
     pub summary: String,
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub components: Vec<ComponentStatus>,
+    /// How much is left of the failures that the objective of 99.99 % allows in 30 days, in whole percent, for `checkouts`
+    /// and for `reads`. Absent while no store of metrics tells (`spec.observability`).
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub error_budget_left: BTreeMap<String, String>,
     /// Where the gateway answers inside the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,

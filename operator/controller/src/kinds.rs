@@ -189,6 +189,8 @@ mod tests {
         let besides = [
             // So that Patroni's Role may be given them, and for what it leaves of a deleted shop.
             "endpoints",
+            // For the collector's Role.
+            "pods/log",
             "shopdeployments",
             "shopdeployments/status",
             "events",

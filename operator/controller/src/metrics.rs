@@ -18,6 +18,7 @@ pub struct Metrics {
     conditions: GaugeVec,
     component_states: GaugeVec,
     pub primary_changes: CounterVec,
+    pub drift: CounterVec,
     pub shop_managed_elsewhere: GaugeVec,
     pub api_requests: CounterVec,
     pub writes: CounterVec,
@@ -74,6 +75,11 @@ impl Metrics {
                 "How often another server became the primary of a database, planned or not.",
                 &["namespace", "shop", "database"],
             )?,
+            drift: counter(
+                "shop_drift_total",
+                "Edits of a shop's objects that were reverted, by kind.",
+                &["namespace", "shop", "kind"],
+            )?,
             shop_managed_elsewhere: gauges(
                 "shop_managed_elsewhere",
                 "1 when another installation of the operator manages the shop.",
@@ -127,6 +133,10 @@ impl Metrics {
 
     /// What a status says of its shop.
     pub fn status(&self, namespace: &str, shop: &str, status: &ShopDeploymentStatus) {
+        // From the beginning, so that the first one is seen as an increase.
+        for kind in ["ConfigMap", "Deployment", "Service", "StatefulSet"] {
+            self.drift.with_label_values(&[namespace, shop, kind]);
+        }
         let known = |condition: &str| {
             let status = status.condition(condition)?.status.as_str();
             ["False", "True"].iter().position(|word| *word == status)
@@ -178,7 +188,7 @@ impl Metrics {
         for gauge in gauges {
             remove(gauge, namespace, shop, |_| true);
         }
-        for counter in [&self.synthetic_orders, &self.primary_changes] {
+        for counter in [&self.synthetic_orders, &self.primary_changes, &self.drift] {
             remove(counter, namespace, shop, |_| true);
         }
     }

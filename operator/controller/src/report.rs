@@ -103,13 +103,19 @@ pub async fn patch_status(context: &Context, shop: &ShopDeployment, patch: &Valu
 fn status_patch(before: Option<&ShopDeploymentStatus>, status: &ShopDeploymentStatus) -> Value {
     let mut patch = serde_json::to_value(status).unwrap_or_default();
     let before = serde_json::to_value(before).unwrap_or_default();
-    if let (Some(patch), Some(before)) = (patch.as_object_mut(), before.as_object()) {
-        for key in before.keys() {
-            patch.entry(key.clone()).or_insert(Value::Null);
-        }
+    name_what_is_gone(&mut patch, &before);
+    if let (Some(patch), true) = (patch.as_object_mut(), before.is_object()) {
         patch.remove("managedBy");
     }
     patch
+}
+
+fn name_what_is_gone(patch: &mut Value, before: &Value) {
+    if let (Some(patch), Some(before)) = (patch.as_object_mut(), before.as_object()) {
+        for (key, before) in before {
+            name_what_is_gone(patch.entry(key.clone()).or_insert(Value::Null), before);
+        }
+    }
 }
 
 /// An event for each database that has another primary than before, planned or not.
@@ -227,6 +233,12 @@ mod tests {
         let patch = status_patch(Some(&before), &ShopDeploymentStatus::default());
         assert_eq!(patch["endpoint"], serde_json::Value::Null);
         assert!(patch.as_object().expect("a status").contains_key("endpoint"));
+        let of = |slo: &str| ShopDeploymentStatus {
+            error_budget_left: [(slo.into(), "5%".into())].into(),
+            ..Default::default()
+        };
+        let patch = status_patch(Some(&of("reads")), &of("checkouts"));
+        assert_eq!(patch["errorBudgetLeft"], json!({"checkouts": "5%", "reads": null}));
     }
 
     #[test]

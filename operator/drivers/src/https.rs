@@ -26,7 +26,11 @@ pub fn client<Body: BodyExt<Data: Send> + Send>(authority: Option<&str>) -> Resu
         .with_no_client_auth();
     let connector = HttpsConnectorBuilder::new().with_tls_config(tls);
     let connector = connector.https_or_http().enable_http1().build();
-    Ok(legacy::Client::builder(TokioExecutor::new()).build(connector))
+    // Many servers close a connection after a minute of silence, and a request of that moment fails.
+    let idle = std::time::Duration::from_secs(20);
+    Ok(legacy::Client::builder(TokioExecutor::new())
+        .pool_idle_timeout(idle)
+        .build(connector))
 }
 
 /// The outer causes only repeat the address.

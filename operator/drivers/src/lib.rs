@@ -65,6 +65,7 @@ pub async fn read_statistics(instance: &Instance, session: &mut Session, secrets
         component::postgres::NAME => postgres::statistics::read(instance, session, secrets).await,
         component::redis::NAME => redis::statistics::read(instance, secrets).await,
         component::rabbitmq::NAME => rabbitmq::statistics::read(instance).await,
+        component::storage::NAME => storage::read_statistics(instance).await,
         component::observability::NAME => observability::statistics::read(instance).await,
         _ => Statistics::default(),
     }

@@ -39,7 +39,15 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         } else if let Some(need) = first_unserved(component.as_ref(), &health)?
             && !has_run(&id, seen)
         {
-            defer_start(&mut part, &id, &need);
+            defer_start(&mut part, &id, &need.0);
+        } else if component.only_watches() && !shop.has_sold && !has_run(&id, seen) {
+            defer_start(&mut part, &id, "the first synthetic order");
+        } else if component.only_watches() {
+            let at_any_time = ValidatedShop {
+                next_window: None,
+                ..shop.clone()
+            };
+            goes_live = plan_rollout(&part, &id, &mut BTreeMap::new(), &at_any_time, seen, &mut plan);
         } else {
             goes_live = plan_rollout(&part, &id, &mut first, shop, seen, &mut plan);
         }
@@ -125,7 +133,7 @@ fn running(seen: &Observed) -> impl Iterator<Item = ComponentId> {
 }
 
 /// Before its needs serve, a new component's pods would only fail and back off.
-fn defer_start(part: &mut ComponentPlan, id: &ComponentId, need: &ComponentId) {
+fn defer_start(part: &mut ComponentPlan, id: &ComponentId, need: &str) {
     part.objects
         .retain(|object| matches!(object.wave, Wave::Prerequisites | Wave::Network));
     part.waiting = vec![Waiting {

@@ -4,6 +4,7 @@ use crate::component::{Target, View};
 use crate::health::Health;
 use crate::object::{ComponentId, Object, Waiting};
 use crate::observed::Observed;
+use crate::pod;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
 use k8s_openapi::api::apps::v1::StatefulSet;
@@ -17,6 +18,11 @@ pub trait Component {
     /// Components that must serve before this one is *started for the first time*; order is data, never list position.
     /// Afterwards a lost need changes nothing here: pods that run are left alone.
     fn needs(&self) -> Vec<ComponentId>;
+    /// No customer depends on it: it starts after the first synthetic order, and its restarts wait neither for a
+    /// maintenance window nor for another component.
+    fn only_watches(&self) -> bool {
+        false
+    }
     /// Objects (always all of them) and tasks. `plan()` adds owner reference, component annotation, template digest,
     /// suspension and restarts.
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError>;
@@ -35,10 +41,26 @@ pub trait Engine: Sync {
     fn environment(&self, uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar>;
     /// Passwords it needs: keys of the shop's generated Secret.
     fn credentials(&self) -> Vec<String>;
+    /// The shard of the customers whose data are in, or behind, the pods with this label `name`.
+    fn shard(&self, _name: &str) -> Option<u16> {
+        None
+    }
+    /// Those among them that only read statistics: the collector gets these.
+    fn monitoring_credentials(&self) -> Vec<String> {
+        Vec::new()
+    }
+    /// Whether a line of its log only repeats that nothing has happened. Such lines are not stored.
+    fn is_heartbeat(&self, _line: &str) -> bool {
+        false
+    }
     /// Whether existing data with this label `name` open only with the present value of a key.
     fn is_locked_by(&self, credential: &str, name: &str) -> bool;
     /// Objects that all its components have in common; they belong to `owner`.
     fn shared_objects(&self, owner: &ComponentId, shop: &ValidatedShop, seen: &Observed) -> Vec<Object>;
+    /// The name of the cluster for which a pod answers.
+    fn cluster_of(&self, _shop: &str, pod: &Pod) -> Option<String> {
+        pod::ordinal(pod::name(pod)).map(|(stateful_set, _)| stateful_set.to_owned())
+    }
     /// Whom to ask how a cluster does; `pods` are those of its StatefulSet that have an address.
     fn target(&self, shop: &str, stateful_set: &str, pods: &[&Pod], seen: &Observed) -> Option<Target>;
     /// What a cluster answers when all is well, for plans that are only explained.

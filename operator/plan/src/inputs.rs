@@ -11,12 +11,12 @@ use std::collections::BTreeMap;
 pub struct Images(BTreeMap<String, String>);
 
 impl Images {
-    /// One for each engine, for the gateway and for all built-in services.
+    /// One for each engine, for the gateway and for all built-in services, and the operator's own, which has the collector.
     pub fn names() -> impl Iterator<Item = &'static str> {
         ENGINES
             .into_iter()
             .map(|engine| engine.name())
-            .chain(["gateway", "server"])
+            .chain(["gateway", "server", crate::names::OPERATOR])
     }
 
     /// Each by its name, for offline plans and tests.
@@ -54,7 +54,7 @@ pub struct Inputs {
     pub image_pull_secrets: Vec<String>,
     /// The operator's own version.
     pub version: String,
-    /// Namespace of the operator's own pod, so that network rules and RBAC can name it.
+    /// Namespace of the operator's own pod, for a shop that no installation has claimed yet.
     pub operator_namespace: String,
     /// The clock, read once.
     pub now: jiff::Timestamp,

@@ -28,7 +28,8 @@ pub struct ValidatedShop {
     pub next_window: Option<String>,
     /// All workloads are scaled to zero (done once, by `plan()`, for every component).
     pub suspend: bool,
-    pub operator_namespace: String,
+    /// Namespace and name of the installation of the operator that manages it, as in `status.managedBy`.
+    pub installation: String,
     /// Names of Secrets in the shop's namespace; empty: images need none.
     pub image_pull_secrets: Vec<String>,
     pub datastores: Datastores,

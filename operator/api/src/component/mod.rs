@@ -2,6 +2,7 @@
 
 pub mod email;
 pub mod gateway;
+pub mod observability;
 pub mod pods;
 pub mod postgres;
 pub mod rabbitmq;

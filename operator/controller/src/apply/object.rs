@@ -124,12 +124,21 @@ pub fn api(applier: &Applier<'_>, kind: KindIndex) -> Api<DynamicObject> {
 }
 
 /// Whoever edited it by hand looks for what became of the edit.
-async fn tell_reverted(applier: &Applier<'_>, kind: &str, name: &str, field: &str) {
+pub async fn tell_reverted(applier: &Applier<'_>, kind: &str, name: &str, field: &str) {
+    let labels = [&applier.key.namespace, &applier.key.name, kind];
+    applier.context.metrics.drift.with_label_values(&labels).inc();
+    let way_out = match (kind, field) {
+        ("Deployment", "spec.replicas") => {
+            "set replicas or autoscaling in the ShopDeployment instead, and delete any autoscaler of your own (kubectl get hpa)"
+        }
+        ("Secret", _) => "the datastores still use these passwords",
+        _ => "edit the ShopDeployment instead",
+    };
     let text = EventText {
         warning: false,
         action: "Reconcile",
         reason: "EditReverted",
-        note: &format!("{kind} {name}: {field} was edited and is as before again; edit the ShopDeployment instead"),
+        note: &format!("{kind} {name}: {field} was edited and is as before again; {way_out}"),
     };
     events::tell(applier.context, applier.shop, applier.memory, text).await;
 }

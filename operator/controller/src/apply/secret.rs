@@ -4,7 +4,7 @@
 //! could never be opened again.
 //! See docs/decisions/passwords.md.
 
-use super::object::api;
+use super::object::{api, tell_reverted};
 use super::{Applier, ApplyError, Class, credentials_in_use, generate, refused};
 use crate::context::FIELD_MANAGER;
 use crate::kinds::{KindIndex, index_of};
@@ -56,6 +56,9 @@ pub async fn ensure(applier: &Applier<'_>, wanted: &Wanted<'_>) -> Result<Option
     secrets::remember(applier.memory, wanted.name, &live);
     applier.context.cache.put(kind(), &live);
     applier.context.metrics.writes.with_label_values(&[KIND]).inc();
+    if data.keys().any(|key| known.values.contains_key(key)) {
+        tell_reverted(applier, KIND, wanted.name, "data").await;
+    }
     Ok(Some(format!("{KIND} {}", wanted.name)))
 }
 

@@ -42,7 +42,7 @@ fn a_shop_that_is_gone_has_no_figures() {
     metrics.forget("default", "demo");
     let text = metrics.text();
     assert!(!text.contains("shop=\"demo\""), "{text}");
-    assert_eq!(text.matches("shop=\"other\"").count(), 5, "{text}");
+    assert_eq!(text.matches("shop=\"other\"").count(), 9, "{text}");
 }
 
 fn status(ready: &str, state: ComponentState) -> ShopDeploymentStatus {

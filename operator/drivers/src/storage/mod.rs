@@ -10,9 +10,11 @@ mod sign;
 
 pub use error::StorageError;
 
+use crate::statistics::{Instance, Statistics};
 use crate::{Error, Secrets};
 use api::{Answer, Api, Call, element};
 use http::{Method, StatusCode};
+use shop_contract::{port, probe};
 use shop_plan::component::storage::{ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Store, Task, View, secret_key};
 use shop_plan::task::SecretRef;
 

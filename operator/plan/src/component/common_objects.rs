@@ -6,6 +6,7 @@ use crate::object::{Body, ComponentId, Object, Wave};
 use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::{ConfigMap, Service, ServiceAccount, ServicePort, ServiceSpec};
 use k8s_openapi::api::policy::v1::{PodDisruptionBudget, PodDisruptionBudgetSpec};
+use k8s_openapi::api::rbac::v1::{PolicyRule, Role, RoleBinding, RoleRef, Subject};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use serde::Serialize;
@@ -68,7 +69,7 @@ impl Owner<'_> {
         self.object(Wave::Prerequisites, &map)
     }
 
-    /// An account for pods that ask the API server nothing.
+    /// An account whose token only those pods get that ask for it.
     pub fn account(&self, name: &str) -> Object {
         let account = ServiceAccount {
             metadata: self.meta(name),
@@ -76,6 +77,32 @@ impl Owner<'_> {
             ..ServiceAccount::default()
         };
         self.object(Wave::Prerequisites, &account)
+    }
+
+    /// Gives the account of the same name these rights in the shop's namespace.
+    pub fn role(&self, name: &str, rules: Vec<PolicyRule>) -> [Object; 2] {
+        let role = Role {
+            metadata: self.meta(name),
+            rules: Some(rules),
+        };
+        let binding = RoleBinding {
+            metadata: self.meta(name),
+            role_ref: RoleRef {
+                api_group: "rbac.authorization.k8s.io".into(),
+                kind: "Role".into(),
+                name: name.into(),
+            },
+            subjects: Some(vec![Subject {
+                kind: "ServiceAccount".into(),
+                name: name.into(),
+                namespace: Some(self.shop.namespace.clone()),
+                api_group: None,
+            }]),
+        };
+        [
+            self.object(Wave::Prerequisites, &role),
+            self.object(Wave::Prerequisites, &binding),
+        ]
     }
 
     /// A Service with an address of its own.
@@ -140,6 +167,15 @@ impl Owner<'_> {
             match_labels: Some(self.selector()),
             match_expressions: None,
         }
+    }
+}
+
+pub fn rule(group: &str, resource: &str, verbs: &[&str]) -> PolicyRule {
+    PolicyRule {
+        api_groups: Some(vec![group.into()]),
+        resources: Some(vec![resource.into()]),
+        verbs: verbs.iter().map(|verb| (*verb).to_owned()).collect(),
+        ..PolicyRule::default()
     }
 }
 

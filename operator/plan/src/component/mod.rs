@@ -7,6 +7,7 @@
 mod common_objects;
 mod fragment;
 mod gateway;
+pub mod observability;
 pub mod postgres;
 mod prerequisites;
 pub mod rabbitmq;
@@ -36,7 +37,13 @@ use std::collections::BTreeMap;
 pub use volume::Volume;
 pub use workload::{CLAIM, claim_of};
 
-pub const ENGINES: [&dyn Engine; 4] = [&postgres::Engine, &redis::Engine, &rabbitmq::Engine, &storage::Engine];
+pub const ENGINES: [&dyn Engine; 5] = [
+    &postgres::Engine,
+    &redis::Engine,
+    &rabbitmq::Engine,
+    &storage::Engine,
+    &observability::Engine,
+];
 
 /// The validated sections of the datastores.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -47,6 +54,8 @@ pub struct Datastores {
     pub rabbitmq: rabbitmq::Settings,
     /// `None`: the shop has no object store.
     pub storage: Option<storage::Settings>,
+    /// `None`: nothing collects its telemetry.
+    pub observability: Option<observability::Settings>,
 }
 
 /// What a datastore says of itself.
@@ -56,6 +65,7 @@ pub enum View {
     Redis(redis::View),
     RabbitMq(rabbitmq::View),
     Storage(storage::View),
+    Observability(observability::collector::Status),
 }
 
 /// Whom to ask for it.
@@ -65,6 +75,8 @@ pub enum Target {
     Redis(redis::Cluster),
     RabbitMq(rabbitmq::Broker),
     Storage(storage::Store),
+    /// The URL of the collector's status.
+    Observability(String),
 }
 
 /// Work on a datastore, carried out by its driver.
@@ -96,6 +108,9 @@ pub fn all(shop: &ValidatedShop) -> Vec<Box<dyn Component>> {
         }));
     }
     components.push(Box::new(gateway::Gateway));
+    for part in shop.datastores.observability.iter().flat_map(observability::parts) {
+        components.push(Box::new(part));
+    }
     components
 }
 
@@ -106,6 +121,7 @@ impl Datastores {
             redis: redis::Settings::validate(context, problems),
             rabbitmq: rabbitmq::Settings::validate(context, problems),
             storage: storage::Settings::validate(context, problems),
+            observability: observability::Settings::validate(context, problems),
         }
     }
 
@@ -151,28 +167,35 @@ impl View {
     pub fn postgres(&self) -> Option<&postgres::View> {
         match self {
             View::Postgres(view) => Some(view),
-            View::Redis(_) | View::RabbitMq(_) | View::Storage(_) => None,
+            _ => None,
         }
     }
 
     pub fn redis(&self) -> Option<&redis::View> {
         match self {
             View::Redis(view) => Some(view),
-            View::Postgres(_) | View::RabbitMq(_) | View::Storage(_) => None,
+            _ => None,
         }
     }
 
     pub fn rabbitmq(&self) -> Option<&rabbitmq::View> {
         match self {
             View::RabbitMq(view) => Some(view),
-            View::Postgres(_) | View::Redis(_) | View::Storage(_) => None,
+            _ => None,
         }
     }
 
     pub fn storage(&self) -> Option<&storage::View> {
         match self {
             View::Storage(view) => Some(view),
-            View::Postgres(_) | View::Redis(_) | View::RabbitMq(_) => None,
+            _ => None,
+        }
+    }
+
+    pub fn observability(&self) -> Option<&observability::collector::Status> {
+        match self {
+            View::Observability(view) => Some(view),
+            _ => None,
         }
     }
 
@@ -180,7 +203,7 @@ impl View {
     pub fn lag(&self) -> Vec<(&str, u64)> {
         match self {
             View::Postgres(view) => view.lag(),
-            View::Redis(_) | View::RabbitMq(_) | View::Storage(_) => Vec::new(),
+            View::Redis(_) | View::RabbitMq(_) | View::Storage(_) | View::Observability(_) => Vec::new(),
         }
     }
 
@@ -189,7 +212,7 @@ impl View {
         match self {
             View::Postgres(view) => view.free_space().into_iter().collect(),
             View::RabbitMq(view) => view.free_space(),
-            View::Redis(_) | View::Storage(_) => Vec::new(),
+            View::Redis(_) | View::Storage(_) | View::Observability(_) => Vec::new(),
         }
     }
 
@@ -198,7 +221,7 @@ impl View {
         match self {
             View::Postgres(view) => View::Postgres(view.steady()),
             View::RabbitMq(view) => View::RabbitMq(view.steady()),
-            View::Redis(_) | View::Storage(_) => self.clone(),
+            View::Redis(_) | View::Storage(_) | View::Observability(_) => self.clone(),
         }
     }
 }
@@ -253,16 +276,17 @@ fn provider(uses: Uses) -> Option<(ComponentId, &'static dyn Engine)> {
 
 /// Whom to ask how a shop's datastores do, by StatefulSet: follows from the pods that run, whatever the spec says.
 pub fn targets(shop: &str, seen: &Observed) -> BTreeMap<String, Target> {
-    let mut running: BTreeMap<&str, Vec<&Pod>> = BTreeMap::new();
+    let mut running: BTreeMap<String, Vec<&Pod>> = BTreeMap::new();
+    let engine_of = |pod: &Pod| engine(pod::label(pod, names::COMPONENT)?);
     let pods = seen.pods.known().into_iter().flatten();
     for pod in pods.filter(|pod| !pod::is_terminating(pod) && pod::ip(pod).is_some()) {
-        if let Some((stateful_set, _)) = pod::ordinal(pod::name(pod)) {
-            running.entry(stateful_set).or_default().push(pod);
+        if let Some(cluster) = engine_of(pod).and_then(|engine| engine.cluster_of(shop, pod)) {
+            running.entry(cluster).or_default().push(pod);
         }
     }
-    let target = |(stateful_set, pods): (&str, Vec<&Pod>)| {
-        let engine = engine(pod::label(pods.first()?, names::COMPONENT)?)?;
-        Some((stateful_set.to_owned(), engine.target(shop, stateful_set, &pods, seen)?))
+    let target = |(cluster, pods): (String, Vec<&Pod>)| {
+        let target = engine_of(pods.first()?)?.target(shop, &cluster, &pods, seen)?;
+        Some((cluster, target))
     };
     running.into_iter().filter_map(target).collect()
 }

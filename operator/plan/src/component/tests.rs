@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 fn shops() -> Vec<ValidatedShop> {
     let own = "
         storage: {buckets: [images, backups]}
+        observability: {mode: embedded, alerts: {heartbeat: {urlSecretRef: {name: hooks, key: heartbeat}}}}
         services:
           reviews: {image: 'registry.example/reviews:1', port: 3000, route: /api/v1/reviews, env: {COLOUR: blue}}
           product: {autoscaling: {minReplicas: 2, maxReplicas: 6, targetCpuUtilization: 70}}";
@@ -77,9 +78,10 @@ fn pods_go_where_the_user_wishes() {
                labels: {team: a}, annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: 'false'}}";
     let sections = ["postgres", "redis", "rabbitmq", "gateway"];
     let sections = sections.map(|section| format!("{section}: {{{}}}", own(section)));
-    let (storage, order) = (own("storage"), own("order"));
+    let (storage, observability, order) = (own("storage"), own("observability"), own("order"));
     let shop = shop_of(&format!(
-        "{{{all}, {}, storage: {{buckets: [images], {storage}}}, services: {{order: {{{order}}}}}}}",
+        "{{{all}, {}, storage: {{buckets: [images], {storage}}}, services: {{order: {{{order}}}}}, \
+         observability: {{mode: embedded, {observability}}}}}",
         sections.join(", ")
     ));
     let mut reached = BTreeSet::new();
@@ -130,11 +132,12 @@ fn pods_are_restricted() {
 }
 
 #[test]
-fn only_patroni_gets_a_token() {
+fn only_patroni_and_what_watches_pods_get_a_token() {
     for (name, workload) in shops().iter().flat_map(pods) {
         let is_patroni = workload["template"]["metadata"]["labels"]["shop-operator.io/scope"].is_string();
         assert_eq!(
-            workload["template"]["spec"]["automountServiceAccountToken"], is_patroni,
+            workload["template"]["spec"]["automountServiceAccountToken"],
+            is_patroni || ["demo-collector", "demo-metrics"].contains(&name.as_str()),
             "{name}"
         );
     }

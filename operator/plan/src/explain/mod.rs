@@ -86,9 +86,11 @@ pub fn explain(shop: &ValidatedShop, plan: &Plan, before: &[Value]) -> Explanati
     for gone in before.iter().filter(|object| is_gone(object, plan)) {
         merge(&mut explanation.changes, &mut restarted, deletion(gone), 0);
     }
+    let components = component::all(shop);
+    let waits = |id: &str| components.iter().any(|one| one.id().0 == id && !one.only_watches());
     for (change, pods) in explanation.changes.iter_mut().zip(restarted) {
         change.restarts = restarts(change, pods).map(|restarts| match &shop.next_window {
-            Some(opens) if change.kind == "StatefulSet" => {
+            Some(opens) if change.kind == "StatefulSet" && waits(&change.component) => {
                 format!("{restarts}; not before the maintenance window of {opens}")
             }
             _ => restarts,
@@ -199,7 +201,7 @@ fn is_gone(object: &Value, plan: &Plan) -> bool {
         .objects
         .iter()
         .any(|object| (object.kind(), object.name()) == (kind, name));
-    managed && !kept && !planned && !matches!(kind, "Pod" | "PersistentVolumeClaim")
+    managed && !kept && !planned && !matches!(kind, "Pod" | "PersistentVolumeClaim" | "Secret")
 }
 
 fn restarts(change: &Change, pods: u64) -> Option<String> {

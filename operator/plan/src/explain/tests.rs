@@ -118,6 +118,9 @@ fn what_is_no_longer_planned_is_deleted_unless_kept() {
         explain(&fixtures::shop(), &wanted, &before).changes[0].verb,
         Verb::Delete
     );
+    let mut passwords = before.clone();
+    passwords[0]["kind"] = json!("Secret");
+    assert!(explain(&fixtures::shop(), &wanted, &passwords).changes.is_empty());
     wanted.keep.push(ComponentId::from("postgres/orders"));
     assert!(explain(&fixtures::shop(), &wanted, &before).changes.is_empty());
 }

@@ -45,6 +45,7 @@ pub fn plan(id: &ComponentId, part: &mut ComponentPlan, health: &mut Health, sus
             let volumes = volumes(set, seen);
             set_template(set, asked, &volumes, suspended, seen);
             notices.wrong.extend(low_space(id, name(set), seen));
+            notices.wrong.extend(deleted_claim(name(set), seen));
             let smaller = volumes.iter().filter(|volume| volume.size() < asked);
             let tasks = smaller.filter_map(|volume| grow(id, volume, asked, seen, &mut notices));
             part.tasks.extend(tasks);
@@ -141,6 +142,19 @@ fn refused(id: &ComponentId, volume: &Volume, why: &str) -> String {
         format!("{why}; to ask for less, take the field out and then write a smaller size")
     };
     format!("{}: volume {claim} stays at {}: {why}", size_field(id), volume.size())
+}
+
+/// Kubernetes accepts the deletion of a claim that is in use, and carries it out when its pod ends, perhaps months later.
+fn deleted_claim(stateful_set: &str, seen: &Observed) -> Option<String> {
+    let pods = pod::of_stateful_set(seen, stateful_set).into_iter();
+    pods.filter(|pod| !pod::is_terminating(pod)).find_map(|pod| {
+        let pod = pod::name(pod);
+        let Volume { claim, .. } = Volume::of(seen, pod).filter(|volume| volume.is_leaving)?;
+        Some(format!(
+            "volume {claim} was deleted and is lost when pod {pod} ends: delete that pod while another member has \
+             the data, or else set the reclaim policy of its PersistentVolume to Retain"
+        ))
+    })
 }
 
 /// The fullest volume of a StatefulSet.

@@ -1,6 +1,7 @@
 //! A line for each component and shard, the columns of `kubectl get shop`, the release, and where the gateway answers.
 
 use super::Running;
+use crate::component::observability;
 use crate::health::Health;
 use crate::names;
 use crate::object::ComponentId;
@@ -46,6 +47,9 @@ pub fn fill(status: &mut ShopDeploymentStatus, running: Running, seen: &Observed
         Some(node_port) => format!("http://{gateway} (port {node_port} of every node)"),
         None => format!("http://{gateway}"),
     });
+    let collector = observability::status(shop, seen);
+    let budgets = collector.known().into_iter().flat_map(|told| &told.error_budget_left);
+    status.error_budget_left = budgets.map(|(slo, left)| (slo.clone(), format!("{left}%"))).collect();
     if let Some(map) = seen.shard_map.known() {
         status.shard_map_generation = Some(map.generation);
     }

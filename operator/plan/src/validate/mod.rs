@@ -50,6 +50,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     pods::check(&shop.spec, &mut problems);
     maintenance::check(&shop.spec.maintenance_windows, &mut problems);
     let has_sold = shop.status.as_ref().is_some_and(ShopDeploymentStatus::has_sold);
+    let managed_by = shop.status.as_ref().and_then(|status| status.managed_by.clone());
     let tier = sizing::tier(&shop.spec.audience);
     let context = Context {
         shop: &name,
@@ -75,7 +76,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
             .flatten(),
         generation: shop.metadata.generation.unwrap_or_default(),
         suspend: shop.spec.suspend,
-        operator_namespace: inputs.operator_namespace.clone(),
+        installation: managed_by.unwrap_or_else(|| format!("{}/{}", inputs.operator_namespace, names::OPERATOR)),
         image_pull_secrets: inputs.image_pull_secrets.clone(),
         datastores: Datastores::validate(&context, &mut problems),
         gateway: gateway(&context, &mut problems),

@@ -39,6 +39,7 @@ pub fn pods_sections(spec: &ShopDeploymentSpec) -> Vec<PodsSection<'_>> {
         gateway,
         email: _,
         storage,
+        observability,
         services,
         maintenance_windows: _,
         suspend: _,
@@ -50,6 +51,7 @@ pub fn pods_sections(spec: &ShopDeploymentSpec) -> Vec<PodsSection<'_>> {
         ("redis", redis.pods.as_ref()),
         ("rabbitmq", rabbitmq.pods.as_ref()),
         ("storage", storage.as_ref().and_then(|storage| storage.pods.as_ref())),
+        ("observability", observability.pods.as_ref()),
         ("gateway", gateway.pods.as_ref()),
     ];
     let section = |field: String, component: Option<String>, pods| PodsSection {

@@ -2,7 +2,7 @@
 
 use super::problem::Problems;
 use super::{Context, all_in_one, compute, is_label};
-use crate::component::ENGINES;
+use crate::component::{ENGINES, observability};
 use crate::shop::{Replicas, Service};
 use crate::topology::sizing::Compute;
 use shop_api::spec;
@@ -105,6 +105,7 @@ fn collides(name: &str) -> bool {
         .chain(engines)
         .chain(database::ALL)
         .any(is_or_extends)
+        || observability::PARTS.contains(&name)
         || workers.into_iter().any(|worker| worker == name)
 }
 

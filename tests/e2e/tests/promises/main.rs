@@ -19,6 +19,7 @@ mod lost_shard;
 mod monitoring;
 mod names_the_tier;
 mod object_storage;
+mod observability;
 mod redis_heals;
 mod refused_pods;
 mod refuses_bad_specs;

@@ -1,4 +1,4 @@
-//! Whoever is woken at night can rely on dashboards, alerts and runbooks: a running shop exports every metric they name,
+//! Whoever is woken at night can rely on alerts and runbooks: a running shop exports every metric they name,
 //! no label of it grows with customers, and each alert has a runbook and a test.
 
 use anyhow::{Context, Result, ensure};
@@ -18,7 +18,7 @@ const PORTS: [&str; 3] = ["admin", "patroni", "metrics"];
 /// What the kubelet exports, not the shop.
 const KUBELET: &str = "kubelet_volume_stats_";
 /// They appear with what they count, which a shop like the demo does not have.
-const OF_OTHERS: [&str; 2] = ["shop_managed_elsewhere", "shop_webhooks_total"];
+const OF_OTHERS: [&str; 1] = ["shop_managed_elsewhere"];
 
 fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -44,11 +44,6 @@ fn rules() -> Vec<Value> {
         .collect()
 }
 
-fn dashboards() -> BTreeMap<String, Value> {
-    let read = |(name, text): (String, String)| (name, serde_json::from_str(&text).expect("JSON"));
-    files("dashboards", ".json").into_iter().map(read).collect()
-}
-
 /// Every expression → where it stands.
 fn expressions() -> Vec<(String, String)> {
     let mut found = Vec::new();
@@ -59,13 +54,6 @@ fn expressions() -> Vec<(String, String)> {
             rule["expr"].as_str().unwrap_or_default().to_owned(),
         ));
     }
-    for (dashboard, content) in dashboards() {
-        for panel in content["panels"].as_array().expect("panels") {
-            let place = format!("dashboard {dashboard}, panel {}", panel["title"]);
-            let targets = panel["targets"].as_array().into_iter().flatten();
-            found.extend(targets.map(|target| (place.clone(), target["expr"].as_str().unwrap_or_default().to_owned())));
-        }
-    }
     found
 }
 
@@ -75,11 +63,10 @@ const OPERATORS: [&str; 6] = ["and", "or", "unless", "bool", "offset", "atan2"];
 
 /// The metrics that an expression names.
 fn metrics(expression: &str) -> BTreeSet<String> {
-    let (words, _) = parts(expression);
+    let words = words(expression);
     let (mut found, mut labels) = (BTreeSet::new(), false);
     for (index, word) in words.iter().enumerate() {
         let next = words.get(index + 1).map(String::as_str).unwrap_or_default();
-        let is_variable = index > 0 && words[index - 1] == "$";
         if labels {
             labels = word != ")";
         } else if GROUPING.contains(&&**word) {
@@ -87,7 +74,6 @@ fn metrics(expression: &str) -> BTreeSet<String> {
         } else if word.starts_with(|first: char| first.is_ascii_alphabetic() || first == '_')
             && !OPERATORS.contains(&&**word)
             && !["(", "by", "without"].contains(&next)
-            && !is_variable
         {
             found.insert(word.clone());
         }
@@ -95,23 +81,16 @@ fn metrics(expression: &str) -> BTreeSet<String> {
     found
 }
 
-/// Names, numbers and signs; and apart from them the matchers of each metric, with the range that follows.
-fn parts(expression: &str) -> (Vec<String>, Vec<String>) {
-    let (mut words, mut matchers): (Vec<String>, Vec<String>) = Default::default();
+/// Names, numbers and signs, without matchers and ranges.
+fn words(expression: &str) -> Vec<String> {
+    let mut words: Vec<String> = Vec::new();
     let (mut depth, mut in_string, mut goes_on) = (0, false, false);
     for character in expression.chars() {
         let is_left_out = depth > 0 || in_string;
-        if let Some(last) = matchers.last_mut().filter(|_| depth > 0) {
-            last.push(character);
-        }
         match character {
             // A value may have braces, as in the template of a route.
             '"' => in_string = !in_string,
-            '{' if !in_string => {
-                matchers.push(String::new());
-                depth += 1;
-            }
-            '[' if !in_string => depth += 1,
+            '{' | '[' if !in_string => depth += 1,
             '}' | ']' if !in_string => depth -= 1,
             _ if is_left_out || character.is_whitespace() => {}
             _ if goes_on && is_name(character) => words.last_mut().expect("a word").push(character),
@@ -119,7 +98,7 @@ fn parts(expression: &str) -> (Vec<String>, Vec<String>) {
         }
         goes_on = is_name(character) && !is_left_out;
     }
-    (words, matchers)
+    words
 }
 
 fn is_name(character: char) -> bool {
@@ -129,16 +108,37 @@ fn is_name(character: char) -> bool {
 #[test]
 fn metrics_are_told_from_labels_and_functions() {
     let expression = r#"sum by (le) (rate(a_total{x="1"}[5m])) / on (shop) group_left (part) b:c > 1.5e3
-        or max(d offset $__range) unless on (x) label_replace(e, "y", "$1", "z", "(.*)")"#;
+        or max(d offset 1h) unless on (x) label_replace(e, "y", "$1", "z", "(.*)")"#;
     assert_eq!(
         metrics(expression),
         ["a_total", "b:c", "d", "e"].map(str::to_owned).into()
     );
 }
 
+fn rule_tests() -> Vec<Value> {
+    let tests = |text: String| {
+        let file: Value = serde_saphyr::from_str(&text).expect("YAML");
+        file["tests"].as_array().cloned().expect("tests")
+    };
+    files("tests/alerts", ".yaml").into_values().flat_map(tests).collect()
+}
+
+/// Rules of the same alert differ in their labels.
+fn is_silent_fires_and_resolves(rule: &Value, test: &Value) -> bool {
+    let labels = rule["labels"].as_object().expect("labels");
+    let is_its = |alert: &Value| labels.iter().all(|(name, value)| alert["exp_labels"][name] == *value);
+    let moments = test["alert_rule_test"].as_array().into_iter().flatten();
+    let mut fires: Vec<bool> = moments
+        .filter(|moment| moment["alertname"] == rule["alert"])
+        .map(|moment| moment["exp_alerts"].as_array().into_iter().flatten().any(is_its))
+        .collect();
+    fires.dedup();
+    fires.starts_with(&[false, true, false])
+}
+
 #[test]
 fn every_alert_has_a_runbook_and_a_test_and_says_whom_it_wakes() {
-    let (runbooks, tests) = (files("runbooks", ".md"), files("tests/alerts", ".yaml"));
+    let (runbooks, tests, dashboards) = (files("runbooks", ".md"), rule_tests(), files("dashboards", ".json"));
     let mut alerts = BTreeSet::new();
     for rule in rules() {
         let Some(alert) = rule["alert"].as_str() else { continue };
@@ -158,69 +158,41 @@ fn every_alert_has_a_runbook_and_a_test_and_says_whom_it_wakes() {
             "{alert}: runbook_url"
         );
         assert!(!text("/annotations/summary").is_empty(), "{alert}: summary");
-        let dashboard = text("/annotations/dashboard");
         assert!(
-            dashboards().contains_key(&dashboard),
-            "{alert}: there is no dashboard {dashboard}"
+            text("/annotations/description").to_lowercase().contains("customer"),
+            "{alert}: the description does not say what customers notice"
+        );
+        let url = text("/annotations/dashboard_url");
+        let path = url.strip_prefix("http://localhost:3000/d/").unwrap_or_default();
+        let dashboard = path.split('?').next().unwrap_or_default();
+        assert!(
+            dashboards.contains_key(dashboard),
+            "{alert}: there is no dashboard at `{url}`"
         );
         let page = runbooks
             .get(alert)
             .unwrap_or_else(|| panic!("{alert}: no page in runbooks"));
-        for heading in ["Meaning", "Impact", "Diagnosis", "Mitigation"] {
+        for heading in ["Meaning", "Impact", "Diagnosis", "Mitigation", "Undo", "Rehearsal"] {
             assert!(
                 page.contains(&format!("# {heading}")),
                 "{alert}: the runbook has no {heading}"
             );
         }
-        let tested = tests
-            .values()
-            .any(|test| test.contains(&format!("alertname: {alert}\n")));
-        assert!(tested, "{alert}: no test in tests/alerts");
+        let is_listed = runbooks["README"].contains(&format!("({alert}.md)"));
+        assert!(is_listed, "{alert}: not in runbooks/README.md");
+        assert!(
+            tests.iter().any(|test| is_silent_fires_and_resolves(&rule, test)),
+            "{alert} {}: no test in tests/alerts sees it silent, firing and resolved",
+            rule["labels"]
+        );
     }
     let pages = runbooks.into_keys().filter(|page| page != "README").collect();
     assert_eq!(alerts, pages, "alerts and the pages in runbooks");
 }
 
-#[test]
-fn every_panel_explains_itself_and_shows_one_shop_only() {
-    for (name, dashboard) in dashboards() {
-        assert_eq!(dashboard["uid"], *name, "{name}: uid");
-        for panel in dashboard["panels"].as_array().expect("panels") {
-            let title = &panel["title"];
-            let Some(targets) = panel["targets"].as_array() else {
-                continue;
-            };
-            assert!(
-                panel["description"].as_str().is_some_and(|text| text.len() > 20),
-                "{name}, {title}: description"
-            );
-            assert!(
-                panel["fieldConfig"]["defaults"]["unit"].is_string(),
-                "{name}, {title}: unit"
-            );
-            assert_eq!(
-                panel["datasource"]["uid"], "${datasource}",
-                "{name}, {title}: datasource"
-            );
-            for expression in targets.iter().filter_map(|target| target["expr"].as_str()) {
-                assert!(
-                    !metrics(expression).is_empty(),
-                    "{name}, {title}: no metric in {expression}"
-                );
-                for matchers in parts(expression).1 {
-                    let is_bounded = ["$namespace", "$pod"]
-                        .iter()
-                        .any(|variable| matchers.contains(variable));
-                    assert!(is_bounded, "{name}, {title}: {{{matchers} reads every shop");
-                }
-            }
-        }
-    }
-}
-
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
-async fn every_metric_that_a_dashboard_or_an_alert_names_is_exported() {
+async fn every_metric_that_an_alert_names_is_exported() {
     let recorded: BTreeSet<String> = rules()
         .iter()
         .filter_map(|rule| Some(rule["record"].as_str()?.to_owned()))

@@ -38,12 +38,26 @@ async fn objects_outlive_their_server_and_buckets_have_keys_of_their_own() {
         let refused = eventually(SOON, "an answer to another's key", || get(&demo, "backups", &others)).await;
         assert_eq!(refused.0, StatusCode::FORBIDDEN, "{}", refused.1);
 
+        eventually(SOON, "its free space is known", || has_free_space(&demo)).await;
+
         // It goes when the demo shop is without a store again.
         let claims: Api<PersistentVolumeClaim> = demo.cluster.api(demo.namespace());
         let claim = claims.delete("data-demo-storage-0", &DeleteParams::default()).await;
         claim.expect("the store has a volume");
     })
     .await;
+}
+
+async fn has_free_space(shop: &Shop) -> Result<()> {
+    let pods = shop.ready_pods("app.kubernetes.io/name=collector").await?;
+    let address = pods.iter().find_map(address_of).context("no collector is ready")?;
+    let page = reqwest::get(format!("http://{address}:{}/metrics", port::SERVICE_ADMIN))
+        .await?
+        .text()
+        .await?;
+    let is_it = |line: &str| line.starts_with("shop_volume_free_bytes") && line.contains("demo-storage-0");
+    ensure!(page.lines().any(is_it), "the collector has no such series");
+    Ok(())
 }
 
 async fn key_of(shop: &Shop, bucket: &str) -> Result<Credentials> {

@@ -1,7 +1,7 @@
 //! The HTTP calls to Patroni. Asks all members at once and takes the first good answer, so that a dead one costs nothing.
 
 use super::{Patroni, PostgresError};
-use futures::future::{FutureExt, select_ok};
+use futures::future::{FutureExt, join_all, select_ok};
 use serde_json::{Value, json};
 use shop_plan::names::host_port;
 use std::time::Duration;
@@ -24,9 +24,9 @@ pub(super) async fn get(members: &[Patroni], path: &str, action: &'static str) -
         return Err(none(members, action, "there are no members".to_owned()));
     }
     let asked = members.iter().map(|member| {
-        let request = client.get(url(member, path));
+        let (request, member) = (client.get(url(member, path)), member.clone());
         async move {
-            let text = send(request, member, action).await?;
+            let text = send(request, &member, action).await?;
             let unreadable = |cause: serde_json::Error| PostgresError::Unreadable {
                 host: member.ip.clone(),
                 action,
@@ -40,7 +40,11 @@ pub(super) async fn get(members: &[Patroni], path: &str, action: &'static str) -
         .boxed()
     });
     match select_ok(asked).await {
-        Ok((answer, _)) => Ok(answer),
+        Ok((answer, slower)) => {
+            // Patroni logs a traceback for each client that hangs up.
+            tokio::spawn(join_all(slower));
+            Ok(answer)
+        }
         Err(last) => Err(none(members, action, last.to_string())),
     }
 }

@@ -58,14 +58,32 @@ impl PodVolumes {
     }
 
     /// One key of a Secret as a file of the same name.
-    pub fn secret_key(mut self, name: &str, secret: &str, key: &str, path: &str) -> Self {
+    pub fn secret_key(self, name: &str, secret: &str, key: &str, path: &str) -> Self {
+        self.secret(name, secret, &[key], path, None)
+    }
+
+    /// Those of these keys that exist: the pod starts without them, and gets them when they are created.
+    pub fn optional_secret(self, name: &str, secret: &str, keys: &[impl AsRef<str>], path: &str) -> Self {
+        self.secret(name, secret, keys, path, Some(true))
+    }
+
+    fn secret(
+        mut self,
+        name: &str,
+        secret: &str,
+        keys: &[impl AsRef<str>],
+        path: &str,
+        optional: Option<bool>,
+    ) -> Self {
+        let file = |key: &str| KeyToPath {
+            key: key.into(),
+            path: key.into(),
+            mode: None,
+        };
         let source = SecretVolumeSource {
             secret_name: Some(secret.into()),
-            items: Some(vec![KeyToPath {
-                key: key.into(),
-                path: key.into(),
-                mode: None,
-            }]),
+            items: Some(keys.iter().map(|key| file(key.as_ref())).collect()),
+            optional,
             ..SecretVolumeSource::default()
         };
         self.volumes.push(Volume {

@@ -15,15 +15,13 @@ const STREAMS: u32 = 16;
 pub const ADMIN: &str = "admin";
 
 pub fn admin() -> Value {
-    let address = json!({"socket_address": {"address": "127.0.0.1", "port_value": GATEWAY_ADMIN}});
-    json!({
-        "name": ADMIN,
-        "type": "STATIC",
-        "load_assignment": {
-            "cluster_name": ADMIN,
-            "endpoints": [{"lb_endpoints": [{"endpoint": {"address": address}}]}],
-        },
-    })
+    json!({"name": ADMIN, "type": "STATIC", "load_assignment": endpoint(ADMIN, "127.0.0.1", GATEWAY_ADMIN)})
+}
+
+/// The one address of a cluster.
+pub fn endpoint(cluster: &str, host: &str, port: u16) -> Value {
+    let address = json!({"socket_address": {"address": host, "port_value": port}});
+    json!({"cluster_name": cluster, "endpoints": [{"lb_endpoints": [{"endpoint": {"address": address}}]}]})
 }
 
 pub fn name(service: &Service) -> String {
@@ -32,16 +30,12 @@ pub fn name(service: &Service) -> String {
 
 pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
     let host = names::host(&shop.namespace, &names::service(&shop.name, &service.name));
-    let address = json!({"socket_address": {"address": host, "port_value": service.port}});
     json!({
         "name": name(service),
         "type": "STRICT_DNS",
         "dns_lookup_family": "V4_PREFERRED",
         "connect_timeout": "1s",
-        "load_assignment": {
-            "cluster_name": name(service),
-            "endpoints": [{"lb_endpoints": [{"endpoint": {"address": address}}]}],
-        },
+        "load_assignment": endpoint(&name(service), &host, service.port),
         "circuit_breakers": {"thresholds": [{
             "max_connections": 512,
             "max_pending_requests": 256,

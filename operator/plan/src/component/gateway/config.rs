@@ -1,7 +1,8 @@
 //! Envoy's bootstrap: a listener for customers and one for metrics, one cluster per service. JSON, built as values;
 //! nothing is read from outside.
 
-use super::{cluster, host, reply};
+use super::{cluster, host, reply, telemetry};
+use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
 use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, SERVICE_ADMIN};
@@ -19,7 +20,8 @@ pub fn file(shop: &ValidatedShop) -> String {
 
 fn bootstrap(shop: &ValidatedShop) -> Value {
     let services = shop.services.iter().map(|service| cluster::cluster(shop, service));
-    let clusters: Vec<Value> = services.chain([cluster::admin()]).collect();
+    let collector = sampling(shop).map(|_| telemetry::collector(shop));
+    let clusters: Vec<Value> = services.chain([cluster::admin()]).chain(collector).collect();
     json!({
         "node": {"id": format!("{}-gateway", shop.name), "cluster": shop.name},
         "admin": {"address": {"socket_address": {"address": "127.0.0.1", "port_value": GATEWAY_ADMIN}}},
@@ -35,7 +37,11 @@ fn bootstrap(shop: &ValidatedShop) -> Value {
 }
 
 fn public(shop: &ValidatedShop) -> Value {
-    let mut listener = listener("public", GATEWAY, connection_manager(shop));
+    let mut manager = connection_manager(shop);
+    if let Some(sampling) = sampling(shop) {
+        telemetry::trace(&mut manager, shop, sampling);
+    }
+    let mut listener = listener("public", GATEWAY, manager);
     listener["per_connection_buffer_limit_bytes"] = json!(MAX_BODY);
     listener
 }
@@ -116,8 +122,12 @@ fn access_log() -> Value {
             "@type": "type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog",
             "log_format": {"json_format": {
                 "time": "%START_TIME%",
+                "level": "error",
+                "message": "%REQ(:METHOD)% %PATH(NQ)% answered %RESPONSE_CODE%",
+                "trace_id": "%TRACE_ID%",
                 "method": "%REQ(:METHOD)%",
-                "path": "%REQ(:PATH)%",
+                // A query may hold a mail address.
+                "path": "%PATH(NQ)%",
                 "status": "%RESPONSE_CODE%",
                 "detail": "%RESPONSE_CODE_DETAILS%",
                 "flags": "%RESPONSE_FLAGS%",

@@ -7,6 +7,7 @@ mod host;
 mod pod;
 mod reply;
 mod route;
+mod telemetry;
 #[cfg(test)]
 mod tests;
 

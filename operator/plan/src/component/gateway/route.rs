@@ -2,6 +2,8 @@
 //! only when it is a GET; one that never reached a service always may be.
 
 use super::cluster;
+use super::telemetry::{self, CHECKOUT};
+use crate::component::observability::sampling;
 use crate::shop::{Service, ValidatedShop};
 use serde_json::{Value, json};
 use shop_contract::api::INTERNAL;
@@ -25,6 +27,7 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
     let both = |(prefix, service)| [get(prefix, service), other(prefix, service)];
     [health(), internal]
         .into_iter()
+        .chain(checkout(shop))
         .chain(prefixes.into_iter().flat_map(both))
         .collect()
 }
@@ -33,7 +36,21 @@ pub fn health() -> Value {
     json!({
         "match": {"path": HEALTH},
         "direct_response": {"status": 200, "body": {"inline_string": "ok"}},
+        "tracing": telemetry::sampled(0),
     })
+}
+
+/// A route of its own only because it is sampled at a rate of its own.
+fn checkout(shop: &ValidatedShop) -> Option<Value> {
+    let service = shop
+        .services
+        .iter()
+        .find(|service| service.routes.iter().any(|route| route == CHECKOUT))?;
+    let mut route = other(CHECKOUT, service);
+    route["match"] = json!({"path": CHECKOUT, "headers": [{"name": ":method", "string_match": {"exact": "POST"}}]});
+    route["tracing"] = telemetry::sampled(sampling(shop)?.checkouts);
+    route["decorator"]["operation"] = json!(format!("POST {CHECKOUT}"));
+    Some(route)
 }
 
 fn get(prefix: &str, service: &Service) -> Value {
@@ -62,6 +79,8 @@ fn matches(prefix: &str) -> Value {
 
 fn route(when: Value, service: &Service, retry_on: &str, retries: u32) -> Value {
     json!({
+        // The name of its spans.
+        "decorator": {"operation": when["path_separated_prefix"].as_str().unwrap_or("/"), "propagate": false},
         "match": when,
         "route": {
             "cluster": cluster::name(service),

@@ -3,7 +3,7 @@
 
 use super::Program;
 use crate::component::fragment::env::{optional_secret, plain, secret};
-use crate::component::provider;
+use crate::component::{observability, provider};
 use crate::names::{self, key};
 use crate::shop::{self, ValidatedShop};
 use crate::task::SecretRef;
@@ -14,6 +14,9 @@ use shop_contract::{env, port};
 pub fn environment(program: &Program<'_>) -> Vec<EnvVar> {
     let service = program.service;
     let user = service.env.iter().map(|(name, value)| plain(name, value));
+    let traced = observability::otlp_endpoint(program.shop).filter(|_| !service.env.contains_key(env::OTLP_ENDPOINT));
+    // OpenTelemetry's libraries read it, so that the spans of a custom service join the gateway's.
+    let user = traced.map(|url| plain(env::OTLP_ENDPOINT, url)).into_iter().chain(user);
     let Some(built_in) = service.built_in else {
         return user.collect();
     };

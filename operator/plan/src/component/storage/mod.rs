@@ -24,7 +24,7 @@ use shop_contract::port::STORAGE;
 pub use tasks::Task;
 pub use view::{ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Store, View, secret_key};
 
-const NAME: &str = "storage";
+pub const NAME: &str = "storage";
 
 pub struct Storage(pub Settings);
 
@@ -67,6 +67,7 @@ impl Component for Storage {
 fn server(settings: &Settings, shop: &ValidatedShop, seen: &Observed) -> ComponentPlan {
     let Server::Own {
         image,
+        own_image,
         volume,
         resources,
     } = &settings.server
@@ -91,7 +92,7 @@ fn server(settings: &Settings, shop: &ValidatedShop, seen: &Observed) -> Compone
         secret(&owner, &settings.buckets),
         owner.account(&name),
         owner.service(&name, Backends::Pods([].into()), vec![port("s3", STORAGE)]),
-        stateful_set(&owner, &wanted, pod::pod(&owner, image, resources), seen),
+        stateful_set(&owner, &wanted, pod::pod(&owner, image, own_image, resources), seen),
     ];
     let rollout = Rollout {
         preflight: vec![pod::PROGRAM.into(), "--version".into()],

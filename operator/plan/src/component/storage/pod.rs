@@ -10,7 +10,8 @@ use crate::component::fragment::{env, security};
 use crate::component::workload::{CLAIM, Pod};
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{Container, PodSpec, ResourceRequirements};
-use shop_contract::port::STORAGE;
+use serde_json::json;
+use shop_contract::port::{STORAGE, STORAGE_FREE_SPACE};
 
 pub const PROGRAM: &str = "/usr/bin/versitygw";
 /// A folder for each bucket, and a file with the access keys.
@@ -18,7 +19,7 @@ const DATA: &str = "/data";
 /// No bucket can have this name.
 const HEALTH: &str = "/_/health";
 
-pub fn pod(owner: &Owner<'_>, image: &str, resources: &ResourceRequirements) -> Pod {
+pub fn pod(owner: &Owner<'_>, image: &str, own_image: &str, resources: &ResourceRequirements) -> Pod {
     let name = object_name(&owner.shop.name);
     let volumes = PodVolumes::default().claim(CLAIM, DATA).empty_dir("tmp", "/tmp");
     let health = ProbeAction::Http(HEALTH, STORAGE);
@@ -45,10 +46,28 @@ pub fn pod(owner: &Owner<'_>, image: &str, resources: &ResourceRequirements) -> 
         enable_service_links: Some(false),
         security_context: Some(security::pod(security::USER)),
         termination_grace_period_seconds: Some(30),
-        containers: vec![container],
+        containers: vec![container, free_space(own_image, &volumes)],
         volumes: Some(volumes.volumes),
         ..placement::stateful(&owner.selector())
     })
+}
+
+/// For the collector. Without a probe, so that a slow answer does not take the server out of its Service.
+fn free_space(image: &str, volumes: &PodVolumes) -> Container {
+    let resources = json!({"requests": {"cpu": "1m", "memory": "8Mi"}, "limits": {"cpu": "100m", "memory": "32Mi"}});
+    Container {
+        name: "free-space".into(),
+        image: Some(image.into()),
+        command: Some(vec![
+            "/usr/bin/free-space".into(),
+            DATA.into(),
+            format!(":{STORAGE_FREE_SPACE}"),
+        ]),
+        resources: serde_json::from_value(resources).ok(),
+        security_context: Some(security::container()),
+        volume_mounts: Some(volumes.mounts.clone()),
+        ..Container::default()
+    }
 }
 
 fn arguments() -> Vec<String> {

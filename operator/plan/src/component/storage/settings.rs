@@ -23,6 +23,8 @@ pub enum Server {
     /// Runs beside the shop.
     Own {
         image: String,
+        /// The installation's, which also has `free-space`.
+        own_image: String,
         volume: Storage,
         resources: ResourceRequirements,
     },
@@ -77,6 +79,7 @@ fn own_server(context: &Context, spec: &ObjectStorage, problems: &mut Problems) 
     );
     Server::Own {
         image: context.image(spec.image.as_ref(), NAME),
+        own_image: context.image(None, NAME),
         volume: validate::compute::storage(field, &spec.volume, Bytes(gi * GI), existing, problems),
         resources,
     }

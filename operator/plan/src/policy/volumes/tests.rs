@@ -204,3 +204,18 @@ fn the_fullest_volume_is_told_in_steps() {
     let low = "volume data-demo-rabbitmq-1 has less than 10 % free: raise spec.rabbitmq.storage.size";
     assert_eq!(with("20Gi", [2, 1]), (State::Degraded, low.into()));
 }
+
+#[test]
+fn a_claim_that_was_deleted_under_its_pod_is_told() {
+    let mut seen = world(&[("20Gi", "20Gi")]);
+    seen.pods = Seen::Known(vec![pod("demo", "rabbitmq", "rabbitmq", "demo-rabbitmq-0")]);
+    assert_eq!(told(&seen).0, State::Ready);
+    if let Seen::Known(claims) = &mut seen.claims {
+        claims[0].metadata.deletion_timestamp = Some(inputs().now.into());
+    }
+    let (state, words) = told(&seen);
+    assert!(
+        state == State::Degraded && words.contains("data-demo-rabbitmq-0 was deleted"),
+        "{words}"
+    );
+}

@@ -43,6 +43,12 @@ async fn calms_down(shop: &Shop) {
         shop.cluster.has_no_test_namespaces()
     })
     .await;
+    eventually(TIMEOUT, "the status has both error budgets", || async {
+        let budgets = shop.get().await?.status.unwrap_or_default().error_budget_left;
+        ensure!(budgets.len() == 2, "{budgets:?}");
+        Ok(())
+    })
+    .await;
     let last = std::sync::Mutex::new((Objects::of(shop).await.expect("objects"), std::time::Instant::now()));
     eventually(SOON, "ten seconds without a write", || async {
         let now = Objects::of(shop).await?;

@@ -1,0 +1,134 @@
+//! VictoriaMetrics, which scrapes the shop's pods and the operator, and beside it vmalert with the rules of the chart.
+//! Series get the labels that the chart's monitors give them, so that one set of rules and dashboards serves both.
+
+use super::routing::WATCHDOG;
+use super::store::{CONFIG, DATA, Server, victoria};
+use super::{ALERTMANAGER, Store, url};
+use crate::component::common_objects::rule;
+use crate::names;
+use crate::shop::ValidatedShop;
+use k8s_openapi::api::core::v1::Container;
+use serde_json::{Value, json};
+use shop_contract::port::{self, VICTORIA_METRICS, VMALERT};
+
+/// A link to the chart's file.
+const RULES: &str = include_str!("alerts.yaml");
+/// Where the links in that file lead.
+const DASHBOARDS: &str = "http://localhost:3000";
+/// Half of all series, which only the authors of these programs read.
+const INTERNALS: &str = "erlang_.*|go_.*|flag|vm_.*_bucket|vm_cache_.*|envoy_.*_cx_(length|connect)_ms_bucket";
+
+pub fn server(shop: &ValidatedShop, store: &Store) -> Server {
+    let spec = &shop.spec.observability;
+    let seconds = spec.metrics.scrape_interval_seconds.unwrap_or(30);
+    let args = vec![
+        format!("-storageDataPath={DATA}/metrics"),
+        format!("-retentionPeriod={}d", spec.metrics.retention_days.unwrap_or(31)),
+        format!("-promscrape.config={CONFIG}/scrape.yaml"),
+        "-promscrape.kubernetesSDCheckInterval=10s".into(),
+        "-promscrape.dnsSDCheckInterval=10s".into(),
+        "-promscrape.suppressScrapeErrorsDelay=5m".into(),
+        "-search.latencyOffset=10s".into(),
+        "-search.maxQueueDuration=30s".into(),
+        "-storage.minFreeDiskSpaceBytes=50MB".into(),
+        format!("-vmalert.proxyURL=http://127.0.0.1:{VMALERT}"),
+    ];
+    let dashboards = spec.alerts.dashboards_url.as_deref().unwrap_or(DASHBOARDS);
+    let scrape = json!({
+        "global": {"scrape_interval": format!("{seconds}s"), "scrape_timeout": "10s"},
+        "scrape_configs": [pods(shop), operator(shop)],
+    });
+    Server {
+        containers: vec![
+            victoria(store, "victoria-metrics", ("metrics", VICTORIA_METRICS), args),
+            vmalert(shop, store, seconds),
+        ],
+        ports: vec![("http", VICTORIA_METRICS), ("vmalert", VMALERT)],
+        files: vec![
+            ("scrape.yaml", format!("{scrape:#}")),
+            (
+                "shop.rules",
+                RULES.replace(DASHBOARDS, dashboards.trim_end_matches('/')),
+            ),
+            ("watchdog.rules", watchdog(shop).to_string()),
+        ],
+        rules: vec![rule("", "pods", &["list", "watch"])],
+        ..Server::default()
+    }
+}
+
+fn vmalert(shop: &ValidatedShop, store: &Store, seconds: u16) -> Container {
+    // It reads back how long alerts have been pending, so that a restart does not begin them anew.
+    let local = ["datasource", "remoteWrite", "remoteRead"];
+    let mut args = Vec::from(local.map(|flag| format!("-{flag}.url=http://127.0.0.1:{VICTORIA_METRICS}")));
+    args.extend([
+        format!("-rule={CONFIG}/*.rules"),
+        format!("-notifier.url={}", url(shop, ALERTMANAGER, port::ALERTMANAGER)),
+        format!("-evaluationInterval={seconds}s"),
+        "-rule.evalDelay=10s".into(),
+        "-disableAlertgroupLabel".into(),
+    ]);
+    let resources = json!({"requests": {"cpu": "10m", "memory": "32Mi"}, "limits": {"memory": "128Mi"}});
+    Container {
+        resources: serde_json::from_value(resources).ok(),
+        ..victoria(store, "vmalert", ("admin", VMALERT), args)
+    }
+}
+
+/// Fires for as long as fresh samples arrive, rules are evaluated and Alertmanager sends. Only the heartbeat gets it.
+fn watchdog(shop: &ValidatedShop) -> Value {
+    let rule = json!({
+        "alert": WATCHDOG,
+        "expr": "count(up == 1)",
+        "labels": {"severity": "none", "namespace": shop.namespace, "shop": shop.name},
+    });
+    let rules = Vec::from_iter(shop.spec.observability.alerts.heartbeat.as_ref().map(|_| rule));
+    json!({"groups": [{"name": "shop-watchdog", "rules": rules}]})
+}
+
+fn pods(shop: &ValidatedShop) -> Value {
+    let meta = |name: &str| [format!("__meta_kubernetes_{name}")];
+    let copy = |from: &str, to: &str| json!({"source_labels": meta(from), "target_label": to});
+    let keep = |name: &str, regex: &str| json!({"source_labels": meta(name), "regex": regex, "action": "keep"});
+    json!({
+        "job_name": "shop",
+        // The collector speaks of other pods.
+        "honor_labels": true,
+        "kubernetes_sd_configs": [{
+            "role": "pod",
+            "namespaces": {"names": [shop.namespace]},
+            "selectors": [{"role": "pod", "label": names::managed_selector(&shop.name)}],
+        }],
+        "relabel_configs": [
+            keep("pod_container_port_name", "admin|patroni|metrics"),
+            keep("pod_phase", "Running"),
+            copy("namespace", "namespace"),
+            copy("pod_name", "pod"),
+            copy("pod_label_app_kubernetes_io_instance", "shop"),
+            copy("pod_label_app_kubernetes_io_component", "component"),
+            copy("pod_label_app_kubernetes_io_name", "part"),
+        ],
+        "metric_relabel_configs": [{"source_labels": ["__name__"], "regex": INTERNALS, "action": "drop"}],
+    })
+}
+
+/// Found by DNS, which needs no right in the operator's namespace. What it says of other shops is left out.
+fn operator(shop: &ValidatedShop) -> Value {
+    let (namespace, name) = shop.installation.split_once('/').unwrap_or_default();
+    let host = names::host(namespace, &format!("{name}-metrics"));
+    let by = |kind: &str| json!({"names": [host], "type": kind, "port": port::OPERATOR_ADMIN});
+    json!({
+        "job_name": names::OPERATOR,
+        "honor_labels": true,
+        "dns_sd_configs": [by("A"), by("AAAA")],
+        "relabel_configs": [
+            {"target_label": "namespace", "replacement": namespace},
+            {"target_label": "pod", "source_labels": ["__address__"]},
+        ],
+        "metric_relabel_configs": [{
+            "source_labels": ["namespace", "shop"],
+            "regex": format!(".*;|{};{}", shop.namespace, shop.name),
+            "action": "keep",
+        }],
+    })
+}

@@ -1,0 +1,160 @@
+//! Alertmanager's configuration: who gets which alerts, in which words, and which Secrets that takes.
+
+use super::collector::RequiredFile;
+use crate::component::fragment::volume::PodVolumes;
+use crate::names;
+use crate::shop::ValidatedShop;
+use serde_json::{Value, json};
+use shop_api::component::observability::{Receiver, SecretKeyRef, Severity};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The alert that always fires, as kube-prometheus calls it.
+pub const WATCHDOG: &str = "Watchdog";
+/// Receivers of our own; those of the user have no capitals.
+const NOBODY: &str = "Nobody";
+const HEARTBEAT: &str = "Heartbeat";
+
+const TITLE: &str = "[{{ .Status | toUpper }}] {{ (index .Alerts 0).Annotations.summary }}";
+const TEXT: &str = "{{ range .Alerts }}{{ .Annotations.summary }} ({{ .Status }}, {{ .Labels.severity }}, since \
+    {{ .StartsAt.UTC.Format \"2 Jan 15:04 MST\" }})\n{{ .Annotations.description }}\n\n{{ end }}\
+    {{ with (index .Alerts 0).Annotations }}Runbook: {{ .runbook_url }}\nDashboard: {{ .dashboard_url }}{{ end }}";
+
+/// YAML with one line of JSON for each section, so that another one can be appended.
+pub fn file(shop: &ValidatedShop) -> String {
+    let alerts = &shop.spec.observability.alerts;
+    let mut routes: Vec<Value> = alerts.receivers.iter().map(route).collect();
+    let mut receivers: Vec<Value> = alerts.receivers.iter().map(|one| receiver(shop, one)).collect();
+    receivers.push(json!({"name": NOBODY}));
+    if let Some(heartbeat) = &alerts.heartbeat {
+        routes.push(json!({
+            "receiver": HEARTBEAT,
+            "matchers": [format!("alertname={WATCHDOG}")],
+            "group_interval": "20s",
+            "repeat_interval": "50s",
+        }));
+        let webhook = json!({"url_file": path(&heartbeat.url_secret_ref), "send_resolved": false});
+        receivers.push(json!({"name": HEARTBEAT, "webhook_configs": [webhook]}));
+    }
+    let route = json!({
+        "receiver": NOBODY,
+        // The group is PagerDuty's incident: two shops must not share one.
+        "group_by": ["namespace", "shop", "alertname"],
+        "group_wait": "10s",
+        "group_interval": "1m",
+        "repeat_interval": "4h",
+        "routes": routes,
+    });
+    format!("route: {route}\nreceivers: {}\n", json!(receivers))
+}
+
+fn route(receiver: &Receiver) -> Value {
+    let all = [(Severity::Critical, "critical"), (Severity::Warning, "warning")];
+    let wants = |severity: &Severity| receiver.severities.is_empty() || receiver.severities.contains(severity);
+    let wanted: Vec<&str> = all
+        .iter()
+        .filter(|(one, _)| wants(one))
+        .map(|(_, word)| *word)
+        .collect();
+    let matcher = format!("severity=~\"{}\"", wanted.join("|"));
+    json!({"receiver": receiver.name, "matchers": [matcher], "continue": true})
+}
+
+fn receiver(shop: &ValidatedShop, receiver: &Receiver) -> Value {
+    let email = receiver.email.iter().zip(&shop.email).map(|(email, server)| {
+        json!({
+            "to": email.to,
+            "from": server.from,
+            "smarthost": names::host_port(&server.host, server.port),
+            "require_tls": server.tls == "starttls",
+            "headers": {"Subject": TITLE},
+            "text": TEXT,
+            "html": "",
+            "send_resolved": true,
+        })
+    });
+    let annotation = |name: &str| format!("{{{{ (index .Alerts 0).Annotations.{name} }}}}");
+    let slack = receiver.slack.iter().map(|slack| {
+        json!({
+            "api_url_file": path(&slack.url_secret_ref),
+            "title": TITLE,
+            "fallback": TITLE,
+            "title_link": annotation("dashboard_url"),
+            "text": TEXT,
+            "send_resolved": true,
+        })
+    });
+    let pager_duty = receiver.pager_duty.iter().map(|pager_duty| {
+        json!({
+            "routing_key_file": path(&pager_duty.routing_key_secret_ref),
+            "url": pager_duty.url,
+            "description": annotation("summary"),
+            // A group of both severities has none in common.
+            "severity": "{{ or .CommonLabels.severity \"critical\" }}",
+            "client": names::OPERATOR,
+            "client_url": annotation("dashboard_url"),
+            "links": [{"href": annotation("runbook_url"), "text": "Runbook"}],
+        })
+    });
+    let webhook = receiver.webhook.iter();
+    json!({
+        "name": receiver.name,
+        "email_configs": Vec::from_iter(email),
+        "webhook_configs": Vec::from_iter(webhook.map(|webhook| json!({"url_file": path(&webhook.url_secret_ref)}))),
+        "slack_configs": Vec::from_iter(slack),
+        "pagerduty_configs": Vec::from_iter(pager_duty),
+    })
+}
+
+/// Each with the field below `spec.observability.alerts` that names it.
+fn secrets(shop: &ValidatedShop) -> Vec<(String, &SecretKeyRef)> {
+    let alerts = &shop.spec.observability.alerts;
+    let heartbeat = alerts.heartbeat.iter();
+    let mut all = Vec::from_iter(heartbeat.map(|hook| ("heartbeat".to_owned(), &hook.url_secret_ref)));
+    for (index, receiver) in alerts.receivers.iter().enumerate() {
+        let urls = receiver
+            .webhook
+            .iter()
+            .chain(&receiver.slack)
+            .map(|hook| &hook.url_secret_ref);
+        let keys = receiver.pager_duty.iter().map(|one| &one.routing_key_secret_ref);
+        all.extend(urls.chain(keys).map(|secret| (format!("receivers[{index}]"), secret)));
+    }
+    all
+}
+
+fn folder(secret: &str) -> String {
+    format!("/receivers/{secret}")
+}
+
+fn path(secret: &SecretKeyRef) -> String {
+    format!("{}/{}", folder(&secret.name), secret.key)
+}
+
+/// Only the keys that are named.
+pub fn mount_secrets(shop: &ValidatedShop, mut volumes: PodVolumes) -> PodVolumes {
+    let mut keys: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    for (_, secret) in secrets(shop) {
+        keys.entry(&secret.name).or_default().insert(&secret.key);
+    }
+    for (index, (secret, keys)) in keys.into_iter().enumerate() {
+        volumes = volumes.optional_secret(
+            &format!("receiver-{index}"),
+            secret,
+            &Vec::from_iter(keys),
+            &folder(secret),
+        );
+    }
+    volumes
+}
+
+/// For the collector, which tells of a missing one before the first alert would.
+pub fn required_files(shop: &ValidatedShop) -> Vec<RequiredFile> {
+    let file = |(field, secret): (String, &SecretKeyRef)| RequiredFile {
+        path: path(secret),
+        problem: format!(
+            "spec.observability.alerts.{field} is told nothing: create Secret {} with the key {}",
+            secret.name, secret.key
+        ),
+    };
+    secrets(shop).into_iter().map(file).collect()
+}

@@ -1,0 +1,223 @@
+//! An order's number leads to its trace and logs, which hold no secret. Alerts reach their receivers, and a receiver or a
+//! trace store that cannot be reached is named and harms nobody.
+
+use anyhow::{Context, Result, ensure};
+use axum::Router;
+use axum::extract::Path;
+use axum::routing::post;
+use k8s_openapi::api::core::v1::Secret;
+use kube::api::{Api, DeleteParams, Patch, PatchParams};
+use serde_json::{Value, json};
+use shop_api::condition::DEGRADED;
+use shop_client::payment_token::PAYS;
+use shop_contract::api::RegisterUser;
+use shop_contract::port::{ALERTMANAGER, VICTORIA_LOGS};
+use shop_e2e::catalogue::PRODUCT;
+use shop_e2e::fixture::with_demo_shop;
+use shop_e2e::pod::address_of;
+use shop_e2e::{SOON, Shop, eventually};
+use std::collections::BTreeSet;
+use std::net::UdpSocket;
+use std::sync::{Arc, Mutex};
+use uuid::Uuid;
+
+const SECRET: &str = "e2e-receivers";
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn an_order_leads_to_its_trace_and_logs_which_hold_no_secret() {
+    with_demo_shop(|demo| async move {
+        let api = demo.storefront().await.api;
+        let (mark, key) = (Uuid::new_v4().simple().to_string(), Uuid::now_v7());
+        let account = RegisterUser {
+            email: format!("{mark}@example.invalid"),
+            password: format!("password {mark}"),
+            name: mark.clone(),
+            id: None,
+        };
+        eventually(SOON, "a customer registers", || api.register(&account, key)).await;
+        let session = eventually(SOON, "and logs in", || api.log_in(&account.email, &account.password)).await;
+        let customer = api.with_token(&session.access_token);
+        // What is refused is most likely to be quoted.
+        let card = "4242424242424242";
+        assert!(api.register(&account, Uuid::now_v7()).await.is_err());
+        assert!(api.log_in(&account.email, &mark).await.is_err());
+        assert!(customer.buy(PRODUCT, card).await.is_err());
+        let gateway = address(&demo, "gateway", shop_contract::port::GATEWAY)
+            .await
+            .expect("a gateway");
+        let checkout = reqwest::Client::new().post(format!("{gateway}/api/v1/orders?email={}", account.email));
+        // Nor does a client choose its trace.
+        let chosen = checkout.header("traceparent", format!("00-{mark}-00f067aa0ba902b7-01"));
+        chosen.send().await.expect("an answer");
+        let order = eventually(SOON, "and buys", || customer.buy(PRODUCT, PAYS)).await.id;
+
+        eventually(SOON, "one trace names every hop", || names_every_hop(&demo, order)).await;
+        let mut command = tokio::process::Command::new("shop-operator");
+        let printed = command
+            .args(["trace", &order.to_string()])
+            .output()
+            .await
+            .expect("shop-operator");
+        let text = String::from_utf8_lossy(&printed.stdout);
+        assert!(text.contains("gateway") && text.contains("confirmed"), "{printed:?}");
+
+        let secrets: Api<Secret> = demo.cluster.api(demo.namespace());
+        let passwords = secrets.get("demo-secrets").await.expect("its Secret").data;
+        let passwords = passwords
+            .into_iter()
+            .flatten()
+            .filter_map(|(_, value)| String::from_utf8(value.0).ok());
+        let seeded = [mark, card.into(), session.access_token, "@example.invalid".into()];
+        // Not by a query: the store logs those that are slow.
+        let records = eventually(SOON, "the records are read", || {
+            read(&demo, "_time:3m or (_time:1h signal:=log)")
+        })
+        .await;
+        for secret in passwords.chain(seeded) {
+            let found = records
+                .find(&secret)
+                .and_then(|_| records.lines().find(|line| line.contains(&secret)));
+            assert_eq!(found, None, "a secret is in a log or span");
+        }
+    })
+    .await;
+}
+
+async fn names_every_hop(shop: &Shop, order: Uuid) -> Result<()> {
+    let query = format!("_time:1h trace_id:in(_time:1h order_id:=\"{order}\" trace_id:* | fields trace_id)");
+    let (spans, lines): (Vec<Value>, Vec<Value>) = search(shop, &query)
+        .await?
+        .into_iter()
+        .partition(|one| one["signal"] == "span");
+    let all = |field: &str| BTreeSet::from_iter(spans.iter().filter_map(|span| span[field].as_str()));
+    ensure!(all("trace_id").len() == 1, "traces: {:?}", all("trace_id"));
+    let hops = ["gateway", "order", "inventory", "payment", "user", "recommendation"];
+    ensure!(all("service").is_superset(&hops.into()), "only {:?}", all("service"));
+    ensure!(
+        all("parent_span_id").is_subset(&all("span_id")),
+        "a span's parent is missing: {spans:?}"
+    );
+    let confirmed = |line: &Value| line["_msg"].to_string().contains("confirmed") && line["shard"].is_string();
+    ensure!(lines.iter().any(confirmed), "its log: {lines:?}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
+    with_demo_shop(|demo| async move {
+        let (here, received) = receive(&demo).await.expect("a port");
+        let secrets: Api<Secret> = demo.cluster.api(demo.namespace());
+        let data = json!({"hook": format!("{here}/hook"), "slack": format!("{here}/slack"), "key": "routing-key"});
+        let secret = Patch::Apply(
+            json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": SECRET}, "stringData": data}),
+        );
+        secrets
+            .patch(SECRET, &PatchParams::apply("e2e"), &secret)
+            .await
+            .expect("a Secret");
+        let url = |key: &str| json!({"urlSecretRef": {"name": SECRET, "key": key}});
+        let pager = json!({"routingKeySecretRef": {"name": SECRET, "key": "key"}, "url": format!("{here}/pager")});
+        let receivers = json!([
+            {"name": "misspelt", "webhook": url("hok")},
+            {"name": "on-call", "severities": ["critical"], "pagerDuty": pager},
+            {"name": "team", "webhook": url("hook"), "slack": url("slack")},
+        ]);
+        let traces = json!({"otlp": {"endpoint": format!("{here}/nowhere")}});
+        demo.edit(json!({"observability": {"alerts": {"receivers": receivers}, "traces": traces}}))
+            .await;
+
+        let got = |path: &str, severity: &str| {
+            let all = received.lock().expect("no panic while held");
+            all.iter()
+                .any(|(at, body)| at == path && body.contains(&format!("runbook-of-{severity}")))
+        };
+        eventually(SOON, "each receiver gets its alerts", || async {
+            fire(&demo).await?;
+            for (path, severity) in [
+                ("pager", "critical"),
+                ("slack", "critical"),
+                ("slack", "warning"),
+                ("hook", "warning"),
+            ] {
+                ensure!(got(path, severity), "{path} got no {severity} alert");
+            }
+            Ok(())
+        })
+        .await;
+        for words in ["with the key hok", "/nowhere"] {
+            demo.until_condition(DEGRADED, "True", &[words]).await;
+        }
+        assert!(!got("pager", "warning"), "a warning woke somebody");
+        demo.becomes_ready().await;
+        secrets
+            .delete(SECRET, &DeleteParams::default())
+            .await
+            .expect("it was there");
+    })
+    .await;
+}
+
+/// As vmalert does; `./shop soak --what alerts` has the rules fire.
+async fn fire(shop: &Shop) -> Result<()> {
+    let alert = |severity: &str| {
+        let annotations = json!({"summary": "A test", "runbook_url": format!("http://runbook-of-{severity}")});
+        json!({"labels": {"alertname": severity, "severity": severity}, "annotations": annotations})
+    };
+    let url = format!("{}/api/v2/alerts", address(shop, "alertmanager", ALERTMANAGER).await?);
+    reqwest::Client::new()
+        .post(url)
+        .json(&["warning", "critical"].map(alert))
+        .send()
+        .await?
+        .error_for_status()?;
+    Ok(())
+}
+
+/// Path and body of each request.
+type Received = Arc<Mutex<Vec<(String, String)>>>;
+
+/// A server at the address by which this machine reaches the nodes.
+async fn receive(shop: &Shop) -> Result<(String, Received)> {
+    let node = shop.cluster.node_address().await?;
+    let route = UdpSocket::bind(if node.contains(':') { "[::]:0" } else { "0.0.0.0:0" })?;
+    route.connect(format!("{node}:9"))?;
+    let listener = tokio::net::TcpListener::bind((route.local_addr()?.ip(), 0)).await?;
+    let (url, received) = (format!("http://{}", listener.local_addr()?), Received::default());
+    let all = received.clone();
+    let keep = move |Path(path): Path<String>, body: String| async move {
+        all.lock().expect("no panic while held").push((path, body));
+        "ok"
+    };
+    tokio::spawn(axum::serve(listener, Router::new().route("/{path}", post(keep))).into_future());
+    Ok((url, received))
+}
+
+async fn search(shop: &Shop, query: &str) -> Result<Vec<Value>> {
+    read(shop, query)
+        .await?
+        .lines()
+        .map(|line| Ok(serde_json::from_str(line)?))
+        .collect()
+}
+
+/// A line of JSON for each record.
+async fn read(shop: &Shop, query: &str) -> Result<String> {
+    let url = format!("{}/select/logsql/query", address(shop, "logs", VICTORIA_LOGS).await?);
+    let answer = reqwest::Client::new()
+        .post(url)
+        .form(&[("query", query)])
+        .send()
+        .await?;
+    Ok(answer.error_for_status()?.text().await?)
+}
+
+async fn address(shop: &Shop, part: &str, port: u16) -> Result<String> {
+    let pods = shop.ready_pods(&format!("app.kubernetes.io/name={part}")).await?;
+    let address = pods
+        .iter()
+        .find_map(address_of)
+        .with_context(|| format!("no pod of {part} is ready"))?;
+    Ok(format!("http://{address}:{port}"))
+}
