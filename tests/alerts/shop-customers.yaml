@@ -2,11 +2,12 @@ rule_files: [../../charts/shop-operator/files/alerts.yaml]
 evaluation_interval: 1m
 
 tests:
+  # The operator restarts in the middle of it.
   - name: ShopNotReady
     interval: 1m
     input_series:
       - series: shop_condition{namespace="shops", shop="demo", condition="Ready"}
-        values: 1x4 0x10 1x10
+        values: 1x4 0x3 stale _ 0x4 1x10
       - series: shop_synthetic_orders_total{namespace="shops", shop="demo", outcome="failed"}
         values: 0x4 1+1x10 11x10
       # It starts: no synthetic order is placed yet.
@@ -30,7 +31,7 @@ tests:
               description: Synthetic orders fail. Those of customers probably fail as well, at least in one shard.
               dashboard_url: http://localhost:3000/d/shop-overview?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotReady.md
-      - {eval_time: 16m, alertname: ShopNotReady}
+      - {eval_time: 20m, alertname: ShopNotReady}
 
   # The operator of `other` has just started, and knows after two minutes.
   - name: ShopReadyUnknown

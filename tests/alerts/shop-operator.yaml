@@ -12,18 +12,22 @@ tests:
         values: 1x4 _x25 1x10
       - series: shop_component_state{namespace="shops", shop="new", component="postgres", part="orders", state="Progressing"}
         values: 1x40
+      # Later only its gateway is locked out.
+      - series: up{namespace="shops", shop="demo", part="gateway"}
+        values: 1x40 0x30
     alert_rule_test:
       - {eval_time: 15m, alertname: ShopMetricsMissing}
       - eval_time: 28m
         alertname: ShopMetricsMissing
-        exp_alerts:
+        exp_alerts: &not-scraped
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: The pods of shops/demo are not scraped
-              description: Customers notice nothing, but most alerts about this shop cannot fire.
-              dashboard_url: http://localhost:3000/d/shop-databases?var-namespace=shops&var-shop=demo
+              summary: Pods of shops/demo are not scraped
+              description: Customers notice nothing, but some alerts about this shop cannot fire.
+              dashboard_url: http://localhost:3000/d/shop-capacity?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMetricsMissing.md
       - {eval_time: 35m, alertname: ShopMetricsMissing}
+      - {eval_time: 65m, alertname: ShopMetricsMissing, exp_alerts: *not-scraped}
 
   # It runs, but does not lead. Before, another pod took over within two minutes.
   - name: ShopOperatorDown, without a leader

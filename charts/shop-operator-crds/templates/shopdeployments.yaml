@@ -619,9 +619,10 @@ spec:
                 default:
                   alerts:
                     storage: {}
-                  collectorResources:
-                    limits: {}
-                    requests: {}
+                  collector:
+                    resources:
+                      limits: {}
+                      requests: {}
                   logs:
                     resources:
                       limits: {}
@@ -700,23 +701,18 @@ spec:
                             pagerDuty:
                               description: By PagerDuty's Events API v2.
                               properties:
-                                routingKeySecretRef:
-                                  description: Holds the integration key.
+                                secretRef:
+                                  description: >-
+                                    A Secret of the shop's namespace whose key `routing-key` holds the integration
+                                    key.
                                   properties:
-                                    key:
-                                      description: One of its keys.
-                                      maxLength: 253
-                                      minLength: 1
-                                      pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
-                                      type: string
                                     name:
-                                      description: A Secret of the shop's namespace.
+                                      description: Name of the Secret.
                                       maxLength: 253
                                       minLength: 1
                                       pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                                       type: string
                                   required:
-                                  - key
                                   - name
                                   type: object
                                 url:
@@ -725,7 +721,7 @@ spec:
                                   pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                                   type: string
                               required:
-                              - routingKeySecretRef
+                              - secretRef
                               type: object
                             severities:
                               description: "`critical` should wake somebody, `warning` is for this working day; default: both."
@@ -823,47 +819,53 @@ spec:
                           message: "cannot be changed after creation: create a new shop with the other class"
                           rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                     type: object
-                  collectorResources:
+                  collector:
                     default:
-                      limits: {}
-                      requests: {}
-                    description: >-
-                      Of the collector, which takes traces and logs and reads the statistics of the
-                      datastores.
+                      resources:
+                        limits: {}
+                        requests: {}
+                    description: Takes traces and logs and reads the statistics of the datastores.
                     properties:
-                      limits:
-                        default: {}
-                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                      resources:
+                        default:
+                          limits: {}
+                          requests: {}
+                        description: Of its pod.
                         properties:
-                          cpu:
-                            description: "Cores: `2` or `500m`."
-                            maxLength: 24
-                            minimum: 0.0
-                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
-                            x-kubernetes-int-or-string: true
-                          memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
-                            maxLength: 24
-                            minimum: 0.0
-                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
-                            x-kubernetes-int-or-string: true
-                        type: object
-                      requests:
-                        default: {}
-                        description: What the scheduler reserves.
-                        properties:
-                          cpu:
-                            description: "Cores: `2` or `500m`."
-                            maxLength: 24
-                            minimum: 0.0
-                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
-                            x-kubernetes-int-or-string: true
-                          memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
-                            maxLength: 24
-                            minimum: 0.0
-                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
-                            x-kubernetes-int-or-string: true
+                          limits:
+                            default: {}
+                            description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                            properties:
+                              cpu:
+                                description: "Cores: `2` or `500m`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                description: "Bytes: `1Gi`, `512Mi`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          requests:
+                            default: {}
+                            description: What the scheduler reserves.
+                            properties:
+                              cpu:
+                                description: "Cores: `2` or `500m`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                description: "Bytes: `1Gi`, `512Mi`."
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
                         type: object
                     type: object
                   logs:
@@ -925,9 +927,9 @@ spec:
                           rule: self >= 1 && self <= 400
                       storage:
                         default: {}
-                        description: >-
-                          Its volume. When that is 80 % full, the oldest days are dropped, but never the
-                          last two.
+                        description: |-
+                          Its volume. When that is 80 % full, the oldest days are dropped, but never the last two. A new size restarts the
+                          store.
                         properties:
                           className:
                             description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."

@@ -95,6 +95,8 @@ groups:
           and on (namespace, shop) increase(shop_synthetic_orders_total{outcome="failed"}[5m]) > 0
           unless on (namespace, shop) shop_component_state{state="Suspended"}
         for: 2m
+        # An operator that restarts says nothing for a while, which is no recovery.
+        keep_firing_for: 3m
         labels: {severity: critical}
         annotations:
           summary: Customers of {{ $labels.namespace }}/{{ $labels.shop }} cannot buy
@@ -400,8 +402,9 @@ groups:
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLongTransaction.md
 
       # Below 5 % a database refuses writes; below 100 MB, a tenth of its smallest volume, RabbitMQ takes no events.
+      # Logs can wait until the morning.
       - alert: ShopVolumeFillsUp
-        expr: shop:volume_free:ratio < 0.1
+        expr: shop:volume_free:ratio{persistentvolumeclaim!~".+-logs-0"} < 0.1
         for: 5m
         labels: {severity: critical}
         annotations: &volume
@@ -511,13 +514,14 @@ groups:
         expr: |
           count by (namespace, shop) (shop_component_state{component="postgres", state=~"Ready|Degraded"})
           unless on (namespace, shop) patroni_postgres_running
+          or count by (namespace, shop) (max by (namespace, shop, part) (up{shop!=""}) == 0)
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The pods of {{ $labels.namespace }}/{{ $labels.shop }} are not scraped
-          description: Customers notice nothing, but most alerts about this shop cannot fire.
+          summary: Pods of {{ $labels.namespace }}/{{ $labels.shop }} are not scraped
+          description: Customers notice nothing, but some alerts about this shop cannot fire.
           dashboard_url: >-
-            http://localhost:3000/d/shop-databases?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+            http://localhost:3000/d/shop-capacity?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMetricsMissing.md
 
       # Shops run on without their operator, but nothing is repaired, and ShopNotReady cannot fire.

@@ -74,7 +74,12 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 pub const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long: `./shop soak` has them.
-pub const LONG: [&str; 3] = ["survives_operator_kill", "two_drains_in_a_row", "names_the_tier"];
+pub const LONG: [&str; 4] = [
+    "external_mode",
+    "survives_operator_kill",
+    "two_drains_in_a_row",
+    "names_the_tier",
+];
 
 pub fn end_to_end(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     step.say("running");

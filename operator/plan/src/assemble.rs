@@ -9,7 +9,7 @@ use crate::names;
 use crate::object::{Body, ComponentId, Object, Plan, Waiting, Wave};
 use crate::observed::{Observed, Seen};
 use crate::policy::{autoscale, former_pods, migrate_from_single_process, rollout, synthetic_order, template, volumes};
-use crate::shop::ValidatedShop;
+use crate::shop::{Release, ValidatedShop};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -24,8 +24,15 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
     let mut plan = Plan::default();
     // Per engine, who is restarted before the others.
     let mut first: BTreeMap<String, ComponentId> = BTreeMap::new();
+    let at_any_time = ValidatedShop {
+        next_window: None,
+        release: Release::new(shop.release.version.clone()),
+        ..shop.clone()
+    };
     for component in components {
         let id = component.id();
+        let only_watches = component::only_watches(&id.0);
+        let shop = if only_watches { &at_any_time } else { shop };
         let mut part = component.plan(shop, seen)?;
         part.objects.iter_mut().for_each(|object| add_metadata(object, shop));
         if let Some(health) = health.get_mut(&id) {
@@ -40,14 +47,8 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
             && !has_run(&id, seen)
         {
             defer_start(&mut part, &id, &need.0);
-        } else if component.only_watches() && !shop.has_sold && !has_run(&id, seen) {
+        } else if only_watches && !shop.has_sold && !has_run(&id, seen) {
             defer_start(&mut part, &id, "the first synthetic order");
-        } else if component.only_watches() {
-            let at_any_time = ValidatedShop {
-                next_window: None,
-                ..shop.clone()
-            };
-            goes_live = plan_rollout(&part, &id, &mut BTreeMap::new(), &at_any_time, seen, &mut plan);
         } else {
             goes_live = plan_rollout(&part, &id, &mut first, shop, seen, &mut plan);
         }
@@ -155,7 +156,7 @@ fn plan_rollout(
 ) -> Option<String> {
     let engine = id.0.split('/').next().unwrap_or_default().to_owned();
     let step = rollout::next_step(shop, &part.rollouts, &part.objects, first.get(&engine), seen);
-    if step.unfinished {
+    if step.unfinished && !component::only_watches(&id.0) {
         first.entry(engine).or_insert_with(|| id.clone());
     }
     plan.tasks.extend(step.tasks);

@@ -18,11 +18,6 @@ pub trait Component {
     /// Components that must serve before this one is *started for the first time*; order is data, never list position.
     /// Afterwards a lost need changes nothing here: pods that run are left alone.
     fn needs(&self) -> Vec<ComponentId>;
-    /// No customer depends on it: it starts after the first synthetic order, and its restarts wait neither for a
-    /// maintenance window nor for another component.
-    fn only_watches(&self) -> bool {
-        false
-    }
     /// Objects (always all of them) and tasks. `plan()` adds owner reference, component annotation, template digest,
     /// suspension and restarts.
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError>;

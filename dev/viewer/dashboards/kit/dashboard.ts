@@ -23,8 +23,9 @@ export function anyOf(name: string, title: string, selector: string, label: stri
 const VARIABLES = [
   { type: "datasource" as const, name: "datasource", label: "Data source", query: "prometheus", refresh: 1 },
   { type: "datasource" as const, name: "traces", label: "Tempo data source", query: "tempo", refresh: 1, hide: 2 },
-  oneOf("namespace", "Namespace", "shop_condition", "namespace"),
-  oneOf("shop", "Shop", 'shop_condition{namespace="$namespace"}', "shop"),
+  // Not by what the operator says: a shop can be looked at while that is down.
+  oneOf("namespace", "Namespace", 'up{shop!=""}', "namespace"),
+  oneOf("shop", "Shop", 'up{namespace="$namespace"}', "shop"),
 ];
 
 function layOut(rows: Row[]) {

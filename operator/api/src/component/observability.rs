@@ -27,8 +27,8 @@ pub struct Observability {
     pub metrics: MetricsStore,
     /// VictoriaLogs, which keeps logs and traces; only with mode `embedded`.
     pub logs: LogStore,
-    /// Of the collector, which takes traces and logs and reads the statistics of the datastores.
-    pub collector_resources: Resources,
+    /// Takes traces and logs and reads the statistics of the datastores.
+    pub collector: Collector,
     /// With mode `external`: where your Prometheus answers without a login, such as `http://prometheus.monitoring:9090`.
     /// `status.errorBudgetLeft` is read there; default: none. A change restarts the collector.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -37,6 +37,13 @@ pub struct Observability {
     /// Of the collector and the stores, beside what `spec.pods` says of all. A change restarts them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Collector {
+    /// Of its pod.
+    pub resources: Resources,
 }
 
 // Not `off`, which YAML 1.1 reads as false.
@@ -77,11 +84,11 @@ pub struct Otlp {
     /// A Secret of the shop's namespace with one or both of the keys `headers` (`name=value` pairs, separated by commas)
     /// and `ca.crt` (authorities besides the public ones, PEM); default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub secret_ref: Option<OtlpSecretRef>,
+    pub secret_ref: Option<SecretRef>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub struct OtlpSecretRef {
+pub struct SecretRef {
     /// Name of the Secret.
     #[schemars(length(min = 1, max = 253), regex(pattern = SECRET_NAME))]
     pub name: String,
@@ -111,7 +118,8 @@ pub struct LogStore {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 400)]))]
     pub retention_days: Option<u16>,
-    /// Its volume. When that is 80 % full, the oldest days are dropped, but never the last two.
+    /// Its volume. When that is 80 % full, the oldest days are dropped, but never the last two. A new size restarts the
+    /// store.
     pub storage: Storage,
     /// Of the store.
     pub resources: Resources,
@@ -187,8 +195,9 @@ pub struct Webhook {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct PagerDuty {
-    /// Holds the integration key.
-    pub routing_key_secret_ref: SecretKeyRef,
+    /// A Secret of the shop's namespace whose key `routing-key` holds the integration key.
+    // Not any key: with `url`, whoever may edit a shop could have any password sent to them.
+    pub secret_ref: SecretRef,
     /// Default: `https://events.pagerduty.com/v2/enqueue`. Accounts in Europe have another one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512), regex(pattern = BASE_URL))]

@@ -3,8 +3,8 @@
 use super::Export;
 use crate::record::{MESSAGE, Record, SPAN, TIME};
 use jiff::Timestamp;
-use opentelemetry_proto::tonic::common::v1::{AnyValue, any_value::Value};
-use opentelemetry_proto::tonic::trace::v1::{Span, span::SpanKind, status::StatusCode};
+use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value::Value};
+use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, Span, span::SpanKind, status::StatusCode};
 use prost::Message;
 
 /// The fields that tell where a span comes from.
@@ -12,14 +12,50 @@ pub const STREAM: [&str; 2] = ["signal", "service"];
 const URLS: [&str; 5] = ["http.url", "http.target", "url.full", "url.original", "url.path"];
 const QUERY: &str = "url.query";
 
+/// Envoy also tells the customer's address, and URL and user agent, which anybody can fill with anything.
+const OF_GATEWAY: [&str; 8] = [
+    "guid:x-request-id",
+    "http.method",
+    "http.protocol",
+    "http.status_code",
+    "request_size",
+    "response_flags",
+    "response_size",
+    "upstream_cluster",
+];
+
 pub fn decode(body: &[u8]) -> Result<Export, prost::DecodeError> {
     let mut export = Export::decode(body)?;
-    let scopes = export
-        .resource_spans
-        .iter_mut()
-        .flat_map(|resource| &mut resource.scope_spans);
-    scopes.flat_map(|scope| &mut scope.spans).for_each(cut_queries);
+    for group in &mut export.resource_spans {
+        let is_gateway = service(group) == "gateway";
+        for span in group.scope_spans.iter_mut().flat_map(|scope| &mut scope.spans) {
+            span.attributes
+                .retain(|attribute| !is_gateway || OF_GATEWAY.contains(&attribute.key.as_str()));
+            cut_queries(span);
+        }
+    }
     Ok(export)
+}
+
+/// For a trace store that several shops share.
+pub fn name_shop(export: &mut Export, namespace: &str, shop: &str) {
+    for group in &mut export.resource_spans {
+        let attributes = &mut group.resource.get_or_insert_default().attributes;
+        for (key, value) in [("k8s.namespace.name", namespace), ("shop", shop)] {
+            attributes.retain(|attribute| attribute.key != key);
+            attributes.push(attribute(key, value));
+        }
+    }
+}
+
+pub fn attribute(key: &str, value: &str) -> KeyValue {
+    KeyValue {
+        key: key.into(),
+        value: Some(AnyValue {
+            value: Some(Value::StringValue(value.into())),
+        }),
+        ..KeyValue::default()
+    }
 }
 
 fn cut_queries(span: &mut Span) {
@@ -36,15 +72,19 @@ fn cut_queries(span: &mut Span) {
 /// Each with the name of its service.
 pub fn spans(export: &Export) -> impl Iterator<Item = (&str, &Span)> {
     export.resource_spans.iter().flat_map(|group| {
-        let mut attributes = group.resource.iter().flat_map(|resource| &resource.attributes);
-        let name = attributes.find(|attribute| attribute.key == "service.name");
-        let service = match name.and_then(|name| name.value.as_ref()?.value.as_ref()) {
-            Some(Value::StringValue(name)) => name.as_str(),
-            _ => "unknown_service",
-        };
+        let service = service(group);
         let spans = group.scope_spans.iter().flat_map(|scope| &scope.spans);
         spans.map(move |span| (service, span))
     })
+}
+
+fn service(group: &ResourceSpans) -> &str {
+    let mut attributes = group.resource.iter().flat_map(|resource| &resource.attributes);
+    let name = attributes.find(|attribute| attribute.key == "service.name");
+    match name.and_then(|name| name.value.as_ref()?.value.as_ref()) {
+        Some(Value::StringValue(name)) => name.as_str(),
+        _ => "unknown_service",
+    }
 }
 
 /// `None` for a span without valid ids.

@@ -73,13 +73,14 @@ async fn receive(State(context): State<Arc<Context>>, request: Request) -> Resul
     let body = timeout(DEADLINE, reading)
         .await
         .map_err(|_| StatusCode::REQUEST_TIMEOUT)??;
-    let export = convert::decode(&body).map_err(|why| (StatusCode::BAD_REQUEST, format!("{why}\n")))?;
+    let mut export = convert::decode(&body).map_err(|why| (StatusCode::BAD_REQUEST, format!("{why}\n")))?;
     if context.config.logs_url.is_some() {
         let records = convert::spans(&export).map(|(service, span)| convert::record(service, span));
         let dropped = records.map(|record| record.map_or(1, |record| context.spans.store.push(&record.to_line(), 1)));
         context.counters.count(SPAN, store::NAME, 0, dropped.sum());
     }
     if context.config.otlp.is_some() {
+        convert::name_shop(&mut export, &context.config.namespace, &context.config.shop);
         let dropped = context
             .spans
             .otlp

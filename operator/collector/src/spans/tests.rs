@@ -1,18 +1,11 @@
 use super::*;
-use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value::Value};
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, span::SpanKind};
 use serde_json::json;
 use shop_plan::component::observability::collector::{HEADERS, Otlp};
 
-fn export(attributes: &[(&str, &str)]) -> Vec<u8> {
-    let attribute = |&(key, value): &(&str, &str)| KeyValue {
-        key: key.into(),
-        value: Some(AnyValue {
-            value: Some(Value::StringValue(value.into())),
-        }),
-        ..KeyValue::default()
-    };
+fn export(service: &str, attributes: &[(&str, &str)]) -> Vec<u8> {
+    let attribute = |&(key, value): &(&str, &str)| convert::attribute(key, value);
     let span = Span {
         trace_id: vec![0x0a; 16],
         span_id: vec![0xb0; 8],
@@ -25,7 +18,7 @@ fn export(attributes: &[(&str, &str)]) -> Vec<u8> {
     };
     let resource_spans = vec![ResourceSpans {
         resource: Some(Resource {
-            attributes: vec![attribute(&("service.name", "gateway"))],
+            attributes: vec![attribute(&("service.name", service))],
             ..Resource::default()
         }),
         scope_spans: vec![ScopeSpans {
@@ -44,9 +37,9 @@ fn a_span_becomes_a_record_without_what_the_customer_typed() {
         ("url.query", "q=me"),
         ("signal", "log"),
     ];
-    let export = convert::decode(&export(&attributes)).unwrap();
+    let export = convert::decode(&export("reviews", &attributes)).unwrap();
     let (service, span) = convert::spans(&export).next().unwrap();
-    let wanted = json!({"signal": "span", "service": "gateway", "_time": "1970-01-01T00:00:01Z", "_msg": "checkout",
+    let wanted = json!({"signal": "span", "service": "reviews", "_time": "1970-01-01T00:00:01Z", "_msg": "checkout",
         "trace_id": "0a".repeat(16), "span_id": "b0".repeat(8), "parent_span_id": "", "kind": "server",
         "duration_us": "2500", "status": "unset", "status_message": "", "http.url": "http://shop/a",
         "field.signal": "log"});
@@ -54,9 +47,29 @@ fn a_span_becomes_a_record_without_what_the_customer_typed() {
     assert_eq!(convert::record(service, &Span::default()), None);
 }
 
+#[test]
+fn the_gateway_tells_nothing_of_the_client_and_every_span_names_its_shop() {
+    let told = [
+        ("http.url", "/me@example.com"),
+        ("user_agent", "a"),
+        ("peer.address", "b"),
+        ("http.method", "GET"),
+    ];
+    let mut export = convert::decode(&export("gateway", &told)).unwrap();
+    let (_, span) = convert::spans(&export).next().unwrap();
+    assert_eq!(span.attributes, [convert::attribute("http.method", "GET")]);
+    convert::name_shop(&mut export, "staging", "demo");
+    let resource = export.resource_spans[0].resource.as_ref().unwrap();
+    assert!(
+        resource
+            .attributes
+            .contains(&convert::attribute("k8s.namespace.name", "staging"))
+    );
+}
+
 #[tokio::test]
 async fn a_queue_joins_exports_and_drops_what_does_not_fit() {
-    let (queue, export) = (Queue::default(), export(&[]));
+    let (queue, export) = (Queue::default(), export("order", &[]));
     let room = queue::MAX_BYTES / export.len();
     assert_eq!((0..room + 7).map(|_| queue.push(&export, 1)).sum::<usize>(), 7);
     let (batch, spans) = queue.pop(Duration::ZERO).await;

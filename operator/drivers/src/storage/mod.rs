@@ -39,6 +39,11 @@ pub(crate) async fn read_view(store: &Store, secrets: &Secrets<'_>) -> Result<Vi
     Ok(View { missing })
 }
 
+/// Only the free space of its volume.
+pub(crate) async fn read_statistics(instance: &Instance) -> Statistics {
+    Statistics::read_free_space(instance, port::STORAGE_FREE_SPACE, probe::METRICS, "free_space_bytes").await
+}
+
 pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
     let Task::EnsureBuckets(store) = task;
     let api = connect(store, secrets)?;

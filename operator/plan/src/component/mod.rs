@@ -267,6 +267,12 @@ pub fn engine(component: &str) -> Option<&'static dyn Engine> {
     ENGINES.into_iter().find(|engine| Some(engine.name()) == name)
 }
 
+/// No customer depends on this component. It starts after the first synthetic order, its changes wait for nothing, and it
+/// stalls neither the shop nor an upgrade.
+pub fn only_watches(component: &str) -> bool {
+    component.split('/').next() == Some(observability::NAME)
+}
+
 /// The component that provides what a service uses, and its engine.
 fn provider(uses: Uses) -> Option<(ComponentId, &'static dyn Engine)> {
     ENGINES

@@ -86,11 +86,9 @@ pub fn explain(shop: &ValidatedShop, plan: &Plan, before: &[Value]) -> Explanati
     for gone in before.iter().filter(|object| is_gone(object, plan)) {
         merge(&mut explanation.changes, &mut restarted, deletion(gone), 0);
     }
-    let components = component::all(shop);
-    let waits = |id: &str| components.iter().any(|one| one.id().0 == id && !one.only_watches());
     for (change, pods) in explanation.changes.iter_mut().zip(restarted) {
         change.restarts = restarts(change, pods).map(|restarts| match &shop.next_window {
-            Some(opens) if change.kind == "StatefulSet" && waits(&change.component) => {
+            Some(opens) if change.kind == "StatefulSet" && !component::only_watches(&change.component) => {
                 format!("{restarts}; not before the maintenance window of {opens}")
             }
             _ => restarts,

@@ -76,9 +76,11 @@ pub fn of(seen: &Observed, component: &str, name: &str) -> Option<String> {
     Some(explain(workload, error))
 }
 
-/// The same of every workload.
-pub fn all(seen: &Observed) -> impl Iterator<Item = String> {
-    failures(seen).map(|(workload, error)| explain(workload, error))
+/// The same of every workload that `counts`.
+pub fn all(seen: &Observed, counts: fn(&ObjectMeta) -> bool) -> impl Iterator<Item = String> {
+    failures(seen)
+        .filter(move |(workload, _)| counts(workload))
+        .map(|(workload, error)| explain(workload, error))
 }
 
 fn failures(seen: &Observed) -> impl Iterator<Item = (&ObjectMeta, &str)> {

@@ -5,6 +5,7 @@
 //! See docs/decisions/upgrades.md.
 
 use super::{maintenance, template};
+use crate::component::only_watches;
 use crate::inputs::Inputs;
 use crate::names;
 use crate::object::{ComponentId, Object, Plan};
@@ -14,7 +15,7 @@ use crate::shop::{Release, ValidatedShop};
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
 use shop_api::condition::{READY, STALLED};
-use shop_api::spec::Storage;
+use shop_api::spec::{Observability, Storage};
 use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
 
 /// Daily users of an audience that does not say.
@@ -47,12 +48,18 @@ fn restarts_pods(before: &ShopDeploymentSpec, after: &ShopDeploymentSpec) -> boo
     without_harmless(before) != without_harmless(after)
 }
 
-/// Without the fields that never restart a pod. Whoever needs a larger volume needs it now, and no new release.
+/// Without the fields that restart no pod that customers need. Whoever needs a larger volume or another on-call address
+/// needs it now, and no new release.
 fn without_harmless(spec: &ShopDeploymentSpec) -> ShopDeploymentSpec {
     let mut spec = ShopDeploymentSpec {
         maintenance_windows: Vec::new(),
         deletion_protection: true,
         managed_by: None,
+        observability: Observability {
+            mode: spec.observability.mode,
+            traces: spec.observability.traces.clone(),
+            ..Observability::default()
+        },
         ..spec.clone()
     };
     for volume in spec.volumes_mut() {
@@ -137,14 +144,14 @@ fn describe(shop: &ShopDeployment, newest: &str) -> String {
 }
 
 /// Whether every pod comes from the release's templates, and an order has passed since all of them are ready. Custom
-/// services do not count: a release does not bring them.
+/// services do not count: a release does not bring them. Nor does what only watches the shop.
 pub fn is_finished(shop: &ValidatedShop, plan: &Plan, seen: &Observed) -> bool {
     let order = seen.synthetic_order.known().filter(|order| order.succeeded);
     let tested: Option<Timestamp> = order.and_then(|order| order.at.parse().ok());
     let Some(tested) = tested else { return false };
     let counts = |id: &ComponentId| {
         let mut custom = shop.services.iter().filter(|service| service.built_in.is_none());
-        !custom.any(|service| id.0.strip_prefix("service/") == Some(service.name.as_str()))
+        !only_watches(&id.0) && !custom.any(|service| id.0.strip_prefix("service/") == Some(service.name.as_str()))
     };
     let mut health = plan.health.iter().filter(|(id, _)| counts(id));
     let mut objects = plan.objects.iter().filter(|object| counts(&object.component));

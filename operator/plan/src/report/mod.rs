@@ -14,14 +14,17 @@ mod reconciling;
 mod redundant;
 mod summary;
 
+use crate::component::only_watches;
 use crate::decide::Refused;
 use crate::object::Plan;
 use crate::observed::{Observed, Seen};
-use crate::pod;
+use crate::policy::template;
 use crate::shop::ValidatedShop;
+use crate::{names, pod};
 use conditions::Conditions;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use shop_api::condition::{READY, VALID};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 
@@ -117,12 +120,19 @@ fn pod_problems(seen: &Observed, count: fn(&Pod) -> bool) -> Vec<String> {
     let pods = seen.pods.known().map(Vec::as_slice).unwrap_or_default();
     let mut problems: Vec<String> = pods
         .iter()
-        .filter(|pod| !pod::is_terminating(pod) && !pod::is_replaced(pod) && count(pod))
+        .filter(|pod| !pod::is_terminating(pod) && !pod::is_replaced(pod) && count(pod) && serves(&pod.metadata))
         .filter_map(pod::problem_of)
-        .chain(pod::refusal::all(seen))
+        .chain(pod::refusal::all(seen, serves))
         .collect();
     problems.sort();
     problems
+}
+
+/// What only watches the shop tells its problems in its own line of the status.
+fn serves(object: &ObjectMeta) -> bool {
+    let component = template::annotation(object, names::COMPONENT_ANNOTATION);
+    let component = component.or_else(|| Some(object.labels.as_ref()?.get(names::COMPONENT)?));
+    !component.is_some_and(only_watches)
 }
 
 #[cfg(test)]

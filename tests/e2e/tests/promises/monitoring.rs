@@ -204,8 +204,13 @@ async fn every_metric_that_an_alert_names_is_exported() {
         let product = Uuid::now_v7();
         catalogue::add_product(&demo, product, 5).await.expect("stock");
         for token in [PAYS, DECLINED] {
-            eventually(SOON, "an order is placed", || customer.api.buy(product, token)).await;
+            let order = eventually(SOON, "an order is placed", || customer.api.buy(product, token)).await;
+            eventually(SOON, "and read", || customer.api.order(order.id)).await;
         }
+        let nowhere = customer
+            .api
+            .get::<Value>(format!("/api/v1/products/{product}/{product}"));
+        assert!(nowhere.await.is_err());
         eventually(SOON, "every metric is exported", || async {
             let exported = exported(&demo).await?;
             let names: BTreeSet<&str> = exported
@@ -222,16 +227,31 @@ async fn every_metric_that_an_alert_names_is_exported() {
                     missing.unwrap_or_default()
                 );
             }
-            let id = customer.id.to_string();
-            let personal = exported
-                .iter()
-                .find(|line| line.contains(&id) || line.contains('@') && line.starts_with("shop_"));
-            ensure!(personal.is_none(), "a label grows with customers: {personal:?}");
+            let unbounded = exported.iter().find(|line| has_unbounded_label(line));
+            ensure!(
+                unbounded.is_none(),
+                "a label grows with customers, orders or products: {unbounded:?}"
+            );
             anyhow::Ok(())
         })
         .await;
     })
     .await;
+}
+
+/// Whatever there is any number of has a UUID, a trace id or a mail address.
+fn has_unbounded_label(line: &str) -> bool {
+    let mut words = line.split(|letter: char| !letter.is_ascii_hexdigit() && letter != '-');
+    words.any(|word| Uuid::try_parse(word).is_ok()) || line.contains("@example.")
+}
+
+#[test]
+fn a_path_is_an_unbounded_label_and_a_route_is_not() {
+    assert!(has_unbounded_label(&format!(
+        "a{{path=\"/orders/{}\"}} 1",
+        Uuid::now_v7()
+    )));
+    assert!(!has_unbounded_label("a{route=\"/orders/{id}\"} 1"));
 }
 
 /// The lines that the pods of the shop and the operator export.

@@ -3,6 +3,7 @@
 
 use anyhow::{Context, Result, ensure};
 use axum::Router;
+use axum::body::Bytes;
 use axum::extract::Path;
 use axum::routing::post;
 use k8s_openapi::api::core::v1::Secret;
@@ -109,7 +110,8 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
     with_demo_shop(|demo| async move {
         let (here, received) = receive(&demo).await.expect("a port");
         let secrets: Api<Secret> = demo.cluster.api(demo.namespace());
-        let data = json!({"hook": format!("{here}/hook"), "slack": format!("{here}/slack"), "key": "routing-key"});
+        let data = json!({"hook": format!("{here}/hook"), "slack": format!("{here}/slack"), 
+"routing-key": "key", "beat": format!("{here}/beat")});
         let secret = Patch::Apply(
             json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": SECRET}, "stringData": data}),
         );
@@ -118,15 +120,17 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
             .await
             .expect("a Secret");
         let url = |key: &str| json!({"urlSecretRef": {"name": SECRET, "key": key}});
-        let pager = json!({"routingKeySecretRef": {"name": SECRET, "key": "key"}, "url": format!("{here}/pager")});
+        let pager = json!({"secretRef": {"name": SECRET}, "url": format!("{here}/pager")});
         let receivers = json!([
             {"name": "misspelt", "webhook": url("hok")},
             {"name": "on-call", "severities": ["critical"], "pagerDuty": pager},
             {"name": "team", "webhook": url("hook"), "slack": url("slack")},
         ]);
         let traces = json!({"otlp": {"endpoint": format!("{here}/nowhere")}});
-        demo.edit(json!({"observability": {"alerts": {"receivers": receivers}, "traces": traces}}))
-            .await;
+        demo.edit(
+            json!({"observability": {"alerts": {"receivers": receivers, "heartbeat": url("beat")}, "traces": traces}}),
+        )
+        .await;
 
         let got = |path: &str, severity: &str| {
             let all = received.lock().expect("no panic while held");
@@ -150,11 +154,45 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
             demo.until_condition(DEGRADED, "True", &[words]).await;
         }
         assert!(!got("pager", "warning"), "a warning woke somebody");
+        eventually(
+            shop_e2e::TIMEOUT,
+            "the heartbeat passes store, rules and Alertmanager",
+            || async {
+                ensure!(
+                    received
+                        .lock()
+                        .expect("no panic while held")
+                        .iter()
+                        .any(|(at, _)| at == "beat")
+                );
+                Ok(())
+            },
+        )
+        .await;
         demo.becomes_ready().await;
         secrets
             .delete(SECRET, &DeleteParams::default())
             .await
             .expect("it was there");
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn external_mode_forwards_traces_and_names_missing_crds() {
+    with_demo_shop(|demo| async move {
+        let (here, received) = receive(&demo).await.expect("a port");
+        demo.edit(json!({"observability": {"mode": "external", "traces": {"otlp": {"endpoint": here}}}}))
+            .await;
+        demo.until_condition(DEGRADED, "True", &["no CRD for PodMonitor"]).await;
+        eventually(SOON, "the trace of a synthetic order arrives", || async {
+            let all = received.lock().expect("no panic while held");
+            ensure!(all.iter().any(|(_, spans)| spans.contains("publish order.confirmed")));
+            Ok(())
+        })
+        .await;
+        demo.becomes_ready().await;
     })
     .await;
 }
@@ -186,11 +224,21 @@ async fn receive(shop: &Shop) -> Result<(String, Received)> {
     let listener = tokio::net::TcpListener::bind((route.local_addr()?.ip(), 0)).await?;
     let (url, received) = (format!("http://{}", listener.local_addr()?), Received::default());
     let all = received.clone();
-    let keep = move |Path(path): Path<String>, body: String| async move {
-        all.lock().expect("no panic while held").push((path, body));
+    let keep = move |Path(path): Path<String>, body: Bytes| async move {
+        all.lock()
+            .expect("no panic while held")
+            .push((path, String::from_utf8_lossy(&body).into_owned()));
         "ok"
     };
-    tokio::spawn(axum::serve(listener, Router::new().route("/{path}", post(keep))).into_future());
+    tokio::spawn(
+        axum::serve(
+            listener,
+            Router::new()
+                .route("/{path}", post(keep.clone()))
+                .route("/v1/{path}", post(keep)),
+        )
+        .into_future(),
+    );
     Ok((url, received))
 }
 

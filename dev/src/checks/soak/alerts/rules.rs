@@ -40,8 +40,10 @@ fn shorten(mut rule: Value) -> Result<Value> {
             rule[field] = json!(expression(text)?);
         }
     }
-    if rule["for"].is_string() {
-        rule["for"] = json!(format!("{}s", 2 * MINUTE));
+    for field in ["for", "keep_firing_for"] {
+        if rule[field].is_string() {
+            rule[field] = json!(format!("{}s", 2 * MINUTE));
+        }
     }
     Ok(rule)
 }

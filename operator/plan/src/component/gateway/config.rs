@@ -123,11 +123,11 @@ fn access_log() -> Value {
             "log_format": {"json_format": {
                 "time": "%START_TIME%",
                 "level": "error",
-                "message": "%REQ(:METHOD)% %PATH(NQ)% answered %RESPONSE_CODE%",
+                "message": "%REQ(:METHOD)% %ROUTE_NAME% answered %RESPONSE_CODE%",
                 "trace_id": "%TRACE_ID%",
                 "method": "%REQ(:METHOD)%",
-                // A query may hold a mail address.
-                "path": "%PATH(NQ)%",
+                // Not the path, which may hold a mail address.
+                "route": "%ROUTE_NAME%",
                 "status": "%RESPONSE_CODE%",
                 "detail": "%RESPONSE_CODE_DETAILS%",
                 "flags": "%RESPONSE_FLAGS%",

@@ -78,9 +78,11 @@ fn matches(prefix: &str) -> Value {
 }
 
 fn route(when: Value, service: &Service, retry_on: &str, retries: u32) -> Value {
+    // For its log lines and its spans.
+    let name = when["path_separated_prefix"].as_str().unwrap_or("/");
     json!({
-        // The name of its spans.
-        "decorator": {"operation": when["path_separated_prefix"].as_str().unwrap_or("/"), "propagate": false},
+        "name": name,
+        "decorator": {"operation": name, "propagate": false},
         "match": when,
         "route": {
             "cluster": cluster::name(service),

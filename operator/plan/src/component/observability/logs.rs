@@ -10,7 +10,8 @@ pub fn server(shop: &ValidatedShop, store: &Store) -> Server {
     let args = vec![
         format!("-storageDataPath={DATA}/logs"),
         format!("-retentionPeriod={days}d"),
-        "-retention.maxDiskUsagePercent=80".into(),
+        // Of the claim, not of the file system: some volumes are folders on the disk of their node.
+        format!("-retention.maxDiskSpaceUsageBytes={}", store.volume.size.0 / 5 * 4),
         "-storage.minFreeDiskSpaceBytes=50MB".into(),
     ];
     Server {

@@ -107,10 +107,6 @@ impl Component for Part {
         Vec::new()
     }
 
-    fn only_watches(&self) -> bool {
-        true
-    }
-
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
         let owner = Owner {
             shop,
@@ -133,7 +129,10 @@ impl Component for Part {
         }
         let (state, message) = match status(shop, seen) {
             Seen::Known(status) if !status.problems.is_empty() => (State::Degraded, status.problems.join("; ")),
-            Seen::Unknown(why) => (State::Unknown, format!("the collector cannot be asked: {why}")),
+            Seen::Unknown(why) => (
+                State::Degraded,
+                format!("the operator cannot reach the collector: {why}"),
+            ),
             Seen::Known(_) | Seen::Absent => return pods,
         };
         Health { state, message, ..pods }

@@ -5,7 +5,7 @@ use crate::component::fragment::volume::PodVolumes;
 use crate::names;
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
-use shop_api::component::observability::{Receiver, SecretKeyRef, Severity};
+use shop_api::component::observability::{PagerDuty, Receiver, SecretKeyRef, Severity};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The alert that always fires, as kube-prometheus calls it.
@@ -85,7 +85,7 @@ fn receiver(shop: &ValidatedShop, receiver: &Receiver) -> Value {
     });
     let pager_duty = receiver.pager_duty.iter().map(|pager_duty| {
         json!({
-            "routing_key_file": path(&pager_duty.routing_key_secret_ref),
+            "routing_key_file": path(&routing_key(pager_duty)),
             "url": pager_duty.url,
             "description": annotation("summary"),
             // A group of both severities has none in common.
@@ -106,20 +106,27 @@ fn receiver(shop: &ValidatedShop, receiver: &Receiver) -> Value {
 }
 
 /// Each with the field below `spec.observability.alerts` that names it.
-fn secrets(shop: &ValidatedShop) -> Vec<(String, &SecretKeyRef)> {
+fn secrets(shop: &ValidatedShop) -> Vec<(String, SecretKeyRef)> {
     let alerts = &shop.spec.observability.alerts;
     let heartbeat = alerts.heartbeat.iter();
-    let mut all = Vec::from_iter(heartbeat.map(|hook| ("heartbeat".to_owned(), &hook.url_secret_ref)));
+    let mut all = Vec::from_iter(heartbeat.map(|hook| ("heartbeat".to_owned(), hook.url_secret_ref.clone())));
     for (index, receiver) in alerts.receivers.iter().enumerate() {
         let urls = receiver
             .webhook
             .iter()
             .chain(&receiver.slack)
-            .map(|hook| &hook.url_secret_ref);
-        let keys = receiver.pager_duty.iter().map(|one| &one.routing_key_secret_ref);
+            .map(|hook| hook.url_secret_ref.clone());
+        let keys = receiver.pager_duty.iter().map(routing_key);
         all.extend(urls.chain(keys).map(|secret| (format!("receivers[{index}]"), secret)));
     }
     all
+}
+
+fn routing_key(pager_duty: &PagerDuty) -> SecretKeyRef {
+    SecretKeyRef {
+        name: pager_duty.secret_ref.name.clone(),
+        key: "routing-key".into(),
+    }
 }
 
 fn folder(secret: &str) -> String {
@@ -132,11 +139,11 @@ fn path(secret: &SecretKeyRef) -> String {
 
 /// Only the keys that are named.
 pub fn mount_secrets(shop: &ValidatedShop, mut volumes: PodVolumes) -> PodVolumes {
-    let mut keys: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    let mut keys: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for (_, secret) in secrets(shop) {
-        keys.entry(&secret.name).or_default().insert(&secret.key);
+        keys.entry(secret.name).or_default().insert(secret.key);
     }
-    for (index, (secret, keys)) in keys.into_iter().enumerate() {
+    for (index, (secret, keys)) in keys.iter().enumerate() {
         volumes = volumes.optional_secret(
             &format!("receiver-{index}"),
             secret,
@@ -149,8 +156,8 @@ pub fn mount_secrets(shop: &ValidatedShop, mut volumes: PodVolumes) -> PodVolume
 
 /// For the collector, which tells of a missing one before the first alert would.
 pub fn required_files(shop: &ValidatedShop) -> Vec<RequiredFile> {
-    let file = |(field, secret): (String, &SecretKeyRef)| RequiredFile {
-        path: path(secret),
+    let file = |(field, secret): (String, SecretKeyRef)| RequiredFile {
+        path: path(&secret),
         problem: format!(
             "spec.observability.alerts.{field} is told nothing: create Secret {} with the key {}",
             secret.name, secret.key

@@ -55,11 +55,11 @@ impl Settings {
         };
         let factor = factor(context.tier);
         let sized = compute(50 * factor, 64 * factor, 192 * factor);
-        let field = format!("{FIELD}.collectorResources");
+        let field = format!("{FIELD}.collector.resources");
         let is_traced = embedded.is_some() || spec.traces.otlp.is_some();
         Some(Self {
             collector_image: context.image(None, names::OPERATOR),
-            collector_resources: resources(context, &field, &spec.collector_resources, sized, problems).0,
+            collector_resources: resources(context, &field, &spec.collector.resources, sized, problems).0,
             sampling: is_traced.then(|| sampling(context, problems)),
             embedded,
         })

@@ -81,6 +81,10 @@ fn new_receivers_wait_for_no_maintenance_window() {
     let sold = |spec: &str| ValidatedShop {
         has_sold: true,
         next_window: Some("Saturday".into()),
+        release: crate::shop::Release {
+            version: "old".into(),
+            upgrade_blocker: Some("Saturday".into()),
+        },
         ..shop_of(spec)
     };
     let before = crate::plan(&sold(EMBEDDED), &empty_world()).unwrap().objects;

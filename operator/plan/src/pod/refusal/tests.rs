@@ -93,7 +93,7 @@ fn a_deployment_says_it_itself() {
             deployments: Seen::Known(vec![serde_json::from_value(deployment).expect("a Deployment")]),
             ..empty_world()
         };
-        all(&seen).collect::<Vec<_>>()
+        all(&seen, |_| true).collect::<Vec<_>>()
     };
     let wanted = "demo-user: its pods are refused: admission webhook \"team\" denied the request: no label";
     assert_eq!(of("True"), [wanted]);

@@ -173,7 +173,12 @@ fn an_edit_that_restarts_pods_begins_at_once() {
     let before = deployment("{audience: {dailyActiveUsers: 100k}, services: {user: {replicas: 3}}}").spec;
     assert_eq!(waits_with(&shop, OLD, &before, &[&first]), "");
     let larger = "{audience: {dailyActiveUsers: 100k}, postgres: {orders: {storage: {size: 50Gi}}}}";
-    for before in [with_windows(shop.clone(), CLOSED).spec, deployment(larger).spec] {
+    let watched = "{audience: {dailyActiveUsers: 100k}, observability: {alerts: {dashboardsUrl: 'http://g'}}}";
+    for before in [
+        deployment(watched).spec,
+        with_windows(shop.clone(), CLOSED).spec,
+        deployment(larger).spec,
+    ] {
         assert_ne!(waits_with(&shop, OLD, &before, &[&first]), "");
     }
 }
@@ -216,7 +221,11 @@ fn an_upgrade_is_over_with_an_order_that_passed_all_new_pods() {
             wave: Wave::Work,
             body: Body::Applied(body),
         }],
-        health: [("service/order".into(), Health::new(State::Ready, "", 1, 1))].into(),
+        health: [
+            ("service/order".into(), Health::new(State::Ready, "", 1, 1)),
+            ("observability/logs".into(), Health::new(State::Unavailable, "", 0, 1)),
+        ]
+        .into(),
         ..Plan::default()
     };
     let finished = |template: &str, ordered: &str, succeeded: bool| {

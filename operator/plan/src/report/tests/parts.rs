@@ -89,6 +89,16 @@ fn a_stuck_update_stalls_but_the_shop_stays_ready() {
     assert_eq!(message(&stuck), wanted);
 }
 
+#[test]
+fn a_log_store_that_cannot_start_stalls_nothing() {
+    let seen = Observed {
+        pods: Seen::Known(vec![without_image(pod("demo", "observability", "logs", "demo-logs-0"))]),
+        ..tested(2, true)
+    };
+    let shop = after(ready_shop(), &plan(State::Ready), &seen, 60);
+    assert_eq!(condition(&shop, "Stalled").0, "False");
+}
+
 /// Pods that miss a Secret say so, too, but only its own line says how it comes back.
 #[test]
 fn what_could_not_be_applied_is_told_before_the_pods_that_miss_it() {
