@@ -41,7 +41,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 
 use checks::{soak, suite};
 use place::Place;
-use verbs::{dashboards, down, fuzz, images as images_verb, load, node, seed, status, up};
+use verbs::{dashboards, down, fuzz, images as images_verb, load, node, overhead, seed, status, up};
 
 #[derive(Parser)]
 #[command(
@@ -82,6 +82,8 @@ enum Verb {
     Audit(load::ShopLoadArgs),
     /// Measure the running shop; ./shop bench -- --help lists the parts
     Bench(load::ShopLoadArgs),
+    /// Measure what observability costs, with one shop that has it and one that has not
+    Overhead(load::ShopLoadArgs),
     /// Send generated requests to every operation of the running shop and check the answers against its OpenAPI documents
     Fuzz(fuzz::Fuzz),
     /// Inject a fault into one node: cut, heal, freeze, thaw, kill, start
@@ -122,6 +124,7 @@ fn run(cli: &Cli) -> anyhow::Result<()> {
         Verb::Load(passed) => load::run(&place, "load", passed),
         Verb::Audit(passed) => load::run(&place, "audit", passed),
         Verb::Bench(passed) => load::run(&place, "bench", passed),
+        Verb::Overhead(passed) => overhead::run(&place, passed),
         Verb::Fuzz(flags) => fuzz::run(&place, flags),
         Verb::Node(args) => node::run(&place, &args.fault),
         Verb::Completion { shell } => {

@@ -35,7 +35,6 @@ pub struct Opened {
     pub sources: Sources,
     pub databases: Databases,
     pub catalog: Credentials,
-    pub orders: OrdersSettings,
     _folder: TempDir,
     _stop: tokio_util::sync::DropGuard,
 }
@@ -73,7 +72,6 @@ pub fn open(access: &Access) -> anyhow::Result<Opened> {
         sources,
         databases,
         catalog,
-        orders,
         _folder: folder,
         _stop: stop.drop_guard(),
     })

@@ -58,6 +58,24 @@ pub enum Verb {
     Audit(Audit),
     /// Ratios and rates of this machine, each the median of several rounds.
     Bench(Bench),
+    /// Latency and CPU of a shop with observability against one without.
+    Overhead(Overhead),
+}
+
+#[derive(Args)]
+pub struct Overhead {
+    /// The shop without: the URL of its gateway, then the UIDs of its pods, comma-separated.
+    #[arg(long, value_delimiter = ',')]
+    pub off: Vec<String>,
+    /// The same of the shop with observability.
+    #[arg(long, value_delimiter = ',')]
+    pub on: Vec<String>,
+    /// How long each turn lasts.
+    #[arg(long = "for", value_parser = duration, default_value = "5s")]
+    pub lasting: Duration,
+    /// Customers and connections.
+    #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u32).range(1..=500))]
+    pub users: u32,
 }
 
 #[derive(Args)]
@@ -130,7 +148,7 @@ pub struct Bench {
     /// Milliseconds one mail takes where a checkout does everything in line.
     #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u64).range(0..=10_000))]
     pub mail_ms: u64,
-    /// Folder with the program `shop-server`, for reads with and without cache and for the cost of tracing.
+    /// Folder with the program `shop-server`, for reads with and without cache.
     #[arg(long, env = "SHOP_LOAD_BIN")]
     pub bin: Option<PathBuf>,
     /// Redis for those reads: ip:port, comma-separated.
@@ -142,9 +160,6 @@ pub struct Bench {
     pub redis_user: String,
     #[arg(long, env = "SHOP_LOAD_REDIS_PASSWORD", hide_env_values = true, default_value = "")]
     pub redis_password: String,
-    /// Base URL of the shop's collector, for the cost of tracing.
-    #[arg(long, env = "SHOP_LOAD_OTLP_ENDPOINT")]
-    pub otlp_endpoint: Option<String>,
     #[arg(short, long, value_enum, default_value_t = Output::Text)]
     pub output: Output,
 }
@@ -169,8 +184,6 @@ pub enum Part {
     Reads,
     /// Memory of each service's process.
     Memory,
-    /// CPU and latency with tracing on and off, in ten pairs that each last `--for`.
-    Telemetry,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

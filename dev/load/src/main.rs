@@ -1,5 +1,5 @@
 //! The program `shop-load`: puts load on a running shop, audits afterwards what became of it, and measures. Only
-//! against loopback and the embedded cluster. `./shop load|audit|bench` calls it.
+//! against loopback and the embedded cluster. `./shop load|audit|bench|overhead` calls it.
 
 mod access;
 mod arguments;
@@ -26,6 +26,7 @@ async fn main() -> ExitCode {
         Verb::Load(load) => load::run(&arguments.access, &load).await,
         Verb::Audit(audit) => audit::run(&arguments.access, &audit).await,
         Verb::Bench(bench) => bench::run(&arguments.access, &bench).await,
+        Verb::Overhead(overhead) => bench::overhead::run(&overhead).await,
     };
     match done {
         Ok(true) => ExitCode::SUCCESS,

@@ -22,8 +22,14 @@ pub struct ShopLoadArgs {
     pub args: Vec<String>,
 }
 
+impl ShopLoadArgs {
+    pub fn asks_for_help(&self) -> bool {
+        self.args.iter().any(|arg| arg == "--help" || arg == "-h")
+    }
+}
+
 pub fn run(place: &Place, verb: &str, passed: &ShopLoadArgs) -> Result<()> {
-    let help = passed.args.iter().any(|arg| arg == "--help" || arg == "-h");
+    let help = passed.asks_for_help();
     if !help {
         owner::running(place)?;
     }
@@ -36,12 +42,6 @@ pub fn run(place: &Place, verb: &str, passed: &ShopLoadArgs) -> Result<()> {
     if verb == "bench" {
         let server = binary(place, "shop-server")?;
         command.env("SHOP_LOAD_BIN", server.parent().context("a program lies in a folder")?);
-        if !help && let Some(collector) = datastores::addresses(&Cluster::kube(place)?, "collector")?.first() {
-            command.env(
-                "SHOP_LOAD_OTLP_ENDPOINT",
-                format!("http://{}", host_port(collector, 4318)),
-            );
-        }
     }
     let ended = command
         .arg(verb)

@@ -7,6 +7,7 @@ pub mod fuzz;
 pub mod images;
 pub mod load;
 pub mod node;
+pub mod overhead;
 pub mod seed;
 pub mod status;
 pub mod up;

@@ -4,15 +4,14 @@
 mod cache;
 mod inline;
 mod noise;
+pub mod overhead;
 mod pairs;
 mod processes;
-mod program;
 mod raw;
 mod reads;
 mod report;
 mod saga;
 mod sql;
-mod telemetry;
 
 use crate::access;
 use crate::arguments::{Access, Bench, Part};
@@ -66,10 +65,6 @@ pub async fn run(access: &Access, bench: &Bench) -> anyhow::Result<bool> {
         report.noise.push(noise::spin());
         one_round(&setup, &mut report).await?;
     }
-    // It has rounds of its own.
-    if wanted(bench, Part::Telemetry) {
-        telemetry::measure(&setup, &mut report).await?;
-    }
     report.noise.push(noise::spin());
     report.print(bench.output);
     Ok(true)
@@ -84,7 +79,7 @@ async fn one_round(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()>
             Part::Saga => saga::measure(setup, report).await?,
             Part::Reads => reads::measure(setup, report).await?,
             Part::Cache => cache::measure(setup, report).await?,
-            Part::Memory | Part::Telemetry => {}
+            Part::Memory => {}
         }
     }
     Ok(())

@@ -2,10 +2,9 @@
 //! over minutes, in which the machine's speed drifts.
 
 use super::report::median;
-use serde::Serialize;
 use std::fmt;
 
-#[derive(Debug, PartialEq, Serialize)]
+#[derive(Debug)]
 pub struct Comparison {
     name: String,
     /// Medians.
@@ -48,7 +47,7 @@ impl fmt::Display for Comparison {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (Self { name, off, on, .. }, (low, high)) = (self, self.interval_percent);
         let (added, goal, verdict) = (self.added_percent, self.goal_percent, self.verdict());
-        write!(formatter, "{name:<44}off {off:>8.3}  on {on:>8.3}  {added:>+5.1} %")?;
+        write!(formatter, "{name:<22}off {off:>8.4}  on {on:>8.4}  {added:>+5.1} %")?;
         write!(formatter, " ({low:+.1} to {high:+.1})   goal < {goal} %: {verdict}")
     }
 }

@@ -17,16 +17,21 @@ pub struct Usage {
 
 /// CPU milliseconds so far, by process.
 pub fn cpu() -> BTreeMap<String, f64> {
+    sum(in_pods())
+}
+
+/// The same of the pods with these UIDs.
+pub fn cpu_in(pods: &[String]) -> BTreeMap<String, f64> {
+    let is_theirs = |process: &Process| pods.iter().any(|uid| process.cgroup.contains(uid));
+    sum(in_pods().into_iter().filter(is_theirs))
+}
+
+fn sum(processes: impl IntoIterator<Item = Process>) -> BTreeMap<String, f64> {
     let mut sums = BTreeMap::new();
-    for process in in_pods() {
+    for process in processes {
         *sums.entry(process.name).or_default() += process.cpu_millis;
     }
     sums
-}
-
-/// The same of one process, in a pod or not.
-pub fn cpu_of(id: u32) -> Option<f64> {
-    cpu_millis(&std::fs::read_to_string(format!("/proc/{id}/stat")).ok()?)
 }
 
 /// What was used between two looks, per `count`.
@@ -62,6 +67,7 @@ pub fn memory() -> Vec<Usage> {
 }
 
 struct Process {
+    cgroup: String,
     name: String,
     cpu_millis: f64,
     mib: f64,
@@ -82,28 +88,23 @@ fn in_pods() -> Vec<Process> {
 /// None for a process of nobody's pod, and for one that has just ended.
 fn read(folder: &Path) -> Option<Process> {
     let text = |name: &str| std::fs::read_to_string(folder.join(name)).ok();
-    if !text("cgroup")?.contains("pod") {
-        return None;
-    }
+    let cgroup = text("cgroup").filter(|cgroup| cgroup.contains("pod"))?;
     let command = text("cmdline")?;
     let stat = text("stat")?;
     let name = named(&stat, &command)?;
     if name == "pause" {
         return None;
     }
-    let pages: f64 = text("statm")?.split_whitespace().nth(1)?.parse().ok()?;
-    Some(Process {
-        name,
-        cpu_millis: cpu_millis(&stat)?,
-        mib: pages * PAGE_KIB / 1024.0,
-    })
-}
-
-fn cpu_millis(stat: &str) -> Option<f64> {
     // After the name, which may hold anything: the 12th and 13th fields are user and system time.
     let fields: Vec<&str> = stat.rsplit_once(')')?.1.split_whitespace().collect();
     let ticks = fields.get(11)?.parse::<f64>().ok()? + fields.get(12)?.parse::<f64>().ok()?;
-    Some(ticks * TICK_MILLIS)
+    let pages: f64 = text("statm")?.split_whitespace().nth(1)?.parse().ok()?;
+    Some(Process {
+        cgroup,
+        name,
+        cpu_millis: ticks * TICK_MILLIS,
+        mib: pages * PAGE_KIB / 1024.0,
+    })
 }
 
 fn named(stat: &str, command: &str) -> Option<String> {

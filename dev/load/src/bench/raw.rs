@@ -33,9 +33,9 @@ impl Connection {
         })
     }
 
-    /// The status. Each of the `headers` ends its line.
-    pub async fn get(&mut self, path: &str, headers: &str) -> anyhow::Result<u16> {
-        let request = format!("GET {path} HTTP/1.1\r\nhost: {}\r\n{headers}\r\n", self.host);
+    /// The status.
+    pub async fn get(&mut self, path: &str) -> anyhow::Result<u16> {
+        let request = format!("GET {path} HTTP/1.1\r\nhost: {}\r\n\r\n", self.host);
         self.stream.write_all(request.as_bytes()).await?;
         self.buffer.clear();
         loop {

@@ -9,7 +9,7 @@ use hdrhistogram::Histogram;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use shop_contract::api::PRODUCTS;
-use shop_kit_telemetry::trace::{SpanContext, TRACEPARENT};
+use shop_contract::api::product::CatalogProduct;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -21,28 +21,15 @@ use uuid::Uuid;
 pub struct Wanted {
     pub products: Vec<Uuid>,
     pub zipf: Zipf,
-    /// The share of sampled requests, where the bench stands in for the gateway.
-    sampled: Option<f64>,
 }
 
 impl Wanted {
-    pub fn of(setup: &Setup<'_>) -> Arc<Self> {
-        Self::traced(setup, None)
-    }
-
-    pub fn traced(setup: &Setup<'_>, sampled: Option<f64>) -> Arc<Self> {
-        let products: Vec<Uuid> = setup.products.iter().map(|product| product.id).collect();
+    pub fn of(products: &[CatalogProduct]) -> Arc<Self> {
+        let products: Vec<Uuid> = products.iter().map(|product| product.id).collect();
         Arc::new(Self {
             zipf: Zipf::new(products.len()),
             products,
-            sampled,
         })
-    }
-
-    fn headers(&self, random: &mut StdRng) -> String {
-        let span = self.sampled.map(|share| SpanContext::root(random.random_bool(share)));
-        span.map(|span| format!("{TRACEPARENT}: {span}\r\n"))
-            .unwrap_or_default()
     }
 
     fn path(&self, random: &mut StdRng) -> String {
@@ -67,7 +54,7 @@ impl Read {
 }
 
 pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()> {
-    let (wanted, bench) = (Wanted::of(setup), setup.bench);
+    let (wanted, bench) = (Wanted::of(&setup.products), setup.bench);
     // Fills the cache; not counted.
     as_fast_as_answered(&setup.gateway, &wanted, bench.users, bench.lasting / 4).await?;
     let before = processes::cpu();
@@ -107,8 +94,8 @@ pub async fn as_fast_as_answered(
             let (mut random, mut times, mut failed) = (StdRng::seed_from_u64(number.into()), histogram(), 0);
             let mut connection = Connection::open(&base).await?;
             while begun.elapsed() < lasting {
-                let (path, headers, since) = (wanted.path(&mut random), wanted.headers(&mut random), Instant::now());
-                failed += u64::from(connection.get(&path, &headers).await? != 200);
+                let (path, since) = (wanted.path(&mut random), Instant::now());
+                failed += u64::from(connection.get(&path).await? != 200);
                 times.saturating_record(micros(since.elapsed()));
             }
             Ok((times, failed))
@@ -143,7 +130,7 @@ async fn scheduled(
                 if due > Instant::now() {
                     tokio::time::sleep_until(due).await;
                 }
-                failed += u64::from(connection.get(&wanted.path(&mut random), "").await? != 200);
+                failed += u64::from(connection.get(&wanted.path(&mut random)).await? != 200);
                 times.saturating_record(micros(due.elapsed()));
             }
         });

@@ -1,6 +1,5 @@
 //! Figures of all rounds, their medians and the ratios between them.
 
-use super::pairs::Comparison;
 use super::processes::Usage;
 use crate::arguments::Output;
 use serde_json::json;
@@ -43,7 +42,6 @@ pub struct Report {
     figures: BTreeMap<String, Vec<f64>>,
     /// CPU milliseconds per checkout and per read, by process.
     cpu: BTreeMap<&'static str, BTreeMap<String, Vec<f64>>>,
-    pub comparisons: Vec<Comparison>,
     pub memory: Vec<Usage>,
     /// Work a core did in a fixed time.
     pub noise: Vec<f64>,
@@ -112,7 +110,7 @@ impl Report {
             .map(|(name, ratio, goal)| json!({"name": name, "ratio": ratio, "goal": goal}))
             .collect();
         json!({
-            "ratios": ratios, "figures": figures, "cpu_ms": cpu, "memory": self.memory, "pairs": self.comparisons,
+            "ratios": ratios, "figures": figures, "cpu_ms": cpu, "memory": self.memory,
             "noise_percent": spread(&self.noise), "load_average": load_average(), "notes": self.notes,
         })
     }
@@ -153,7 +151,6 @@ impl Report {
                 println!("  {process:<30}{:>8.2} ms", median(values));
             }
         }
-        self.comparisons.iter().for_each(|pairs| println!("{pairs}"));
         for usage in &self.memory {
             println!("memory idle  {:<28}{:>8.1} MiB", usage.process, usage.mib);
         }

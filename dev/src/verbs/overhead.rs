@@ -1,0 +1,97 @@
+//! `./shop overhead`: starts two shops of the smallest size, one with observability and one without, has `shop-load`
+//! compare them, and removes them.
+
+use anyhow::{Context, Result, ensure};
+use serde_json::{Value, json};
+
+use super::load::{self, ShopLoadArgs};
+use crate::cluster::Cluster;
+use crate::cluster::address::{Node, host_port};
+use crate::kube::Kube;
+use crate::place::Place;
+use crate::{choice, owner, user};
+
+const NAMESPACE: &str = "shop-overhead";
+
+pub fn run(place: &Place, passed: &ShopLoadArgs) -> Result<()> {
+    if passed.asks_for_help() {
+        return load::run(place, "overhead", passed);
+    }
+    owner::running(place)?;
+    let (kube, program) = (Cluster::kube(place)?, load::program(place)?);
+    screen_line!("Two shops start in the namespace {NAMESPACE}; this takes about ten minutes in all.");
+    let namespace = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}});
+    kube.apply(&[namespace, shop("none"), shop("embedded")])?;
+    let compare = || {
+        let (off, on) = (prepare(place, &kube, "none")?, prepare(place, &kube, "embedded")?);
+        let mut command = user::command(program);
+        command
+            .args(["overhead", "--off", &off, "--on", &on])
+            .args(&passed.args);
+        ensure!(command.status()?.success(), "the shops could not be compared");
+        Ok(())
+    };
+    let compared = compare();
+    compared.and(kube.run(&["delete", "namespace", NAMESPACE, "--timeout=5m"]).map(drop))
+}
+
+/// Named as its mode.
+fn shop(mode: &str) -> Value {
+    json!({
+        "apiVersion": "shop-operator.io/v1alpha1",
+        "kind": "ShopDeployment",
+        "metadata": {"name": mode, "namespace": NAMESPACE},
+        "spec": {
+            "audience": {"dailyActiveUsers": "10k"},
+            "deletionProtection": false,
+            "overcommit": true,
+            "gateway": {"serviceType": "NodePort"},
+            "observability": {"mode": mode},
+            // Or their packets would take different ways.
+            "pods": {"nodeSelector": {"kubernetes.io/hostname": "node1"}},
+        },
+    })
+}
+
+/// Waits for a shop and stocks it. Returns its gateway and the UIDs of its pods, comma-separated.
+fn prepare(place: &Place, kube: &Kube, name: &str) -> Result<String> {
+    let run = |args: &[&str]| kube.run(&[&["-n", NAMESPACE], args].concat());
+    for condition in ["Ready", "Reconciling=False", "Degraded=False"] {
+        run(&[
+            "wait",
+            "shop",
+            name,
+            &format!("--for=condition={condition}"),
+            "--timeout=10m",
+        ])?;
+    }
+    let services = format!("deployment/{name}-all-in-one");
+    run(&[
+        "exec",
+        &services,
+        "--",
+        "/usr/bin/shop-server",
+        "seed",
+        "--quantity",
+        "100000",
+    ])?;
+    let port = run(&[
+        "get",
+        "service",
+        &format!("{name}-gateway"),
+        "-o",
+        "jsonpath={.spec.ports[0].nodePort}",
+    ])?;
+    let port = port.trim().parse().context("the gateway has no node port")?;
+    let gateway = host_port(&Node(1).address_in(choice::family(place)), port);
+    let label = format!("app.kubernetes.io/instance={name}");
+    let pods = run(&[
+        "get",
+        "pods",
+        "-l",
+        &label,
+        "-o",
+        "jsonpath={range .items[*]},{.metadata.uid}{end}",
+    ])?;
+    Ok(format!("http://{gateway}{}", pods.trim()))
+}
