@@ -35,33 +35,47 @@ impl Rehearsal {
     }
 }
 
-pub const ALL: &[Rehearsal] = &[
-    idle("ShopNotReady"),
-    idle("ShopReadyUnknown"),
-    loaded("ShopCheckoutErrorBudgetBurn"),
-    loaded("ShopReadErrorBudgetBurn"),
-    loaded("ShopLatencyBudgetBurn").about("journey", "checkout"),
-    loaded("ShopPaymentProviderFails"),
-    loaded("ShopMailsNotSent"),
-    idle("ShopSpecRefused"),
-    idle("ShopStalled"),
-    idle("ShopDegraded").about("part", "recommendation"),
-    idle("ShopNotRedundant"),
-    idle("ShopDatabaseWithoutPrimary").about("part", "orders-1"),
-    idle("ShopReplicationLag"),
-    loaded("ShopPoolerSaturated").about("part", "orders-0-pooler"),
-    idle("ShopLongTransaction").about("part", "payments-0"),
-    idle("ShopVolumeFillsUp"),
-    idle("ShopPublishersBlocked"),
-    loaded("ShopOutboxNotDraining").about("outbox", "outbox"),
-    idle("ShopDeadLetters").about("queue", "analytics.work"),
-    loaded("ShopReconciliationViolation").about("invariant", "order_settled"),
-    idle("ShopReconciliationStale"),
-    idle("ShopMetricsMissing"),
-    idle("ShopOperatorDown"),
-    idle("ShopOperatorTaskFails").about("task", "grow_volume"),
-    idle("ShopOperatorOverloaded"),
-    idle("ShopManagedElsewhere"),
+/// Rehearsals mostly wait, so those of a group run at once. None may cause or end another's alert, at most one edits the
+/// spec, and at most one is under load.
+pub const GROUPS: &[&[Rehearsal]] = &[
+    &[
+        idle("ShopNotReady"),
+        idle("ShopLongTransaction").about("part", "payments-0"),
+        idle("ShopReconciliationStale"),
+    ],
+    &[
+        idle("ShopReadyUnknown"),
+        idle("ShopDeadLetters").about("queue", "analytics.work"),
+    ],
+    &[loaded("ShopCheckoutErrorBudgetBurn"), idle("ShopSpecRefused")],
+    &[loaded("ShopReadErrorBudgetBurn"), idle("ShopStalled")],
+    &[
+        loaded("ShopLatencyBudgetBurn").about("journey", "checkout"),
+        idle("ShopNotRedundant"),
+    ],
+    &[
+        loaded("ShopPaymentProviderFails"),
+        idle("ShopDegraded").about("part", "recommendation"),
+    ],
+    &[loaded("ShopMailsNotSent"), idle("ShopReplicationLag")],
+    &[
+        loaded("ShopPoolerSaturated").about("part", "orders-0-pooler"),
+        idle("ShopVolumeFillsUp"),
+    ],
+    &[
+        loaded("ShopOutboxNotDraining").about("outbox", "outbox"),
+        idle("ShopOperatorTaskFails").about("task", "grow_volume"),
+    ],
+    &[
+        loaded("ShopReconciliationViolation").about("invariant", "order_settled"),
+        idle("ShopManagedElsewhere"),
+    ],
+    &[
+        idle("ShopDatabaseWithoutPrimary").about("part", "orders-1"),
+        idle("ShopOperatorDown"),
+    ],
+    &[idle("ShopPublishersBlocked"), idle("ShopOperatorOverloaded")],
+    &[idle("ShopMetricsMissing")],
 ];
 
 /// They are quick and leave customers alone. Those of one row exclude each other: both edit the spec, or both need the
@@ -72,15 +86,19 @@ const QUICK: [&[&str]; 3] = [
     &["ShopLongTransaction"],
 ];
 
+fn all() -> impl Iterator<Item = &'static Rehearsal> {
+    GROUPS.iter().copied().flatten()
+}
+
 pub fn names() -> impl Iterator<Item = &'static str> {
-    ALL.iter().map(|rehearsal| rehearsal.alert)
+    all().map(|rehearsal| rehearsal.alert)
 }
 
 /// Three that can run at once, and beside other checks.
 pub fn quick(seed: u64) -> Vec<&'static Rehearsal> {
     let mut random = SeededRandom(seed);
     let chosen = QUICK.map(|row| random.choose(row));
-    ALL.iter()
+    all()
         .filter(|rehearsal| chosen.contains(&Some(&rehearsal.alert)))
         .collect()
 }

@@ -34,38 +34,42 @@ pub(super) fn table(round: &Round<'_>) -> Result<String> {
     let mut failed = Vec::new();
     screen_line!();
     row(["alert", "fault", "fires", "resolves", "by the runbook's section"]);
-    for rehearsal in list::ALL.iter().filter(is_wanted) {
-        let script = Script::read(&place.checkout, rehearsal)?;
-        let (alert, runbook) = (rehearsal.alert, &script.runbook);
-        let earlier = progress.remove(&script.digest).filter(|_| named.is_empty());
-        match earlier.map_or_else(|| rehearse(round, alert, &script), Ok) {
-            Ok(passed) => {
-                let by = format!("{}{}", runbook.heading, earlier.map_or("", |_| " (earlier run)"));
-                row([
-                    alert,
-                    &runbook.fault,
-                    &human(passed.fired),
-                    &human(passed.resolved),
-                    &by,
-                ]);
-                progress.insert(script.digest, passed);
+    for group in list::GROUPS {
+        let mut due = Vec::new();
+        for rehearsal in group.iter().filter(is_wanted) {
+            let script = Script::read(&place.checkout, rehearsal)?;
+            match progress.get(&script.digest).filter(|_| named.is_empty()) {
+                Some(earlier) => passed_row(&script, earlier, " (earlier run)"),
+                None => due.push(script),
             }
-            Err(error) => {
-                row([alert, &runbook.fault, "", "", "FAILED"]);
-                failure::print(&error);
-                failed.push(alert);
+        }
+        for (script, outcome) in due.iter().zip(at_once(round, &due)?) {
+            match outcome {
+                Ok(passed) => {
+                    passed_row(script, &passed, "");
+                    progress.insert(script.digest, passed);
+                }
+                Err(error) => {
+                    row([script.alert(), &script.runbook.fault, "", "", "FAILED"]);
+                    failure::print(&error);
+                    progress.remove(&script.digest);
+                    failed.push(script.alert());
+                }
             }
         }
         user::write_private(&file, &serde_json::to_vec(&progress)?)?;
-        round
-            .wait_until_settled()
-            .with_context(|| format!("the shop is not well after {alert}"))?;
     }
     ensure!(failed.is_empty(), "rehearsals failed: {}", failed.join(", "));
     if named.is_empty() {
         std::fs::remove_file(&file)?;
     }
     Ok("every alert fired and resolved".into())
+}
+
+fn passed_row(script: &Script, passed: &Passed, remark: &str) {
+    let by = format!("{}{remark}", script.runbook.heading);
+    let (fired, resolved) = (human(passed.fired), human(passed.resolved));
+    row([script.alert(), &script.runbook.fault, &fired, &resolved, &by]);
 }
 
 fn row([alert, fault, fires, resolves, by]: [&str; 5]) {
@@ -76,17 +80,12 @@ fn row([alert, fault, fires, resolves, by]: [&str; 5]) {
 pub fn check(place: &Place, seed: u64) -> Result<((), String)> {
     let round = &Round::new(place, seed, RoundKind::Alerts, &[], place.log("test-alerts"))?;
     prepare(round)?;
-    let chosen = list::quick(seed);
-    std::thread::scope(|scope| {
-        let begin = |one: &'static Rehearsal| {
-            scope.spawn(move || rehearse(round, one.alert, &Script::read(&place.checkout, one)?))
-        };
-        let running: Vec<_> = chosen.iter().copied().map(begin).collect();
-        running
-            .into_iter()
-            .try_for_each(|one| one.join().map_err(|_| anyhow!("a rehearsal panicked"))?.map(drop))
-    })?;
-    let names: Vec<&str> = chosen.iter().map(|rehearsal| rehearsal.alert).collect();
+    let read = |rehearsal| Script::read(&place.checkout, rehearsal);
+    let chosen = list::quick(seed).into_iter().map(read).collect::<Result<Vec<_>>>()?;
+    for outcome in at_once(round, &chosen)? {
+        outcome?;
+    }
+    let names: Vec<&str> = chosen.iter().map(Script::alert).collect();
     Ok(((), format!("seed {seed}: {} fired and resolved", names.join(", "))))
 }
 
@@ -94,11 +93,27 @@ fn prepare(round: &Round<'_>) -> Result<()> {
     for tool in tools::missing(round.place, &[&VMALERT])? {
         tools::build(round.place, tool, &round.place.log("tools"))?;
     }
-    round.wait_until_settled().context("the shop is not well to begin with")
+    Ok(())
+}
+
+fn at_once(round: &Round<'_>, scripts: &[Script]) -> Result<Vec<Result<Passed>>> {
+    if let Some(first) = scripts.first() {
+        let settled = round.wait_until_settled();
+        settled.with_context(|| format!("the shop is not well before {}", first.alert()))?;
+    }
+    std::thread::scope(|scope| {
+        let begin = |script| scope.spawn(move || rehearse(round, script));
+        let running: Vec<_> = scripts.iter().map(begin).collect();
+        running
+            .into_iter()
+            .map(|one| one.join().map_err(|_| anyhow!("a rehearsal panicked")))
+            .collect()
+    })
 }
 
 /// With a log of its own.
-fn rehearse(all: &Round<'_>, alert: &str, script: &Script) -> Result<Passed> {
+fn rehearse(all: &Round<'_>, script: &Script) -> Result<Passed> {
+    let alert = script.alert();
     let round = Round::new(
         all.place,
         all.seed,

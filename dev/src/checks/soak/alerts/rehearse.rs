@@ -53,6 +53,10 @@ impl Script {
         })
     }
 
+    pub fn alert(&self) -> &'static str {
+        self.rehearsal.alert
+    }
+
     pub(super) fn rehearse(&self, round: &Round<'_>) -> Result<Passed> {
         if !self.rehearsal.under_load {
             return self.chain(round);
