@@ -114,6 +114,8 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
         // After a failover: notice the lost primary soon, and try the new one at once.
         ("server_connect_timeout", "3".into()),
         ("server_login_retry", "0.2".into()),
+        // A connection that still leads to a former primary ends by itself.
+        ("server_lifetime", "60".into()),
         // Sooner than a service gives up: it then knows that nothing was executed.
         ("query_wait_timeout", "9".into()),
         ("dns_max_ttl", "5".into()),

@@ -1,4 +1,5 @@
-"""Puts a member of a Patroni cluster in order, then becomes Patroni (the arguments). Runs once it holds the volume."""
+"""Puts a member of a Patroni cluster in order, then becomes Patroni (the arguments after the cluster's name). Runs
+once it holds the volume. Without those arguments it only records that this member has become the primary."""
 
 import json
 import os
@@ -18,6 +19,8 @@ INCOMPLETE = "/data/postgres.incomplete"
 UNFINISHED = "/data/.unfinished"
 # Seconds that other members get to be there, or to create the first database of a cluster.
 OTHERS = 60
+# Beside Patroni's own record, which names nobody while commits wait for no standby.
+LAST_PRIMARY = "shop-operator.io/last-primary"
 
 
 def read(name):
@@ -29,7 +32,7 @@ def in_url(address):
     return f"[{address}]" if ":" in address else address
 
 
-def api(path, patch=None):
+def api(path, patch=None, method="PATCH"):
     """An object of this namespace; None when it is not there or was changed meanwhile. Asked again for half a minute:
     whoever starts after a power cut may be earlier than the network."""
     host, port = in_url(os.environ["KUBERNETES_SERVICE_HOST"]), os.environ["KUBERNETES_SERVICE_PORT"]
@@ -38,9 +41,10 @@ def api(path, patch=None):
     # As every other client of a cluster: its authority need not say what its key is for.
     trusted.verify_flags &= ~ssl.VERIFY_X509_STRICT
     for left in range(30, -1, -1):
-        headers = {"Authorization": "Bearer " + read("token"), "Content-Type": "application/merge-patch+json"}
+        kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
+        headers = {"Authorization": "Bearer " + read("token"), "Content-Type": kind}
         body = patch and json.dumps(patch).encode()
-        request = urllib.request.Request(url, body, headers, method="PATCH" if patch else "GET")
+        request = urllib.request.Request(url, body, headers, method=method if patch else "GET")
         try:
             with urllib.request.urlopen(request, timeout=10, context=trusted) as answer:
                 return json.load(answer)
@@ -122,7 +126,16 @@ def newest_elsewhere(config, files):
     if "config" in annotations(config):
         # Patroni itself goes by the record, but it would wait for ever for data that were in this volume alone.
         return names if names == [me] and not has_data else []
+    names = names or [name for name in [record.get(LAST_PRIMARY)] if name]
     return [] if has_data and me in names else names
+
+
+def record_primary():
+    """Patroni finds its records by their labels."""
+    labels = api(f"endpoints/{sys.argv[1]}")["metadata"]["labels"]
+    name, me = sys.argv[1] + "-sync", os.environ["POD_NAME"]
+    record = {"metadata": {"name": name, "labels": labels, "annotations": {LAST_PRIMARY: me}}}
+    api("endpoints/" + name, record) or api("endpoints", record, "POST") or api("endpoints/" + name, record)
 
 
 def way_out(names, files):
@@ -179,6 +192,8 @@ def release_bootstrap(config):
     return api(f"endpoints/{sys.argv[1]}-config", {"metadata": metadata}) is not None
 
 
+if not sys.argv[2:]:
+    sys.exit(record_primary())
 forget_old_address()
 began, waited = time.monotonic(), 0
 try:

@@ -6,7 +6,7 @@ import tempfile
 import unittest
 
 SCRIPT = open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "start.py")).read()
-DEFINITIONS = SCRIPT.split("\nforget_old_address()\n")[0]
+DEFINITIONS = SCRIPT.split("\nif not sys.argv[2:]:\n")[0]
 CONTROL = "postgres/global/pg_control"
 PROGRAMS = os.environ["PATH"]
 
@@ -175,6 +175,23 @@ class Start(unittest.TestCase):
         self.assertEqual(others, [first])
         # The condition has room for this much.
         self.assertTrue(told.endswith(f"endpoints demo-orders-0-sync leader={second}") and len(told) <= 160, told)
+
+    def test_without_a_synchronous_standby_the_last_primary_begins(self):
+        volume, records = Volume(database(STANDBY)), {}
+        script = volume.script("x-0")
+        leader = {"metadata": {"labels": {"scope": "x"}}}
+
+        def api(path, patch=None, method="PATCH"):
+            if method == "POST":
+                records.update(patch["metadata"])
+            return None if patch else leader
+
+        script["api"], os.environ["POD_NAME"] = api, "x-1"
+        script["record_primary"]()
+        self.assertEqual((records["name"], records["labels"]), ("demo-orders-0-sync", {"scope": "x"}))
+        for pod, others in (("x-0", ["x-1"]), ("x-1", [])):
+            self.assertEqual(volume.newest_elsewhere(records["annotations"], pod)[0], others)
+        self.assertEqual(volume.newest_elsewhere(records["annotations"] | {"leader": "x-0"}, "x-0")[0], [])
 
     def test_patroni_goes_by_the_record_itself_unless_the_data_are_gone(self):
         whole, empty, running = Volume(database(STANDBY)), Volume({}), {"config": "{}"}

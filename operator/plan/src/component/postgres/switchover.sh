@@ -40,14 +40,14 @@ pause() {
 }
 
 # Until all have been told: nobody else would do it. Patroni ends this script when something else happens.
-resume() {
+tell_all() {
   local -A asked
   told=' '
   while true; do
     asked=() missed='' found=$(poolers)
     for address in $found; do
       [[ $told != *" $address "* ]] || continue
-      tell 3 RESUME "$address" &
+      tell 3 "$1" "$address" &
       asked[$!]=$address
     done
     for process in "${!asked[@]}"; do
@@ -76,14 +76,16 @@ case "$*" in
     ;;
   *' primary '* | *' promoted '*)
     rm -f $UNFINISHED
-    # The nodes have to hear of the Service's new address.
-    sleep 0.2 &
     # Patroni calls this before Postgres accepts writes.
     until pg_controldata $DATA | grep -q 'state: *in production'; do
-      sleep 0.1
+      sleep 0.03
     done
+    # Neither delays the customers, nor waits for a pooler that cannot be reached.
+    { sleep 1; python3 "${0%/*}/start.py" "$3"; } &
+    # Until its node has the Service's new address, a pooler may connect to a former primary that runs as a standby.
+    { sleep 3; tell_all RECONNECT; } &
+    tell_all RESUME
     wait
-    resume
     ;;
   *)
     rm -f $UNFINISHED

@@ -27,6 +27,7 @@ done
 [ "$command" != RESUME ] || [ -e "${0%psql}ready" ] || command="too early: $command"
 echo "$command $host" >> "$0.log"
 """
+PYTHON = '#!/bin/sh\necho "${1##*/} $2" >> "${0%python3}psql.log"\n'
 
 
 class Member:
@@ -37,7 +38,7 @@ class Member:
         os.makedirs(self.folder + "/data/postgres/pg_replslot")
         for name in files:
             open(f"{self.folder}/data/{name}", "w").close()
-        for name, text in (("getent", GETENT), ("psql", PSQL), ("pg_controldata", CONTROLDATA)):
+        for name, text in (("getent", GETENT), ("psql", PSQL), ("pg_controldata", CONTROLDATA), ("python3", PYTHON)):
             with open(f"{self.folder}/{name}", "w") as file:
                 file.write(text)
             os.chmod(file.name, 0o755)
@@ -62,7 +63,7 @@ class Member:
     def run(self, *arguments):
         """What the poolers were told."""
         with open(SCRIPT) as file:
-            script = file.read().replace("/data/", self.folder + "/data/")
+            script = file.read().replace("/data/", self.folder + "/data/").replace("sleep 3;", "")
         port, path = str(self.port), self.folder + ":" + os.environ["PATH"]
         pooler = {"POOLERS": "poolers", "POOLER_PORT": "1", "POOLER_USER": "pooler", "POOLER_PASSWORD": "x"}
         environment = os.environ | pooler | {"PATH": path, "REST_PORT": port, "POD_NAME": "demo-orders-0-1"}
@@ -74,6 +75,10 @@ class Member:
                 return sorted(file.read().splitlines())
         except FileNotFoundError:
             return []
+
+
+def each(command):
+    return [f"{command} 10.0.0.1", f"{command} 10.0.0.2"]
 
 
 class Switchover(unittest.TestCase):
@@ -88,7 +93,7 @@ class Switchover(unittest.TestCase):
         self.assertEqual(primary.asked, ["/leader", "/leader"])
 
     def test_only_who_has_the_lock_holds_clients_back(self):
-        self.assertEqual(Member([200]).run("hold"), ["PAUSE 10.0.0.1", "PAUSE 10.0.0.2"])
+        self.assertEqual(Member([200]).run("hold"), each("PAUSE"))
         self.assertEqual(Member([503]).run("hold"), [])
         self.assertEqual(Member([200], ["postgres/standby.signal"]).run("hold"), [])
 
@@ -100,7 +105,7 @@ class Switchover(unittest.TestCase):
 
     def test_every_pooler_hears_of_the_new_primary_once(self):
         told = Member([200]).run("on_role_change", "primary", "demo-orders-0")
-        self.assertEqual(told, ["RESUME 10.0.0.1", "RESUME 10.0.0.2"])
+        self.assertEqual(told, [*each("RECONNECT"), *each("RESUME"), "start.py demo-orders-0"])
 
     def test_whatever_started_is_whole(self):
         for role in ("primary", "replica"):
