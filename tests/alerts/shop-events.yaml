@@ -26,6 +26,27 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOutboxNotDraining.md
       - {eval_time: 25m, alertname: ShopOutboxNotDraining}
 
+  # In `other` dead letters lie still.
+  - name: ShopQueueBacklog
+    interval: 1m
+    input_series:
+      - series: rabbitmq_queue_messages_ready{namespace="shops", shop="demo"}
+        values: 0+20x30 0x10
+      - series: rabbitmq_queue_messages_ready{namespace="shops", shop="other"}
+        values: 500x40
+    alert_rule_test:
+      - {eval_time: 20m, alertname: ShopQueueBacklog}
+      - eval_time: 25m
+        alertname: ShopQueueBacklog
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, severity: warning}
+            exp_annotations:
+              summary: Messages of shops/demo pile up
+              description: 500 wait for a worker. Customers' orders, mails or recommendations are late.
+              dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopQueueBacklog.md
+      - {eval_time: 35m, alertname: ShopQueueBacklog}
+
   # The second difference is repaired at the first attempt.
   - name: ShopReconciliationViolation
     interval: 1m
@@ -47,12 +68,18 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationViolation.md
       - {eval_time: 35m, alertname: ShopReconciliationViolation}
 
-  # Time begins at 0 here. `demo` is not checked for half an hour; the sums of `large` take long.
+  # Time begins at 0 here. The worker of `demo` is down for half an hour; the sums of `large` take long; `gone` was deleted.
   - name: ShopReconciliationStale
     interval: 1m
     input_series:
       - series: shop_reconciliation_checked_timestamp_seconds{namespace="shops", shop="demo", invariant="paid_once"}
-        values: 0x30 1860+60x20
+        values: 0x2 stale _x27 1860+60x20
+      - series: shop_component_state{namespace="shops", shop="demo", component="gateway", state="Ready"}
+        values: 1x51
+      - series: shop_component_state{namespace="shops", shop="large", component="gateway", state="Ready"}
+        values: 1x51
+      - series: shop_reconciliation_checked_timestamp_seconds{namespace="shops", shop="gone", invariant="paid_once"}
+        values: 0x2 stale
       - series: shop_reconciliation_checked_timestamp_seconds{namespace="shops", shop="demo", invariant="stock_level"}
         values: 0+60x51
       - series: shop_reconciliation_checked_timestamp_seconds{namespace="shops", shop="large", invariant="paid_once"}

@@ -75,21 +75,20 @@ tests:
   - name: ShopOperatorTaskFails
     interval: 1m
     input_series:
-      - series: shop_operator_tasks_total{namespace="shop-system", task="grow_volume", outcome="failed"}
+      - series: shop_operator_tasks_total{namespace="shops", shop="demo", task="grow_volume", outcome="failed"}
         values: 0+2x50 100x20
-      - series: shop_operator_tasks_total{namespace="shop-system", task="switchover", outcome="failed"}
+      - series: shop_operator_tasks_total{namespace="shops", shop="demo", task="switchover", outcome="failed"}
         values: 0+2x10 20x60
     alert_rule_test:
       - {eval_time: 25m, alertname: ShopOperatorTaskFails}
       - eval_time: 45m
         alertname: ShopOperatorTaskFails
         exp_alerts:
-          - exp_labels: {namespace: shop-system, task: grow_volume, severity: warning}
+          - exp_labels: {namespace: shops, shop: demo, task: grow_volume, severity: warning}
             exp_annotations:
-              summary: Task grow_volume of the shop-operator in shop-system keeps failing
-              description: >-
-                At least one shop is not changed or repaired as it should be. Customers usually notice nothing.
-              dashboard_url: http://localhost:3000/d/shop-operator
+              summary: Task grow_volume for shops/demo keeps failing
+              description: The shop is not changed or repaired as it should be. Customers usually notice nothing.
+              dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorTaskFails.md
       - {eval_time: 60m, alertname: ShopOperatorTaskFails}
 

@@ -87,7 +87,8 @@ groups:
 
   - name: shop-customers
     rules:
-      # While a shop starts or resumes it is not ready either, but no synthetic order is placed until it could pass.
+      # While a shop starts or resumes it is not ready either, but no synthetic order is placed until it could pass,
+      # for 15 minutes at most.
       # A database that lost its primary has another one within 40 to 80 s.
       - alert: ShopNotReady
         expr: |
@@ -461,6 +462,20 @@ groups:
             http://localhost:3000/d/shop-messages?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOutboxNotDraining.md
 
+      # Workers take messages within a second. Dead letters lie in queues as well, but do not keep growing.
+      - alert: ShopQueueBacklog
+        expr: |
+          sum by (namespace, shop) (rabbitmq_queue_messages_ready{shop!=""}) > 100
+          and sum by (namespace, shop) (delta(rabbitmq_queue_messages_ready{shop!=""}[10m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Messages of {{ $labels.namespace }}/{{ $labels.shop }} pile up
+          description: "{{ $value }} wait for a worker. Customers' orders, mails or recommendations are late."
+          dashboard_url: >-
+            http://localhost:3000/d/shop-messages?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopQueueBacklog.md
+
       # For a day, so that one of last night is seen in the morning. RabbitMQ itself gives up a message whose worker
       # crashed too often, and does not say of which queue.
       - alert: ShopDeadLetters
@@ -492,11 +507,13 @@ groups:
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationViolation.md
 
       # A round takes seconds. `money` is checked once all orders were read, which takes as long as there are orders.
+      # A worker that is down exports nothing, so its last word counts.
       - alert: ShopReconciliationStale
         expr: |
-          time() - min by (namespace, shop) (
-            max by (namespace, shop, invariant) (shop_reconciliation_checked_timestamp_seconds{invariant!="money"})
-          ) > 15 * 60
+          time() - min by (namespace, shop) (max by (namespace, shop, invariant) (
+            max_over_time(shop_reconciliation_checked_timestamp_seconds{invariant!="money"}[7d])
+          )) > 15 * 60
+          and on (namespace, shop) shop_component_state{state!="Suspended"}
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -538,13 +555,14 @@ groups:
       # A task ends after 120 s at most and is tried again within 30 s, so one that keeps failing does so at least once
       # in five minutes.
       - alert: ShopOperatorTaskFails
-        expr: sum by (namespace, task) (increase(shop_operator_tasks_total{outcome="failed"}[5m])) > 0
+        expr: sum by (namespace, shop, task) (increase(shop_operator_tasks_total{outcome="failed"}[5m])) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: Task {{ $labels.task }} of the shop-operator in {{ $labels.namespace }} keeps failing
-          description: At least one shop is not changed or repaired as it should be. Customers usually notice nothing.
-          dashboard_url: http://localhost:3000/d/shop-operator
+          summary: Task {{ $labels.task }} for {{ $labels.namespace }}/{{ $labels.shop }} keeps failing
+          description: The shop is not changed or repaired as it should be. Customers usually notice nothing.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-operator?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorTaskFails.md
 
       # Only the leader works on its queue. Four shops are worked on at a time, each usually for milliseconds.

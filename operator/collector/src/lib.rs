@@ -7,6 +7,7 @@ mod client;
 mod logs;
 mod metrics;
 mod pods;
+mod rate_limit;
 mod record;
 pub mod search;
 mod server;
@@ -49,7 +50,7 @@ pub async fn run(config: Config, listen: Option<IpAddr>) -> anyhow::Result<()> {
         board: status::Board::default(),
         counters: metrics::Counters::default(),
         scrapes: metrics::Scrapes::default(),
-        spans: spans::Queues::default(),
+        spans: spans::Queues::new(&config),
         config,
     });
     let mut tasks = JoinSet::new();

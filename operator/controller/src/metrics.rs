@@ -98,7 +98,7 @@ impl Metrics {
             tasks: counter(
                 "shop_operator_tasks_total",
                 "Tasks that ended, by outcome.",
-                &["task", "outcome"],
+                &["namespace", "shop", "task", "outcome"],
             )?,
             synthetic_orders: counter(
                 "shop_synthetic_orders_total",
@@ -188,7 +188,7 @@ impl Metrics {
         for gauge in gauges {
             remove(gauge, namespace, shop, |_| true);
         }
-        for counter in [&self.synthetic_orders, &self.primary_changes, &self.drift] {
+        for counter in [&self.synthetic_orders, &self.primary_changes, &self.drift, &self.tasks] {
             remove(counter, namespace, shop, |_| true);
         }
     }

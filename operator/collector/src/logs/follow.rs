@@ -3,9 +3,10 @@
 
 use super::reader::{Reader, since};
 use super::{Source, line};
-use crate::Context;
 use crate::pods::Run;
-use crate::record::Record;
+use crate::rate_limit::RateLimit;
+use crate::record::{LOG, Record};
+use crate::{Context, store};
 use futures::AsyncBufRead;
 use http::header::{CONNECTION, HeaderValue};
 use jiff::Timestamp;
@@ -33,6 +34,7 @@ pub struct Follower {
     pub position: Timestamp,
     pub lines: mpsc::Sender<Vec<u8>>,
     pub backlogs: Arc<Semaphore>,
+    pub limit: RateLimit,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -98,9 +100,11 @@ impl Follower {
             };
             let Some((time, text)) = next else { return Ok(()) };
             if !line::is_heartbeat(&self.stream, &text) {
-                self.lines
-                    .send(line::record(&self.stream, time, &text).to_line())
-                    .await?;
+                let line = line::record(&self.stream, time, &text).to_line();
+                match self.limit.admits(line.len(), time) {
+                    true => self.lines.send(line).await?,
+                    false => self.context.counters.count(LOG, store::NAME, 0, 1),
+                }
             }
             self.position = self.position.max(time);
         }

@@ -9,6 +9,7 @@ mod reader;
 mod tests;
 
 use crate::client::Failure;
+use crate::rate_limit::RateLimit;
 use crate::record::{LOG, Record};
 use crate::status::Grace;
 use crate::{Context, store};
@@ -120,6 +121,7 @@ async fn follow_all(
                     position: positions.remove(&source).unwrap_or(Timestamp::now() - LOOK_BACK),
                     lines: lines.clone(),
                     backlogs: backlogs.clone(),
+                    limit: RateLimit::new(context.config.log_bytes_per_second),
                     source,
                 };
                 followers.spawn(follower.run());

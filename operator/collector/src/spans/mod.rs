@@ -8,9 +8,10 @@ mod queue;
 mod tests;
 
 use crate::client::{DEADLINE, Failure};
+use crate::rate_limit::RateLimit;
 use crate::record::SPAN;
 use crate::status::Grace;
-use crate::{Context, store};
+use crate::{Context, lock, store};
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::{DefaultBodyLimit, FromRequest, Request, State};
@@ -19,10 +20,12 @@ use axum::routing::post;
 use forward::Forwarder;
 use http::StatusCode;
 use http::header::{CONTENT_ENCODING, CONTENT_TYPE};
+use jiff::Timestamp;
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest as Export;
 use prost::Message;
 use queue::Queue;
-use std::sync::Arc;
+use shop_plan::component::observability::collector::Config;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
@@ -37,10 +40,28 @@ static READING: Semaphore = Semaphore::const_new(16);
 const PROBE: Duration = Duration::from_secs(30);
 const RETRY: Duration = Duration::from_secs(3);
 
-#[derive(Default)]
 pub struct Queues {
     store: Queue,
+    store_limit: Mutex<RateLimit>,
     otlp: Queue,
+}
+
+impl Queues {
+    pub fn new(config: &Config) -> Self {
+        Self {
+            store: Queue::default(),
+            store_limit: Mutex::new(RateLimit::new(config.span_bytes_per_second)),
+            otlp: Queue::default(),
+        }
+    }
+
+    /// Returns how many spans were dropped.
+    fn store(&self, span: &[u8]) -> usize {
+        match lock(&self.store_limit).admits(span.len(), Timestamp::now()) {
+            true => self.store.push(span, 1),
+            false => 1,
+        }
+    }
 }
 
 pub fn router(context: &Arc<Context>) -> Router {
@@ -76,7 +97,7 @@ async fn receive(State(context): State<Arc<Context>>, request: Request) -> Resul
     let mut export = convert::decode(&body).map_err(|why| (StatusCode::BAD_REQUEST, format!("{why}\n")))?;
     if context.config.logs_url.is_some() {
         let records = convert::spans(&export).map(|(service, span)| convert::record(service, span));
-        let dropped = records.map(|record| record.map_or(1, |record| context.spans.store.push(&record.to_line(), 1)));
+        let dropped = records.map(|record| record.map_or(1, |record| context.spans.store(&record.to_line())));
         context.counters.count(SPAN, store::NAME, 0, dropped.sum());
     }
     if context.config.otlp.is_some() {

@@ -1,5 +1,5 @@
 //! Whether Alertmanager reaches its receivers, which no alert could tell. A channel fails from a failed attempt until a
-//! later one succeeds.
+//! later one succeeds, or somebody changes the receivers' Secrets.
 
 use super::{Grace, INTERVAL};
 use crate::Context;
@@ -27,15 +27,23 @@ struct Channel {
 }
 
 pub async fn watch(context: Arc<Context>, base: String) {
-    let mut channels = Channels::default();
+    let (mut channels, mut secrets) = (Channels::default(), Vec::new());
     loop {
+        let files = context.config.required_files.iter();
+        let now = Vec::from_iter(files.map(|file| std::fs::read(&file.path).ok()));
+        if now != secrets {
+            channels.forgive();
+            secrets = now;
+        }
         // That Alertmanager is down, the operator sees from its pod.
         if let Ok(page) = context.http.get(&url(&base, probe::METRICS, &[])).await {
             let failing = channels.update(&page).join(", ");
             let problem = (!failing.is_empty()).then(|| {
                 format!(
                     "Alertmanager cannot deliver notifications by {failing}: check spec.observability.alerts and its \
-                     Secrets (`shop-operator logs part:alertmanager` tells why)"
+                     Secrets (`shop-operator logs part:alertmanager` tells why), then send a test alert: kubectl exec \
+                     {}-alertmanager-0 -- amtool alert add alertname=Test severity=critical",
+                    context.config.shop
                 )
             });
             context.board.report("notifications", GRACE, problem);
@@ -45,6 +53,11 @@ pub async fn watch(context: Arc<Context>, base: String) {
 }
 
 impl Channels {
+    /// Until the next failure.
+    pub fn forgive(&mut self) {
+        self.0.values_mut().for_each(|channel| channel.is_failing = false);
+    }
+
     /// Takes Alertmanager's metrics, and names the channels that fail.
     pub fn update(&mut self, page: &str) -> Vec<String> {
         let failures = BTreeMap::from_iter(series(page, FAILURES));

@@ -51,6 +51,16 @@ fn a_channel_fails_until_it_succeeds_or_alertmanager_restarts() {
 }
 
 #[test]
+fn a_mended_secret_ends_the_failure_of_its_channel() {
+    let mut channels = notifications::Channels::default();
+    let page = "alertmanager_notification_requests_total{integration=\"slack\"} 2\n\
+                alertmanager_notification_requests_failed_total{integration=\"slack\"} 2\n";
+    assert_eq!(channels.update(page), ["slack"]);
+    channels.forgive();
+    assert!(channels.update(page).is_empty());
+}
+
+#[test]
 fn budgets_are_whole_percent_and_absent_when_unknown() {
     let series = [("a", "0.876"), ("b", "-3"), ("c", "NaN")];
     let series = series.map(|(slo, value)| json!({"metric": {"slo": slo}, "value": [1, value]}));

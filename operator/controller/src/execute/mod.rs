@@ -90,7 +90,11 @@ fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, 
     let (context, key, memory) = (context.clone(), key.clone(), memory.clone());
     let tracker = context.tasks.clone();
     tracker.spawn(async move {
-        let permit = context.background.clone().acquire_owned().await;
+        // A shop has one at a time, and it must not queue behind other shops' slow tasks.
+        let permit = match task.disruption() {
+            Some(_) => None,
+            None => Some(context.background.clone().acquire_owned().await),
+        };
         let running = drive::run(&context, &key, &memory, &task, map.as_ref());
         let running = AssertUnwindSafe(running).catch_unwind();
         let outcome = match tokio::time::timeout(DEADLINE, running).await {
@@ -100,7 +104,7 @@ fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, 
         };
         drop(permit);
         let word = if outcome.is_ok() { "succeeded" } else { "failed" };
-        let labels = [task.summary().verb, word];
+        let labels = [&key.namespace, &key.name, task.summary().verb, word];
         context.metrics.tasks.with_label_values(&labels).inc();
         match &outcome {
             Ok(done) => tracing::debug!(shop = %key, task = task.key(), done, "task done"),

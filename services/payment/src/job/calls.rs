@@ -127,13 +127,16 @@ impl<P: Provider> Calls<P> {
             }
         };
         span.set("payment.answer", answer);
-        self.count.with_label_values(&[&*operation.to_string(), answer]).inc();
+        // Those always succeed, and would outnumber the failures of a quiet night.
+        if !charge.synthetic {
+            self.count.with_label_values(&[&*operation.to_string(), answer]).inc();
+        }
         Answer { key, outcome }
     }
 }
 
 fn call_counters(registry: &Registry) -> prometheus::Result<IntCounterVec> {
-    let help = "Calls to the provider, by operation and answer";
+    let help = "Calls to the provider for customers, by operation and answer";
     let count = IntCounterVec::new(Opts::new("shop_payment_calls_total", help), &["operation", "answer"])?;
     registry.register(Box::new(count.clone()))?;
     for operation in [

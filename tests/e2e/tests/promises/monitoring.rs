@@ -230,7 +230,7 @@ async fn every_metric_that_an_alert_names_is_exported() {
             let unbounded = exported.iter().find(|line| has_unbounded_label(line));
             ensure!(
                 unbounded.is_none(),
-                "a label grows with customers, orders or products: {unbounded:?}"
+                "a label grows with customers, orders or products, or is missing from BOUNDED_LABELS: {unbounded:?}"
             );
             anyhow::Ok(())
         })
@@ -239,10 +239,20 @@ async fn every_metric_that_an_alert_names_is_exported() {
     .await;
 }
 
-/// Whatever there is any number of has a UUID, a trace id or a mail address.
+/// Of our own metrics: their values are fixed words, or grow with the spec alone. Whoever adds one has checked that.
+const BOUNDED_LABELS: &str = "age answer cache component condition container currency database destination from \
+    http_request_method http_response_status_code http_route invariant kind le member method namespace operation \
+    outbox outcome part persistentvolumeclaim pod queue reason service shard shop signal state status step task tier";
+
+/// Whatever there is any number of has a UUID, a trace id or a mail address, or a label that nobody has vouched for.
 fn has_unbounded_label(line: &str) -> bool {
+    let is_ours = line.starts_with("shop_") || line.starts_with("http_server_");
+    let before_values = line.match_indices("=\"").map(|(end, _)| &line[..end]);
+    let mut labels = before_values.filter_map(|before| before.rsplit(['{', ',']).next());
     let mut words = line.split(|letter: char| !letter.is_ascii_hexdigit() && letter != '-');
-    words.any(|word| Uuid::try_parse(word).is_ok()) || line.contains("@example.")
+    (is_ours && labels.any(|label| !BOUNDED_LABELS.split(' ').any(|known| known == label)))
+        || words.any(|word| Uuid::try_parse(word).is_ok())
+        || line.contains("@example.")
 }
 
 #[test]
@@ -251,7 +261,8 @@ fn a_path_is_an_unbounded_label_and_a_route_is_not() {
         "a{{path=\"/orders/{}\"}} 1",
         Uuid::now_v7()
     )));
-    assert!(!has_unbounded_label("a{route=\"/orders/{id}\"} 1"));
+    assert!(!has_unbounded_label("shop_a{shop=\"a\",http_route=\"/orders/{id}\"} 1"));
+    assert!(has_unbounded_label("shop_a{shop=\"a\",term=\"sofa\"} 1"));
 }
 
 /// The lines that the pods of the shop and the operator export.

@@ -74,7 +74,8 @@ pub const GROUPS: &[&[Rehearsal]] = &[
         idle("ShopDatabaseWithoutPrimary").about("part", "orders-1"),
         idle("ShopOperatorDown"),
     ],
-    &[idle("ShopPublishersBlocked"), idle("ShopOperatorOverloaded")],
+    &[idle("ShopPublishersBlocked")],
+    &[loaded("ShopQueueBacklog"), idle("ShopOperatorOverloaded")],
     &[idle("ShopMetricsMissing")],
 ];
 

@@ -47,7 +47,9 @@ fn checkout(shop: &ValidatedShop) -> Option<Value> {
         .iter()
         .find(|service| service.routes.iter().any(|route| route == CHECKOUT))?;
     let mut route = other(CHECKOUT, service);
-    route["match"] = json!({"path": CHECKOUT, "headers": [{"name": ":method", "string_match": {"exact": "POST"}}]});
+    let is_post = json!({"name": ":method", "string_match": {"exact": "POST"}});
+    let has_token = json!({"name": "authorization", "present_match": true});
+    route["match"] = json!({"path": CHECKOUT, "headers": [is_post, has_token]});
     route["tracing"] = telemetry::sampled(sampling(shop)?.checkouts);
     route["decorator"]["operation"] = json!(format!("POST {CHECKOUT}"));
     Some(route)

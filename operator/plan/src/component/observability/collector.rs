@@ -21,6 +21,9 @@ pub struct Config {
     pub credentials: String,
     /// Base URL of VictoriaLogs; `None`: neither logs nor spans are stored.
     pub logs_url: Option<String>,
+    /// What is stored on average: of all spans, and of each container's log.
+    pub span_bytes_per_second: u64,
+    pub log_bytes_per_second: u64,
     pub otlp: Option<Otlp>,
     /// Base URL of a Prometheus API that has the error budgets: the shop's own, or `spec.observability.prometheusUrl`.
     pub prometheus_url: Option<String>,

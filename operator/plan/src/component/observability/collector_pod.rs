@@ -1,7 +1,7 @@
 //! The collector's Deployment, Service and rights. Of the shop's passwords it gets those that only read statistics.
 
 use super::collector::{AUTHORITY, CONFIG, Config, HEADERS, Otlp};
-use super::{ALERTMANAGER, COLLECTOR, LOGS, METRICS, Settings, object_name, routing, url};
+use super::{ALERTMANAGER, COLLECTOR, LOGS, METRICS, Settings, logs, object_name, routing, url};
 use crate::component::ENGINES;
 use crate::component::common_objects::{Backends, Owner, port, rule};
 use crate::component::fragment::port::ports;
@@ -89,7 +89,11 @@ pub(super) fn config(shop: &ValidatedShop, settings: &Settings) -> Config {
     let spec = &shop.spec.observability;
     let embedded = |part, port| settings.embedded.as_ref().map(|_| url(shop, part, port));
     let base = |url: &String| url.trim_end_matches('/').trim_end_matches("/v1/traces").to_owned();
+    let stores = settings.embedded.as_ref();
+    let intake = stores.map_or(0, |stores| logs::bytes_per_second(&stores.logs));
     Config {
+        span_bytes_per_second: intake / 2,
+        log_bytes_per_second: intake / 16,
         namespace: shop.namespace.clone(),
         shop: shop.name.clone(),
         credentials: CREDENTIALS.into(),

@@ -14,6 +14,12 @@ pub const WATCHDOG: &str = "Watchdog";
 const NOBODY: &str = "Nobody";
 const HEARTBEAT: &str = "Heartbeat";
 
+/// Alerts that name a cause, and those that are not sent while one of them fires: one outage is one incident.
+const SYMPTOMS: [(&str, &str); 2] = [
+    ("ShopDatabaseWithoutPrimary|ShopPublishersBlocked", "ShopNotReady"),
+    ("ShopDatabaseWithoutPrimary|ShopNotReady", "Shop.+BudgetBurn"),
+];
+
 const TITLE: &str = "[{{ .Status | toUpper }}] {{ (index .Alerts 0).Annotations.summary }}";
 const TEXT: &str = "{{ range .Alerts }}{{ .Annotations.summary }} ({{ .Status }}, {{ .Labels.severity }}, since \
     {{ .StartsAt.UTC.Format \"2 Jan 15:04 MST\" }})\n{{ .Annotations.description }}\n\n{{ end }}\
@@ -44,7 +50,20 @@ pub fn file(shop: &ValidatedShop) -> String {
         "repeat_interval": "4h",
         "routes": routes,
     });
-    format!("route: {route}\nreceivers: {}\n", json!(receivers))
+    let inhibit_rules = json!(SYMPTOMS.map(inhibit_rule));
+    format!(
+        "route: {route}\nreceivers: {}\ninhibit_rules: {inhibit_rules}\n",
+        json!(receivers)
+    )
+}
+
+fn inhibit_rule((causes, symptoms): (&str, &str)) -> Value {
+    let matchers = |names: &str| [format!("alertname=~\"{names}\"")];
+    json!({
+        "source_matchers": matchers(causes),
+        "target_matchers": matchers(symptoms),
+        "equal": ["namespace", "shop", "rehearsal"],
+    })
 }
 
 fn route(receiver: &Receiver) -> Value {
