@@ -1690,7 +1690,7 @@ spec:
                           Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
                           values Postgres does not take and, without `postgres.image`, names it does not know. One that is taken out goes
                           back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
-                          any other that needs a restart waits for the next one.
+                          the condition `Degraded` names any other that needs a restart.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
@@ -1821,7 +1821,7 @@ spec:
                           Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
                           values Postgres does not take and, without `postgres.image`, names it does not know. One that is taken out goes
                           back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
-                          any other that needs a restart waits for the next one.
+                          the condition `Degraded` names any other that needs a restart.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
@@ -1958,7 +1958,7 @@ spec:
                           Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
                           values Postgres does not take and, without `postgres.image`, names it does not know. One that is taken out goes
                           back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
-                          any other that needs a restart waits for the next one.
+                          the condition `Degraded` names any other that needs a restart.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:

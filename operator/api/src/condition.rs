@@ -17,6 +17,8 @@ pub const STALLED: &str = "Stalled";
 
 /// Reason of [`READY`] when a synthetic order fails.
 pub const CHECKOUT_FAILS: &str = "CheckoutFails";
+/// The reason of `Stalled` while nothing is in the way but members whose node is lost.
+pub const NODE_LOST: &str = "NodeLost";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]

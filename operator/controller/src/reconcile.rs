@@ -70,7 +70,10 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
     let written = step("report")
         .during(report::write(context, shop, memory, outcome, &seen))
         .await;
-    retry::earliest([held, written, retry_delay(memory, &applied)])
+    // Pods that never start cause no event, and time alone makes the first order overdue.
+    let is_starting = planned.is_some_and(|Planned { shop, .. }| !shop.has_sold && !shop.suspend);
+    let starting = is_starting.then_some(Duration::from_secs(60));
+    retry::earliest([held, written, starting, retry_delay(memory, &applied)])
 }
 
 /// Validate, plan and check: what the shop is run by, and why its present spec is refused if it is.

@@ -42,7 +42,7 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         autoscale::release_replicas(&mut part.objects);
         let mut goes_live = None;
         if shop.suspend {
-            suspend(&mut part);
+            suspend(&id, &mut part, seen);
         } else if let Some(need) = first_unserved(component.as_ref(), &health)?
             && !has_run(&id, seen)
         {
@@ -171,18 +171,24 @@ fn plan_rollout(
     step.goes_live
 }
 
-/// Pods go, everything else stays; an autoscaler would start them again.
-fn suspend(part: &mut ComponentPlan) {
+/// Pods go, everything else stays; an autoscaler would start them again. Pods whose data would go with them stay, too.
+fn suspend(id: &ComponentId, part: &mut ComponentPlan, seen: &Observed) {
+    part.tasks.clear();
+    part.waiting.clear();
     part.objects.retain(|object| object.kind() != "HorizontalPodAutoscaler");
     for object in &mut part.objects {
         if let Body::Applied(value) = &mut object.body
             && matches!(value["kind"].as_str(), Some("StatefulSet" | "Deployment"))
         {
-            value["spec"]["replicas"] = json!(0);
+            match volumes::last_copy(value["metadata"]["name"].as_str().unwrap_or_default(), seen) {
+                None => value["spec"]["replicas"] = json!(0),
+                Some(reason) => part.waiting.push(Waiting {
+                    component: id.clone(),
+                    reason,
+                }),
+            }
         }
     }
-    part.tasks.clear();
-    part.waiting.clear();
 }
 
 fn add_metadata(object: &mut Object, shop: &ValidatedShop) {
@@ -203,6 +209,15 @@ fn add_metadata(object: &mut Object, shop: &ValidatedShop) {
     if kind == "StatefulSet" {
         let replicas = value["spec"]["replicas"].to_string();
         value["metadata"]["annotations"][names::REPLICAS_ANNOTATION] = json!(replicas);
+        allow_eviction(&mut value["spec"]);
+    }
+}
+
+/// By the cluster autoscaler, where another member takes over. Not part of the digest: a first standby restarts nobody.
+fn allow_eviction(set: &mut Value) {
+    let annotations = &set["template"]["metadata"]["annotations"];
+    if set["replicas"].as_u64() > Some(1) && annotations[names::SAFE_TO_EVICT_ANNOTATION].is_null() {
+        set["template"]["metadata"]["annotations"][names::SAFE_TO_EVICT_ANNOTATION] = json!("true");
     }
 }
 

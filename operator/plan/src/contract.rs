@@ -60,6 +60,10 @@ pub trait Engine: Sync {
     fn target(&self, shop: &str, stateful_set: &str, pods: &[&Pod], seen: &Observed) -> Option<Target>;
     /// What a cluster answers when all is well, for plans that are only explained.
     fn healthy(&self, stateful_set: &StatefulSet) -> Option<View>;
+    /// What the loss of one more node would cost that `Redundant` cannot tell from the spec and from shards.
+    fn exposure(&self, _shop: &ValidatedShop, _seen: &Observed) -> Option<String> {
+        None
+    }
     /// In which order its pods are restarted, in words.
     fn restart_order(&self) -> &'static str;
 }

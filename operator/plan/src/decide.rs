@@ -6,7 +6,7 @@
 use crate::inputs::Inputs;
 use crate::object::Plan;
 use crate::observed::Observed;
-use crate::policy::upgrade;
+use crate::policy::{synthetic_order, upgrade};
 use crate::shop::ValidatedShop;
 use crate::validate::{ImmutableShape, Problem, validate};
 use shop_api::ShopDeployment;
@@ -33,7 +33,11 @@ pub fn validated(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Res
     let shape = ImmutableShape::of(seen).map_err(Refused::Blocked)?;
     let release = upgrade::release(shop, inputs, seen).map_err(Refused::Blocked)?;
     let valid = validate(shop, inputs, &shape).map_err(Refused::Invalid)?;
-    Ok(ValidatedShop { release, ..valid })
+    Ok(ValidatedShop {
+        release,
+        is_overdue: synthetic_order::is_overdue(seen, inputs.now),
+        ..valid
+    })
 }
 
 pub fn planned(shop: ValidatedShop, seen: &Observed) -> Result<Planned, Refused> {

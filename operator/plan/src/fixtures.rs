@@ -127,6 +127,14 @@ pub fn evicted(mut pod: Pod, controller: &str) -> Pod {
     pod
 }
 
+/// The same pod after Kubernetes has given up waiting for its node.
+pub fn stranded(mut pod: Pod) -> Pod {
+    pod.metadata.deletion_timestamp = serde_json::from_value(json!("2025-11-24T16:00:00Z")).expect("a time");
+    let given_up = json!({"type": "DisruptionTarget", "status": "True", "reason": "DeletionByTaintManager"});
+    pod.status = serde_json::from_value(json!({"conditions": [given_up]})).expect("the fixture is a pod's status");
+    pod
+}
+
 /// What the datastores say, by StatefulSet, to be changed by a test.
 pub fn datastores(seen: &mut Observed) -> &mut BTreeMap<String, Seen<View>> {
     match &mut seen.datastores {

@@ -16,6 +16,16 @@ const NO_IMAGE: [&str; 4] = [
 ];
 /// How the scheduler names nodes that are cordoned or lost.
 const AWAY: [&str; 2] = ["were unschedulable", "{node.kubernetes.io/"];
+/// How it names nodes from which a pod's volume cannot be reached, before and since Kubernetes 1.33.
+const VOLUME_ELSEWHERE: [&str; 2] = ["volume node affinity conflict", "PersistentVolume's node affinity"];
+/// How it names a node that is there and refuses.
+const NO_ROOM: [&str; 5] = [
+    "Insufficient",
+    "Too many",
+    "taint",
+    "spread constraints",
+    "Pod's node affinity",
+];
 
 /// Pods with these `component` and `name` labels that are not [`is_replaced`], in order of their names.
 pub fn pods_of<'a>(seen: &'a Observed, component: &str, name: &str) -> Seen<Vec<&'a Pod>> {
@@ -118,6 +128,33 @@ pub fn waits_for_node(pod: &Pod) -> bool {
     condition(pod, "PodScheduled").is_some_and(|(status, message)| status == "False" && is_away(message))
 }
 
+/// Kubernetes has given up waiting for its node. It stays until that is back or is deleted.
+pub fn is_stranded(pod: &Pod) -> bool {
+    let mut conditions = pod.status.iter().flat_map(|status| status.conditions.iter().flatten());
+    is_terminating(pod) && conditions.any(|condition| condition.reason.as_deref() == Some("DeletionByTaintManager"))
+}
+
+/// Of a datastore's pod whose node is lost: what a person can do about it. First the node holds the pod, and once that is
+/// deleted a local volume still holds its successor.
+pub fn lost_node(pod: &Pod) -> Option<String> {
+    let name = name(pod);
+    if is_stranded(pod) && !is_of_deployment(pod) {
+        let node = node(pod)?;
+        return Some(format!(
+            "pod {name} has lost its node; if that is gone for good: kubectl delete node {node}"
+        ));
+    }
+    let (_, why) = condition(pod, "PodScheduled").filter(|(status, _)| *status == "False")?;
+    let says = |words: &[&str]| words.iter().any(|words| why.contains(words));
+    (says(&VOLUME_ELSEWHERE) && !says(&AWAY) && !says(&NO_ROOM) && ordinal(name).is_some()).then(|| {
+        let claim = crate::component::claim_of(name);
+        format!(
+            "pod {name} cannot be scheduled where its volume is; if that node is gone for good and another member has \
+             the data: kubectl delete pvc {claim}"
+        )
+    })
+}
+
 /// Whether none of these is ready, and an image cannot be pulled.
 pub fn all_lack_image(pods: &[&Pod]) -> bool {
     !pods.iter().any(|pod| is_ready(pod)) && pods.iter().any(|pod| lacks_image(pod))
@@ -139,7 +176,7 @@ fn containers(status: &PodStatus) -> impl Iterator<Item = &ContainerStatus> {
 pub fn problem_of(pod: &Pod) -> Option<String> {
     let name = name(pod);
     if let Some(("False", message)) = condition(pod, "PodScheduled") {
-        return Some(format!("pod {name} cannot be scheduled: {}", short(message)));
+        return lost_node(pod).or_else(|| Some(format!("pod {name} cannot be scheduled: {}", short(message))));
     }
     let status = pod.status.as_ref()?;
     if status.phase.as_deref() == Some("Failed") {

@@ -22,6 +22,8 @@ pub struct ValidatedShop {
     pub map_generation: u64,
     /// A synthetic order has been placed before, so the next need not wait for every part.
     pub has_sold: bool,
+    /// Its first synthetic order has waited long enough.
+    pub is_overdue: bool,
     /// By which it is carried out.
     pub release: Release,
     /// When its next maintenance window opens; `None`: its datastores may be restarted now.

@@ -295,7 +295,9 @@ fn another_number_of_instances_changes_no_template() {
             "{{postgres: {{catalog: {each}, orders: {each}, payments: {each}}}, redis: {each}}}"
         )));
         let sets = workloads(&plan).filter(|body| body["kind"] == "StatefulSet");
-        sets.map(|set| set["spec"]["template"].clone()).collect::<Vec<_>>()
+        let digest =
+            |set: &Value| set["spec"]["template"]["metadata"]["annotations"][names::TEMPLATE_ANNOTATION].clone();
+        sets.map(digest).collect::<Vec<_>>()
     };
     assert_eq!(templates(0), templates(1));
 }

@@ -81,6 +81,8 @@ struct Round<'a> {
     what: RoundKind,
     /// Of acts or alerts, instead of those that the round chooses.
     names: &'a [String],
+    /// Part of `./shop test`, which has to pass on machines that are too slow to answer in time.
+    is_check: bool,
     log: PathBuf,
 }
 
@@ -116,7 +118,11 @@ pub fn check(place: &Place, step: &Step<'_>, what: RoundKind, acts: &[&str]) -> 
     step.say("customers order meanwhile");
     let acts: Vec<String> = acts.iter().map(ToString::to_string).collect();
     let log = place.log(&format!("test-{}", what.name()));
-    Ok(((), Round::new(place, SEED, what, &acts, log)?.go()?))
+    let round = Round {
+        is_check: true,
+        ..Round::new(place, SEED, what, &acts, log)?
+    };
+    Ok(((), round.go()?))
 }
 
 impl<'a> Round<'a> {
@@ -130,6 +136,7 @@ impl<'a> Round<'a> {
             seed,
             what,
             names,
+            is_check: false,
             log,
         })
     }

@@ -73,12 +73,20 @@ fn restarting(admin: &Admin<'_>, labels: &str, change: &Value) -> Result<()> {
     admin.wait_until_replaced(labels, &before)
 }
 
-/// It takes effect with the next restart, which somebody asks for.
+/// It takes effect with the next restart, which the status asks for: once for it, and once for taking it back.
 pub fn set_parameter(admin: &mut Admin<'_>) -> Result<String> {
-    let database = any(admin, DATABASES)?;
-    let parameters = json!({"parameters": {"track_activity_query_size": "2kB"}});
-    admin.edit(&json!({"postgres": {database: parameters}}))?;
-    object::restart(admin, &format!("statefulset/{NAME}-{database}-0"))?;
+    let database = any(admin, &["catalog", "payments"])?;
+    for value in [json!("2kB"), Value::Null] {
+        admin.edit(&json!({"postgres": {database: {"parameters": {"track_activity_query_size": value}}}}))?;
+        let workload = format!("statefulset/{NAME}-{database}-0");
+        admin.until("the status asks for a restart", || {
+            let status = &admin.shop()?["status"];
+            let asked = format!("track_activity_query_size: kubectl rollout restart {workload}");
+            ensure!(status.to_string().contains(&asked), "{}", status["message"]);
+            Ok(())
+        })?;
+        object::restart(admin, &workload)?;
+    }
     Ok(format!("new parameter of {database}"))
 }
 

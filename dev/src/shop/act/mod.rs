@@ -16,6 +16,8 @@ use anyhow::Result;
 
 pub struct Act {
     pub name: &'static str,
+    /// No request may fail.
+    pub is_planned: bool,
     pub longest_pause: Duration,
     run: fn(&mut Admin<'_>) -> Result<String>,
 }
@@ -24,6 +26,7 @@ pub struct Act {
 const fn planned(name: &'static str, run: fn(&mut Admin<'_>) -> Result<String>) -> Act {
     Act {
         name,
+        is_planned: true,
         longest_pause: Duration::from_secs(20),
         run,
     }
@@ -32,6 +35,7 @@ const fn planned(name: &'static str, run: fn(&mut Admin<'_>) -> Result<String>) 
 /// What is simply gone: others take over afterwards.
 const fn loss(name: &'static str, run: fn(&mut Admin<'_>) -> Result<String>) -> Act {
     Act {
+        is_planned: false,
         longest_pause: Duration::from_secs(30),
         ..planned(name, run)
     }
@@ -56,6 +60,7 @@ pub const ALL: &[Act] = &[
     planned("volume-size", edit::grow_volumes),
     planned("scale-service", edit::scale_service),
     planned("scale-database", edit::scale_database),
+    planned("switchover", object::delete_primary),
     planned("restart-datastore", |admin| object::restart_any(admin, "statefulset")),
     planned("restart-deployment", |admin| object::restart_any(admin, "deployment")),
     loss("standby-volume", |admin| object::lose_volume(admin, STANDBYS)),

@@ -25,6 +25,14 @@ pub fn restart(admin: &Admin<'_>, workload: &str) -> Result<String> {
     Ok(format!("restart of {workload}"))
 }
 
+/// It hands over before it stops.
+pub fn delete_primary(admin: &mut Admin<'_>) -> Result<String> {
+    admin.wait_until_settled()?;
+    let pod = admin.any_pod("app.kubernetes.io/component=postgres,role=primary")?;
+    let name = pod["metadata"]["name"].as_str().context("a pod has a name")?;
+    delete(admin, &format!("pod/{name}"))
+}
+
 /// The operator makes it again.
 pub fn delete_any(admin: &mut Admin<'_>, kind: &str) -> Result<String> {
     let object = admin.any(kind)?;

@@ -10,8 +10,7 @@ use serde::{Deserialize, Serialize};
 const BASE_URL: &str = r"^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$";
 const SECRET_NAME: &str = r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$";
 
-/// Metrics, logs, traces and alerts. No request waits for any of it, and no change here restarts a database, Redis or
-/// RabbitMQ.
+/// Metrics, logs, traces and alerts. No request waits for any of it, and no change here restarts a datastore.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Observability {

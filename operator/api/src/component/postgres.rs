@@ -43,7 +43,7 @@ pub struct Database {
     /// Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
     /// values Postgres does not take and, without `postgres.image`, names it does not know. One that is taken out goes
     /// back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
-    /// any other that needs a restart waits for the next one.
+    /// the condition `Degraded` names any other that needs a restart.
     #[schemars(extend("maxProperties" = 64, "x-kubernetes-validations" = [rule::no_reserved_parameters(), rule::parameters_have_one_spelling()]))]
     pub parameters: BTreeMap<String, String>,
     /// A commit waits until a standby has it, so that a failover loses nothing; default: true when there is a standby.

@@ -25,7 +25,20 @@ pub async fn apply(
         // Perhaps only for its new claims: a quota may have no room for the trial. The rest need not wait for that.
         try_to_apply(applier, component, body, Some(replace::CLAIMS)).await?;
     }
+    if applied.as_ref().is_err_and(is_below_limit_range) {
+        // A preflight pod requests next to nothing. Without requests it gets its limits, or the namespace's defaults.
+        let mut body = body.clone();
+        body["spec"]["containers"][0]["resources"]["requests"] = Value::Null;
+        return try_to_apply(applier, component, &body, stays).await;
+    }
     applied
+}
+
+fn is_below_limit_range(error: &ApplyError) -> bool {
+    error.kind == "Pod"
+        && [" per Container ", " per Pod "]
+            .iter()
+            .any(|words| error.why.contains(words))
 }
 
 async fn try_to_apply(

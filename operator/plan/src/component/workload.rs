@@ -31,9 +31,6 @@ pub fn claim_of(pod: &str) -> String {
     format!("{CLAIM}-{pod}")
 }
 
-/// Without it the cluster autoscaler keeps every node with a pod that has an `emptyDir`.
-const SAFE_TO_EVICT: &str = "cluster-autoscaler.kubernetes.io/safe-to-evict";
-
 /// A pod, and what it is labelled with beside the owner's labels.
 pub struct Pod {
     pub spec: PodSpec,
@@ -95,7 +92,8 @@ fn with_log_on_failure(containers: Vec<Container>) -> Vec<Container> {
 
 /// `replicas: None` leaves the count to an autoscaler.
 pub fn deployment(owner: &Owner<'_>, name: &str, replicas: Option<u16>, mut pod: Pod) -> Object {
-    pod.annotations.insert(SAFE_TO_EVICT.into(), "true".into());
+    pod.annotations
+        .insert(names::SAFE_TO_EVICT_ANNOTATION.into(), "true".into());
     let rolling = RollingUpdateDeployment {
         max_surge: Some(IntOrString::Int(1)),
         max_unavailable: Some(IntOrString::Int(0)),

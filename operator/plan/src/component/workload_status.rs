@@ -31,9 +31,10 @@ impl<'a> WorkloadStatus<'a> {
             let staying = pods.iter().filter(|pod| !pod::is_terminating(pod));
             staying.copied().find_map(pod::problem_of)
         };
+        let lost = || pods.iter().copied().find_map(pod::lost_node);
         Ok(Self {
             ready: u32::try_from(ready).unwrap_or(u32::MAX),
-            problem: pending_claim(seen, &pods).or_else(stuck).or_else(refused),
+            problem: pending_claim(seen, &pods).or_else(stuck).or_else(lost).or_else(refused),
             pods,
         })
     }

@@ -2,7 +2,7 @@
 //! broken, and what each is in its datastore. Comes in: the component's plan and what was seen. Must not decide which
 //! one is restarted.
 
-use super::template;
+use super::{template, volumes};
 use crate::contract::Rollout;
 use crate::names;
 use crate::object::Object;
@@ -29,6 +29,8 @@ pub struct PlannedSet<'a> {
     live: Option<&'a PodTemplateSpec>,
     /// The planned template is that of a release whose turn has not come.
     waits_for_upgrade: bool,
+    /// Why the end of a pod would be the end of the data.
+    last_copy: Option<String>,
     pub replicas: u32,
     pub pods: Vec<&'a Pod>,
 }
@@ -52,6 +54,7 @@ impl<'a> PlannedSet<'a> {
             template: &spec["template"],
             live: template::live(seen, name),
             waits_for_upgrade: shop.release.upgrade_blocker.is_some(),
+            last_copy: volumes::last_copy(name, seen),
             replicas,
             pods: (0..replicas).filter_map(of_set).collect(),
         })
@@ -113,6 +116,9 @@ impl<'a> PlannedSet<'a> {
     /// An outdated pod whose restart takes nothing away. One that may only have paused for a moment counts when all
     /// others are ready or none is, and not while another is on its way.
     pub fn broken(&self) -> Option<&'a Pod> {
+        if self.last_copy.is_some() {
+            return None;
+        }
         let ready = self.ready();
         let comes = |pod: &&Pod| pod::is_terminating(pod) || !(pod::is_ready(pod) || self.outdated(pod));
         let settled = u32::try_from(self.pods.len()) == Ok(self.replicas) && !self.pods.iter().any(comes);
@@ -124,10 +130,13 @@ impl<'a> PlannedSet<'a> {
 
     /// Why no healthy pod may be restarted now.
     pub fn restart_blocker(&self) -> Option<String> {
+        if self.last_copy.is_some() {
+            return self.last_copy.clone();
+        }
         for pod in &self.pods {
             let name = pod::name(pod);
             if pod::is_terminating(pod) {
-                return Some(format!("pod {name} is stopping"));
+                return pod::lost_node(pod).or_else(|| Some(format!("pod {name} is stopping")));
             }
             if !pod::is_ready(pod) {
                 let why = pod::problem_of(pod).unwrap_or_else(|| format!("pod {name} is starting"));

@@ -18,6 +18,8 @@ use shop_api::rule::RESERVED_LABEL_PREFIXES;
 
 /// The container that runs the test.
 const CONTAINER: &str = "preflight";
+/// Bytes in which every engine tells its version.
+const MEMORY: u64 = 256 << 20;
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
 
@@ -115,8 +117,7 @@ fn spec(set: &PlannedSet, old: Option<&Pod>, seen: &Observed) -> Value {
             "image": container["image"],
             "command": set.rollout.preflight,
             "securityContext": container["securityContext"],
-            // A quota on limits admits no pod without them.
-            "resources": {"requests": increase(old, container), "limits": container["resources"]["limits"]},
+            "resources": resources(old, container),
             "terminationMessagePolicy": "FallbackToLogsOnError",
         }],
     });
@@ -141,8 +142,9 @@ fn claim(old: &Pod, seen: &Observed) -> Option<Value> {
     stays.then(|| json!({"name": CLAIM, "persistentVolumeClaim": {"claimName": name}}))
 }
 
-/// What the new container requests beyond the old one, which makes room for the rest.
-fn increase(old: Option<&Pod>, container: &Value) -> Value {
+/// It requests what the new container does beyond the old one, which makes room for the rest. A quota on limits admits no
+/// pod without them, and has no room for a second database.
+fn resources(old: Option<&Pod>, container: &Value) -> Value {
     let is_it = |running: &&Container| container["name"] == running.name.as_str();
     let spec = old.and_then(|old| old.spec.as_ref());
     let running = spec.and_then(|spec| spec.containers.iter().find(is_it));
@@ -155,10 +157,11 @@ fn increase(old: Option<&Pod>, container: &Value) -> Value {
     let new = |name: &str| container["resources"]["requests"][name].as_str().unwrap_or("0");
     let cpu = |text: &str| quantity::millicores(text).unwrap_or_default();
     let memory = |text: &str| quantity::bytes(text).unwrap_or_default().0;
-    json!({
-        "cpu": format!("{}m", cpu(new("cpu")).saturating_sub(cpu(old("cpu")))),
-        "memory": Bytes(memory(new("memory")).saturating_sub(memory(old("memory")))).to_string(),
-    })
+    let more_cpu = cpu(new("cpu")).saturating_sub(cpu(old("cpu")));
+    let more_memory = memory(new("memory")).saturating_sub(memory(old("memory")));
+    let mut limits = container["resources"]["limits"].clone();
+    limits["memory"] = json!(Bytes(more_memory.max(MEMORY)).to_string());
+    json!({"requests": {"cpu": format!("{more_cpu}m"), "memory": Bytes(more_memory).to_string()}, "limits": limits})
 }
 
 #[cfg(test)]

@@ -7,8 +7,11 @@ use crate::component;
 use crate::health::{Health, State};
 use crate::names;
 use crate::object::ComponentId;
+use crate::observed::Observed;
+use crate::pod;
 use crate::shop::ValidatedShop;
 use crate::task::{SecretRef, Task};
+use jiff::{SignedDuration, Timestamp};
 use shop_contract::service::{self, RECOMMENDATION, RECONCILIATION};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,6 +20,16 @@ use std::time::Duration;
 pub const INTERVAL: Duration = Duration::from_secs(60);
 /// The same while a part it passes does not serve: `Ready` must soon say what customers notice.
 const NOT_SERVING_INTERVAL: Duration = Duration::from_secs(10);
+/// How long a shop may take to start. An order that fails then starts its alerting, and wakes somebody.
+const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(15);
+
+/// By the age of its pods: a shop that is resumed was created long ago.
+pub fn is_overdue(seen: &Observed, now: Timestamp) -> bool {
+    let pods = seen.pods.known().into_iter().flatten();
+    let staying = pods.filter(|pod| !pod::is_terminating(pod));
+    let mut created = staying.filter_map(|pod| pod.metadata.creation_timestamp.as_ref());
+    created.any(|created| now.duration_since(created.0) > STARTS_WITHIN)
+}
 
 pub fn plan_synthetic_order(shop: &ValidatedShop, health: &BTreeMap<ComponentId, Health>) -> Option<Task> {
     let passed: Vec<&Health> = health
@@ -25,7 +38,7 @@ pub fn plan_synthetic_order(shop: &ValidatedShop, health: &BTreeMap<ComponentId,
         .map(|(_, health)| health)
         .collect();
     let starts = passed.is_empty() || passed.iter().any(|health| health.state == State::Progressing);
-    if shop.suspend || (starts && !shop.has_sold) {
+    if shop.suspend || (starts && !shop.has_sold && !shop.is_overdue) {
         return None;
     }
     Some(Task::PlaceSyntheticOrder {
@@ -59,7 +72,7 @@ pub fn is_on_order_path(id: &ComponentId, shop: &ValidatedShop) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fixtures::shop_of;
+    use crate::fixtures::{self, shop_of};
 
     /// How long a success of the planned order is good for.
     fn planned(shop: &ValidatedShop, health: &[(&str, State)]) -> Option<Duration> {
@@ -81,10 +94,25 @@ mod tests {
         assert_eq!(with("service/reviews", State::Progressing), Some(INTERVAL));
         assert_eq!(with("service/recommendation", State::Progressing), Some(INTERVAL));
         assert_eq!(with("storage", State::Progressing), Some(INTERVAL));
-        assert_eq!(with("redis", State::Progressing), None);
+        assert_eq!(with("cache", State::Progressing), None);
         // Waiting helps neither what cannot be looked at nor what cannot start.
         assert_eq!(with("cache", State::Unknown), Some(NOT_SERVING_INTERVAL));
         assert_eq!(with("cache", State::Unavailable), Some(NOT_SERVING_INTERVAL));
+    }
+
+    #[test]
+    fn a_shop_that_does_not_get_started_is_tested_all_the_same() {
+        let after = |minutes| {
+            let (mut pod, now) = (fixtures::pod("demo", "gateway", "gateway", "a"), fixtures::inputs().now);
+            pod.metadata.creation_timestamp = Some((now - SignedDuration::from_mins(minutes)).into());
+            let seen = Observed {
+                pods: crate::Seen::Known(vec![pod]),
+                ..fixtures::empty_world()
+            };
+            let shop = crate::decide::validated(&fixtures::deployment("{}"), &fixtures::inputs(), &seen);
+            planned(&shop.expect("it is valid"), &[("service/order", State::Progressing)])
+        };
+        assert_eq!([14, 16].map(after), [None, Some(NOT_SERVING_INTERVAL)]);
     }
 
     #[test]

@@ -186,6 +186,15 @@ impl World {
         self.look();
     }
 
+    fn delete_claim(&mut self, pod: &str) {
+        let claim = json!({
+            "metadata": {"name": format!("data-{pod}"), "deletionTimestamp": "2025-11-24T16:00:00Z"},
+            "spec": {"resources": {"requests": {"storage": "1Gi"}}},
+            "status": {"phase": "Bound", "capacity": {"storage": "1Gi"}},
+        });
+        self.seen.claims = Seen::Known(vec![serde_json::from_value(claim).expect("a claim")]);
+    }
+
     /// It does not answer for a moment.
     fn pause(&mut self, name: &str) {
         let scheduled = json!({"type": "PodScheduled", "status": "True"});
@@ -515,6 +524,50 @@ fn nothing_is_restarted_while_something_is_unknown() {
     world.look();
     world.seen.pods = Seen::Unknown("the watch broke".into());
     assert!(world.plan().tasks.is_empty());
+}
+
+/// Kubernetes deletes a claim when its pod ends.
+#[test]
+fn nothing_ends_the_pod_that_has_the_last_copy() {
+    let mut world = World::settled(1);
+    world.delete_claim("demo-orders-0-0");
+    world.want("new");
+    let plan = world.run();
+    assert!(plan.waiting[0].reason.contains("was deleted"), "{:?}", plan.waiting);
+    let budget = plan.objects.iter().find(|one| one.kind() == "PodDisruptionBudget");
+    assert_eq!(
+        budget.and_then(Object::applied).expect("a budget")["spec"]["maxUnavailable"],
+        0
+    );
+    world.pause("demo-orders-0-0");
+    world.run();
+    assert!(
+        !world.log.contains(&"restart demo-orders-0-0".into()),
+        "{:?}",
+        world.log
+    );
+    world.shop.suspend = true;
+    world.run();
+    assert_eq!(world.live["demo-orders-0"]["spec"]["replicas"], 1);
+
+    let mut world = World::settled(2);
+    world.delete_claim("demo-orders-0-1");
+    world.want("new");
+    world.run();
+    assert_eq!(world.log[1], "restart demo-orders-0-1", "the primary has the data");
+}
+
+#[test]
+fn the_cluster_autoscaler_may_evict_a_member_that_has_a_successor() {
+    let mut world = World::settled(1);
+    let may = |world: &World| {
+        let template = &world.live["demo-orders-0"]["spec"]["template"];
+        template["metadata"]["annotations"][names::SAFE_TO_EVICT_ANNOTATION] == "true"
+    };
+    assert!(!may(&world));
+    world.toys[0].replicas = 2;
+    world.run();
+    assert!(may(&world) && world.log.is_empty(), "{:?}", world.log);
 }
 
 #[test]

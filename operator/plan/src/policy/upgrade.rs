@@ -14,9 +14,10 @@ use crate::pod;
 use crate::shop::{Release, ValidatedShop};
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
-use shop_api::condition::{READY, STALLED};
-use shop_api::spec::{Observability, Storage};
+use shop_api::condition::{NODE_LOST, READY, STALLED};
+use shop_api::spec::{Observability, Service, Storage};
 use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
+use std::sync::Arc;
 
 /// Daily users of an audience that does not say.
 const USERS: u64 = 100_000;
@@ -31,7 +32,9 @@ pub fn release(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Resul
     };
     let given = accepted.release.as_ref().unwrap_or(&status.version);
     let goes_on = *given == newest || is_broken(status);
-    if goes_on || !status.has_sold() || restarts_pods(&accepted.spec, &shop.spec) {
+    let has_failed = |other: &Arc<ShopDeployment>| has_failed(other, &newest);
+    let is_needed = restarts_pods(&accepted.spec, &shop.spec) && !seen.others.iter().any(has_failed);
+    if goes_on || !status.has_sold() || is_needed {
         return Ok(Release::new(newest));
     }
     Ok(match blocker(shop, &newest, inputs.now, seen) {
@@ -48,8 +51,8 @@ fn restarts_pods(before: &ShopDeploymentSpec, after: &ShopDeploymentSpec) -> boo
     without_harmless(before) != without_harmless(after)
 }
 
-/// Without the fields that restart no pod that customers need. Whoever needs a larger volume or another on-call address
-/// needs it now, and no new release.
+/// Without the fields that restart no pod that customers need. Whoever needs more pods, a larger volume or another on-call
+/// address needs it now, and no new release.
 fn without_harmless(spec: &ShopDeploymentSpec) -> ShopDeploymentSpec {
     let mut spec = ShopDeploymentSpec {
         maintenance_windows: Vec::new(),
@@ -65,6 +68,11 @@ fn without_harmless(spec: &ShopDeploymentSpec) -> ShopDeploymentSpec {
     for volume in spec.volumes_mut() {
         *volume = Storage::default();
     }
+    spec.gateway.replicas = None;
+    spec.services.retain(|_, service| {
+        (service.replicas, service.autoscaling) = (None, None);
+        *service != Service::default()
+    });
     spec
 }
 
@@ -94,13 +102,26 @@ fn is_canary(shop: &ShopDeployment, newest: &str) -> bool {
     shop.status.as_ref().is_some_and(is_it)
 }
 
+/// Whether the release may be to blame for a problem of this shop. It is not for a lost node.
+fn has_failed(shop: &ShopDeployment, newest: &str) -> bool {
+    let is_unwell = |status: &ShopDeploymentStatus| status.has_sold() && !is_well(status) && !only_lacks_node(status);
+    is_canary(shop, newest) && shop.status.as_ref().is_some_and(is_unwell)
+}
+
+fn only_lacks_node(status: &ShopDeploymentStatus) -> bool {
+    is_true(status, READY)
+        && status
+            .condition(STALLED)
+            .is_some_and(|stalled| stalled.reason == NODE_LOST)
+}
+
 /// Whether an upgrade broke it that has not ended: it needs the next release, or the one before, at once. So does a shop
 /// in which nobody can buy, whatever the reason.
 fn is_broken(status: &ShopDeploymentStatus) -> bool {
     let is_well = if status.unwell_before_upgrade {
         is_true(status, READY)
     } else {
-        is_well(status)
+        is_well(status) || only_lacks_node(status)
     };
     status.upgrading_to.is_some() && !is_well
 }
@@ -114,15 +135,14 @@ fn is_true(status: &ShopDeploymentStatus, condition: &str) -> bool {
 }
 
 /// Whether `shop` has to wait for another one. Nobody waits for one that has never sold, that only waits for a
-/// maintenance window itself, or that had a problem before its upgrade, which may never end.
+/// maintenance window or a lost node, or that had a problem before its upgrade, which may never end.
 fn is_ahead(other: &ShopDeployment, shop: &ShopDeployment, newest: &str, now: Timestamp) -> bool {
     let Some(status) = other.status.as_ref().filter(|status| status.has_sold()) else {
         return false;
     };
     let is_open = maintenance::next_opening(&other.spec.maintenance_windows, now).is_none();
     if is_canary(other, newest) {
-        // The release may be to blame.
-        return is_open || !is_well(status);
+        return has_failed(other, newest) || (is_open && !only_lacks_node(status));
     }
     let given = status.upgrading_to.as_ref().unwrap_or(&status.version);
     is_open && given != newest && place(other) < place(shop)
@@ -133,7 +153,12 @@ fn describe(shop: &ShopDeployment, newest: &str) -> String {
     let name = shop.metadata.name.as_deref().unwrap_or_default();
     let namespace = shop.metadata.namespace.as_deref().unwrap_or_default();
     let status = shop.status.clone().unwrap_or_default();
-    let state = if !is_well(&status) {
+    let state = if has_failed(shop, newest) {
+        format!(
+            "has a problem: kubectl describe shop {name} -n {namespace} tells which. Edits that restart pods wait as well, \
+             until it is mended or helm rollback"
+        )
+    } else if !is_well(&status) {
         format!("has a problem: kubectl describe shop {name} -n {namespace} tells which")
     } else if is_canary(shop, newest) {
         "is under way".to_owned()
@@ -171,7 +196,10 @@ fn is_tested(workload: &Object, at: Timestamp, seen: &Observed) -> bool {
     let was_ready = |pod: &Pod| ready_since(pod).is_some_and(|since| since < at);
     let found = pod::of_workload(seen, body);
     let pods = found.known();
-    pods.is_some_and(|pods| pods.iter().all(|pod| is_new(pod) && was_ready(pod)))
+    pods.is_some_and(|pods| {
+        pods.iter()
+            .all(|pod| pod::is_stranded(pod) || (is_new(pod) && was_ready(pod)))
+    })
 }
 
 fn ready_since(pod: &Pod) -> Option<Timestamp> {

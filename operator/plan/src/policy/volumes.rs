@@ -11,13 +11,13 @@ use crate::component::Volume;
 use crate::contract::ComponentPlan;
 use crate::health::{Health, State};
 use crate::names;
-use crate::object::{Body, ComponentId, Waiting};
+use crate::object::{Body, ComponentId, Object, Waiting, Wave};
 use crate::observed::Observed;
 use crate::pod;
 use crate::quantity;
 use crate::shop::Bytes;
 use crate::task::Task;
-use k8s_openapi::api::core::v1::PodTemplateSpec;
+use k8s_openapi::api::core::v1::{Pod, PodTemplateSpec};
 use serde_json::{Value, json};
 
 /// Percent of free space below which it is told, in steps: the status of an idle shop must not change.
@@ -51,6 +51,7 @@ pub fn plan(id: &ComponentId, part: &mut ComponentPlan, health: &mut Health, sus
             part.tasks.extend(tasks);
         }
     }
+    forbid_eviction(part, seen);
     if !suspended {
         tell(id, notices, part, health);
     }
@@ -155,6 +156,38 @@ fn deleted_claim(stateful_set: &str, seen: &Observed) -> Option<String> {
              the data, or else set the reclaim policy of its PersistentVolume to Retain"
         ))
     })
+}
+
+/// Why no pod of a StatefulSet may end: the claims of all that run were deleted, so their data would go with them.
+pub fn last_copy(stateful_set: &str, seen: &Observed) -> Option<String> {
+    let pods = pod::of_stateful_set(seen, stateful_set);
+    let is_leaving = |pod: &&Pod| Volume::of(seen, pod::name(pod)).is_some_and(|volume| volume.is_leaving);
+    let is_kept = pods.iter().any(|pod| pod::is_ready(pod) && !is_leaving(pod));
+    deleted_claim(stateful_set, seen).filter(|_| !is_kept)
+}
+
+/// Keeps drains and autoscalers away from the last copy, in place of the StatefulSet's usual budget.
+fn forbid_eviction(part: &mut ComponentPlan, seen: &Observed) {
+    let is_at_risk = |object: &&Object| object.kind() == "StatefulSet" && last_copy(object.name(), seen).is_some();
+    let budget = |object: &Object| {
+        let set = object.applied()?;
+        let budget = json!({
+            "apiVersion": "policy/v1",
+            "kind": "PodDisruptionBudget",
+            "metadata": set["metadata"],
+            "spec": {"maxUnavailable": 0, "selector": set["spec"]["selector"]},
+        });
+        Some(Object {
+            component: object.component.clone(),
+            wave: Wave::Network,
+            body: Body::Applied(budget),
+        })
+    };
+    for budget in Vec::from_iter(part.objects.iter().filter(is_at_risk).filter_map(budget)) {
+        let replaced = (budget.kind(), budget.name());
+        part.objects.retain(|object| (object.kind(), object.name()) != replaced);
+        part.objects.push(budget);
+    }
 }
 
 /// The fullest volume of a StatefulSet.

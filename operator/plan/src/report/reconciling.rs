@@ -2,11 +2,11 @@
 
 use super::conditions::Conditions;
 use super::ready::{Facts, Ready};
-use super::{Running, pod_problems};
+use super::{Running, pod_problems, serves};
 use crate::decide::Refused;
 use crate::health::State;
 use crate::pod;
-use shop_api::condition::{CHECKOUT_FAILS, RECONCILING, STALLED, VALID};
+use shop_api::condition::{CHECKOUT_FAILS, NODE_LOST, RECONCILING, STALLED, VALID};
 
 pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
     match stall(facts) {
@@ -32,10 +32,18 @@ pub fn set_refused(refused: &Refused, conditions: &mut Conditions) {
     conditions.set(RECONCILING, "False", reason, "waits for an edit");
 }
 
-/// A pod that waiting does not help. One whose node is drained or lost comes back with it.
+/// A pod that waiting does not help. One whose node is drained, or away for minutes, comes back with it.
 fn stall(facts: &Facts) -> Option<(&'static str, String)> {
-    let problems = pod_problems(facts.seen, |pod| !pod::waits_for_node(pod));
-    (!problems.is_empty()).then(|| ("PodCannotStart", problems.join("; ")))
+    let problems = pod_problems(facts.seen, |pod| {
+        !pod::waits_for_node(pod) && pod::lost_node(pod).is_none()
+    });
+    if !problems.is_empty() {
+        return Some(("PodCannotStart", problems.join("; ")));
+    }
+    let pods = facts.seen.pods.known().into_iter().flatten();
+    let mut lost = Vec::from_iter(pods.filter(|pod| serves(&pod.metadata)).filter_map(pod::lost_node));
+    lost.sort();
+    (!lost.is_empty()).then(|| (NODE_LOST, lost.join("; ")))
 }
 
 fn pending(facts: &Facts, ready: &Ready, conditions: &Conditions) -> Option<(&'static str, String)> {
@@ -47,7 +55,13 @@ fn pending(facts: &Facts, ready: &Ready, conditions: &Conditions) -> Option<(&'s
     } = facts.running;
     if shop.suspend {
         let left: u32 = plan.health.values().map(|health| health.ready).sum();
-        return (left > 0).then(|| ("Suspending", format!("{left} pods still run")));
+        let why = plan.waiting.first().map(|waiting| format!(": {}", waiting.reason));
+        return (left > 0).then(|| {
+            (
+                "Suspending",
+                format!("{left} pods still run{}", why.unwrap_or_default()),
+            )
+        });
     }
     if let Some(trouble) = trouble {
         return Some(("Retrying", trouble.into()));

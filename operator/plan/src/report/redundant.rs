@@ -3,7 +3,7 @@
 use super::Running;
 use super::conditions::Conditions;
 use super::ready::Facts;
-use crate::component::Database;
+use crate::component::{Database, ENGINES};
 use crate::health::State;
 use crate::observed::Observed;
 use crate::pod;
@@ -52,7 +52,10 @@ pub fn set(facts: &Facts, conditions: &mut Conditions) {
     }
     let single = single_instances(shop);
     if single.is_empty() {
-        return conditions.set(REDUNDANT, "True", "NoSingleInstance", "");
+        return match ENGINES.iter().find_map(|engine| engine.exposure(shop, facts.seen)) {
+            Some(message) => conditions.set(REDUNDANT, "False", "NoSpareMember", &message),
+            None => conditions.set(REDUNDANT, "True", "NoSingleInstance", ""),
+        };
     }
     let mut message = format!("orders need what has a single instance: {}", single.join(", "));
     if databases.iter().any(|database| database.replicas == 0) {

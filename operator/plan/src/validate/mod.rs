@@ -69,6 +69,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
             .and_then(|status| status.shard_map_generation)
             .unwrap_or_default(),
         has_sold,
+        is_overdue: false,
         release: Release::new(inputs.release()),
         // Customers of a shop that has sold nothing yet lose nothing.
         next_window: has_sold

@@ -3,9 +3,9 @@
 //! right is enough: every test on the demo shop ends with that, and with an order.
 
 use anyhow::ensure;
-use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::api::core::v1::{LimitRange, Pod};
 use kube::ResourceExt;
-use kube::api::{Api, DeleteParams};
+use kube::api::{Api, DeleteParams, Patch, PatchParams};
 use serde_json::{Value, json};
 use shop_api::condition::VALID;
 use shop_e2e::fixture::minutes;
@@ -43,9 +43,18 @@ async fn databases_that_cannot_start() {
                 .await;
             is_explained(&demo, NO_ROOM).await;
             keeps_taking_orders(&customer).await;
+            // It refuses a preflight pod that requests nothing.
+            let ranges: Api<LimitRange> = demo.cluster.api(demo.namespace());
+            let least = json!({"type": "Container", "min": {"cpu": "1m", "memory": "1Mi"}});
+            let range = json!({"metadata": {"name": "least"}, "spec": {"limits": [least]}});
+            let range: LimitRange = serde_json::from_value(range).expect("a LimitRange");
+            let (as_test, range) = (PatchParams::apply("promise"), Patch::Apply(&range));
+            ranges.patch("least", &as_test, &range).await.expect("it is created");
             demo.edit(json!({"postgres": {"orders": requesting(None), "image": NOWHERE}}))
                 .await;
             is_explained(&demo, NOWHERE).await;
+            let deleted = ranges.delete("least", &DeleteParams::default()).await;
+            deleted.expect("it is deleted");
             keeps_taking_orders(&customer).await;
             come_back(&demo, DATABASES).await;
             let order = eventually(SOON, "an order is taken again", || customer.buy()).await;

@@ -19,15 +19,19 @@ struct WireMember {
     state: String,
     /// A number, or the word "unknown".
     lag: Option<Value>,
+    /// By parameter.
+    #[serde(default)]
+    pending_restart_reason: Map<String, Value>,
 }
 
 pub(super) fn cluster(body: &Value) -> Result<View, serde_json::Error> {
     let WireCluster { members, pause } = WireCluster::deserialize(body)?;
-    let member = |WireMember { name, role, state, lag }| Member {
-        name,
-        role,
-        state,
-        lag_bytes: lag.as_ref().and_then(Value::as_u64),
+    let member = |member: WireMember| Member {
+        name: member.name,
+        role: member.role,
+        state: member.state,
+        lag_bytes: member.lag.as_ref().and_then(Value::as_u64),
+        pending_restart: pending_restart(member.pending_restart_reason),
     };
     Ok(View {
         members: members.into_iter().map(member).collect(),
@@ -35,6 +39,25 @@ pub(super) fn cluster(body: &Value) -> Result<View, serde_json::Error> {
         read_only: false,
         free_space: None,
     })
+}
+
+/// A standby cannot start with less of these than its primary has, and a promoted one keeps what it has.
+const INHERITED: [&str; 5] = [
+    "max_connections",
+    "max_locks_per_transaction",
+    "max_prepared_transactions",
+    "max_wal_senders",
+    "max_worker_processes",
+];
+
+/// Without those that no rolling restart would lower. More than was asked for does no harm.
+fn pending_restart(reasons: Map<String, Value>) -> Vec<String> {
+    let is_lowered = |change: &Value| {
+        let number = |key| change[key].as_str()?.parse::<u64>().ok();
+        number("new_value") < number("old_value")
+    };
+    let helps = |(name, change): &(String, Value)| !(INHERITED.contains(&name.as_str()) && is_lowered(change));
+    reasons.into_iter().filter(helps).map(|(name, _)| name).collect()
 }
 
 /// Of a standby, from Patroni's answer to `GET /patroni`.
@@ -92,7 +115,9 @@ mod tests {
                 {"name": "demo-orders-0-0", "role": "leader", "state": "running", "host": "198.18.111.5", "port": 5432,
                  "api_url": "http://198.18.111.5:8008/patroni", "timeline": 3},
                 {"name": "demo-orders-0-1", "role": "sync_standby", "state": "streaming", "host": "198.18.112.5",
-                 "port": 5432, "api_url": "http://198.18.112.5:8008/patroni", "timeline": 3, "lag": 16},
+                 "port": 5432, "api_url": "http://198.18.112.5:8008/patroni", "timeline": 3, "lag": 16,
+                 "pending_restart_reason": {"huge_pages": {"old_value": "try", "new_value": "on"},
+                    "max_connections": {"old_value": "400", "new_value": "100"}}},
                 {"name": "demo-orders-0-2", "role": "replica", "state": "starting", "lag": "unknown"},
             ],
             "scope": "demo-orders-0",
@@ -107,6 +132,7 @@ mod tests {
             cluster.members.iter().map(|m| m.lag_bytes).collect::<Vec<_>>(),
             [None, Some(16), None]
         );
+        assert_eq!(cluster.members[1].pending_restart, ["huge_pages"]);
         assert!(cluster.paused);
     }
 

@@ -38,7 +38,7 @@ fn was_refused(task: &Task, seen: &Observed) -> bool {
 fn services_are_moving(seen: &Observed) -> bool {
     let comes = |pod: &Pod| !pod::is_ready(pod) && pod::problem_of(pod).is_none() && !pod::is_replaced(pod);
     let mut pods = seen.pods.known().into_iter().flatten();
-    pods.any(|pod| pod::is_of_deployment(pod) && (pod::is_terminating(pod) || comes(pod)))
+    pods.any(|pod| pod::is_of_deployment(pod) && !pod::is_stranded(pod) && (pod::is_terminating(pod) || comes(pod)))
 }
 
 pub fn is_stopping(pod: &str, seen: &Observed) -> bool {

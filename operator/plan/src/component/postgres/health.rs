@@ -5,6 +5,7 @@ use super::config::ENOUGH_SPACE;
 use super::pooler::Upstream;
 use super::view::{CAUGHT_UP, FAR_BEHIND, Member, View};
 use super::{NAME, Shard, tasks};
+use crate::component::claim_of;
 use crate::component::workload_status::{WorkloadStatus, services_exist, stateless};
 use crate::health::{Health, ShardStatus, State};
 use crate::observed::{Observed, Seen};
@@ -95,6 +96,13 @@ fn with_primary(
     if let Some(problem) = &pods.problem {
         return degraded(problem.clone());
     }
+    if let Some(Member { name, .. }) = view.members.iter().find(|member| member.state == "start failed") {
+        return degraded(format!(
+            "{name} does not start: kubectl logs {name} tells why; if its data are damaged, it is cloned again after \
+             kubectl delete pvc/{} pod/{name}",
+            claim_of(name)
+        ));
+    }
     if shard.synchronous() && view.in_sync() == 0 {
         return degraded("no synchronous replica".into());
     }
@@ -104,6 +112,12 @@ fn with_primary(
         let ready = pods.ready;
         return degraded(format!(
             "{streaming} of {replicas} standbys stream, {ready} of {wanted} pods are ready"
+        ));
+    }
+    if let Some(member) = view.members.iter().find(|member| !member.pending_restart.is_empty()) {
+        let (parameters, scope) = (member.pending_restart.join(", "), shard.scope());
+        return degraded(format!(
+            "a restart is pending for {parameters}: kubectl rollout restart statefulset/{scope}"
         ));
     }
     // Without its readers' pooler the primary serves their reads as well.

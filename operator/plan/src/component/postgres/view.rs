@@ -43,6 +43,8 @@ pub struct Member {
     pub state: String,
     /// Behind the primary; none for the primary and when Patroni does not know.
     pub lag_bytes: Option<u64>,
+    /// Parameters that have changed and take effect with its next start.
+    pub pending_restart: Vec<String>,
 }
 
 /// Where the Patroni of a member answers.
@@ -177,6 +179,7 @@ impl View {
             .into(),
             state: if ordinal == primary { "running" } else { "streaming" }.into(),
             lag_bytes: Some(0),
+            pending_restart: Vec::new(),
         };
         Self {
             members: (0..instances).map(member).collect(),

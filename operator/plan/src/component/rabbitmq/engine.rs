@@ -1,6 +1,6 @@
 //! RabbitMQ as the rest of the operator sees it.
 
-use super::tasks::broker;
+use super::tasks::{broker, majority};
 use super::view::View;
 use super::{ADMIN_PASSWORD, ERLANG_COOKIE, NAME, USER, USER_PASSWORD, object_name};
 use crate::component::fragment::env::{plain, secret};
@@ -67,6 +67,15 @@ impl contract::Engine for Engine {
             running_nodes: (0..nodes).map(node).collect(),
             ..View::default()
         }))
+    }
+
+    /// A majority has to be left without any one node of Kubernetes.
+    fn exposure(&self, shop: &ValidatedShop, seen: &Observed) -> Option<String> {
+        let pods = pod::of_stateful_set(seen, &object_name(&shop.name));
+        let ready = Vec::from_iter(pods.into_iter().filter(|pod| pod::is_ready(pod)).filter_map(pod::node));
+        let others = |node: &&str| ready.iter().filter(|other| *other != node).count();
+        let node = ready.iter().find(|node| others(node) < majority(shop) as usize)?;
+        Some(format!("rabbitmq would have no majority without {node}"))
     }
 
     fn restart_order(&self) -> &'static str {

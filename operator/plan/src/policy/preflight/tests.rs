@@ -95,10 +95,9 @@ fn each_goes_where_its_pod_can_run_and_requests_only_what_is_new() {
     assert_ne!(tests[0]["metadata"]["name"], tests[1]["metadata"]["name"]);
     let (first, second) = (&tests[0]["spec"], &tests[1]["spec"]);
     let resources = |spec: &Value| spec["containers"][0]["resources"].clone();
-    let limits = json!({"memory": "2Gi"});
-    let increase = json!({"requests": {"cpu": "300m", "memory": "0"}, "limits": limits});
+    let increase = json!({"requests": {"cpu": "300m", "memory": "0"}, "limits": {"memory": "256Mi"}});
     assert_eq!(resources(first), increase);
-    let all = json!({"requests": {"cpu": "500m", "memory": "1Gi"}, "limits": limits});
+    let all = json!({"requests": {"cpu": "500m", "memory": "1Gi"}, "limits": {"memory": "1Gi"}});
     assert_eq!(resources(second), all);
     assert_eq!(first["nodeSelector"], json!({"disktype": "ssd"}));
     assert_eq!(first["topologySpreadConstraints"], json!([{"maxSkew": 1}]));

@@ -8,7 +8,6 @@ use crate::object::{Body, Wave};
 use crate::observed::SyntheticOrder;
 use serde_json::json;
 use shop_api::condition::Condition;
-use std::sync::Arc;
 
 const OLD: &str = "0.1.0+old";
 /// Open on Sundays; the tests' clock stands on a Monday.
@@ -124,6 +123,17 @@ fn a_shop_that_has_a_problem_already_comes_last() {
 }
 
 #[test]
+fn nobody_waits_for_a_shop_that_lost_a_node_during_its_upgrade() {
+    let mut first = stalled(upgrading(shop("first", "10k"), &inputs().release()));
+    status(&mut first).conditions[1].reason = NODE_LOST.into();
+    let next = shop("next", "1M");
+    assert_eq!(waits(&next, &[&first]), "");
+    // Nor is it broken, so the release after that one comes in its turn.
+    status(&mut first).upgrading_to = Some("0.1.0+between".into());
+    assert_ne!(waits_with(&first, "0.1.0+between", &first.spec, &[&next]), "");
+}
+
+#[test]
 fn a_shop_that_an_earlier_release_broke_gets_the_next_one_at_once_and_holds_nobody_up() {
     let between = "0.1.0+between";
     let (broken, first) = (
@@ -170,11 +180,16 @@ fn a_shop_outside_its_windows_waits_and_holds_nobody_up() {
 #[test]
 fn an_edit_that_restarts_pods_begins_at_once() {
     let (first, shop) = (shop("first", "10k"), shop("shop", "100k"));
-    let before = deployment("{audience: {dailyActiveUsers: 100k}, services: {user: {replicas: 3}}}").spec;
+    let before = deployment("{audience: {dailyActiveUsers: 100k}, services: {user: {env: {A: b}}}}").spec;
     assert_eq!(waits_with(&shop, OLD, &before, &[&first]), "");
+    let broken = stalled(upgrading(first.clone(), &inputs().release()));
+    let held = waits_with(&shop, OLD, &before, &[&broken]);
+    assert!(held.contains("Edits that restart pods wait"), "{held}");
+    let scaled = "{audience: {dailyActiveUsers: 100k}, services: {user: {replicas: 3}}, gateway: {replicas: 3}}";
     let larger = "{audience: {dailyActiveUsers: 100k}, postgres: {orders: {storage: {size: 50Gi}}}}";
     let watched = "{audience: {dailyActiveUsers: 100k}, observability: {alerts: {dashboardsUrl: 'http://g'}}}";
     for before in [
+        deployment(scaled).spec,
         deployment(watched).spec,
         with_windows(shop.clone(), CLOSED).spec,
         deployment(larger).spec,

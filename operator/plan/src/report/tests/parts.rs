@@ -1,7 +1,7 @@
 //! A part that does not serve makes `Degraded` true, and `Ready` false only when a synthetic order says so.
 
 use super::*;
-use crate::fixtures::{evicted, shop_of, without_image};
+use crate::fixtures::{evicted, shop_of, stranded, without_image};
 use k8s_openapi::api::core::v1::Pod;
 use serde_json::json;
 
@@ -143,6 +143,37 @@ fn a_pod_that_waits_for_its_drained_node_stalls_nothing() {
     assert_eq!(condition(&drained, "Stalled").0, "False");
 }
 
+#[test]
+fn a_member_whose_node_is_lost_waits_for_a_person() {
+    let stalled = |member: Pod| {
+        let seen = Observed {
+            pods: Seen::Known(vec![member]),
+            ..tested(2, true)
+        };
+        let shop = after(ready_shop(), &plan(State::Degraded), &seen, 60);
+        let stalled = find(&shop, "Stalled");
+        (
+            stalled.reason.clone(),
+            stalled.message.rsplit(": ").next().map(str::to_owned),
+        )
+    };
+    let member = || pod("demo", "postgres", "orders-0", "demo-orders-0-1");
+    let lost = |command: &str| ("NodeLost".to_owned(), Some(format!("kubectl delete {command}")));
+    assert_eq!(stalled(stranded(member())), lost("node node1"));
+    assert_eq!(stalled(stranded(evicted(member(), "ReplicaSet"))).0, "NotStalled");
+    let unscheduled = |why: &str| {
+        let condition = json!({"type": "PodScheduled", "status": "False", "message": why});
+        Pod {
+            status: serde_json::from_value(json!({"conditions": [condition]})).expect("a pod's status"),
+            ..member()
+        }
+    };
+    let elsewhere = "2 node(s) didn't match PersistentVolume's node affinity";
+    assert_eq!(stalled(unscheduled(elsewhere)), lost("pvc data-demo-orders-0-1"));
+    let full = unscheduled(&format!("1 Insufficient memory, {elsewhere}"));
+    assert_eq!(stalled(full).0, "PodCannotStart");
+}
+
 /// Nor is there a pod that could tell.
 #[test]
 fn pods_that_are_refused_stall_an_update() {
@@ -198,6 +229,26 @@ fn redundant_wants_a_second_instance_on_another_node() {
     let message = &find(&shared, "Redundant").message;
     assert!(message.contains("orders shard 0 on node2"), "{message}");
     assert_eq!(ready.status.expect("it was reported").shards, "2/2");
+}
+
+#[test]
+fn redundant_wants_a_majority_of_brokers_without_any_one_node() {
+    let with = |nodes: &[&str]| {
+        let broker = |(ordinal, node): (usize, &&str)| {
+            let mut pod = pod("demo", "rabbitmq", "rabbitmq", &format!("demo-rabbitmq-{ordinal}"));
+            pod.spec.get_or_insert_default().node_name = Some((*node).into());
+            pod
+        };
+        let seen = Observed {
+            pods: Seen::Known(nodes.iter().enumerate().map(broker).collect()),
+            ..tested(1, true)
+        };
+        let shop = after(ready_shop(), &plan(State::Ready), &seen, 60);
+        find(&shop, "Redundant").message.clone()
+    };
+    assert_eq!(with(&["a", "b", "c"]), "");
+    assert_eq!(with(&["a", "b"]), "rabbitmq would have no majority without a");
+    assert_eq!(with(&["a", "b", "b"]), "rabbitmq would have no majority without b");
 }
 
 /// The message that says which parts of a shop have a single instance.

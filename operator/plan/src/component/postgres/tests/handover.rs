@@ -4,7 +4,7 @@ use super::super::handover::handover;
 use super::{View, set_view};
 use crate::component::DatastoreTask;
 use crate::component::postgres::Task;
-use crate::fixtures::{datastores, empty_world, pod, without_image};
+use crate::fixtures::{datastores, empty_world, pod, stranded, without_image};
 use crate::observed::{Observed, Seen, TaskOutcome};
 use k8s_openapi::api::core::v1::Pod;
 use serde_json::json;
@@ -69,6 +69,8 @@ fn nobody_hands_over_while_services_move() {
     set(&mut seen, &service);
     assert_eq!(to("demo-orders-0", &seen), None);
     // That may take for ever.
+    set(&mut seen, &stranded(service.clone()));
+    assert_ne!(to("demo-orders-0", &seen), None);
     set(&mut seen, &without_image(service));
     assert_ne!(to("demo-orders-0", &seen), None);
 }

@@ -60,6 +60,23 @@ fn a_standby_that_was_left_behind_is_cloned_again() {
 }
 
 #[test]
+fn what_only_a_person_can_do_for_a_member_is_named() {
+    let told = |change| {
+        let (shop, seen) = world(change);
+        orders().health(&shop, &seen).message
+    };
+    assert_eq!(
+        told(|view| view.members[1].pending_restart = vec!["huge_pages".into()]),
+        "orders: a restart is pending for huge_pages: kubectl rollout restart statefulset/demo-orders-0"
+    );
+    let damaged = told(|view| view.members[2].state = "start failed".into());
+    assert!(
+        damaged.ends_with("delete pvc/data-demo-orders-0-2 pod/demo-orders-0-2"),
+        "{damaged}"
+    );
+}
+
+#[test]
 fn a_drain_waits_for_a_standby_that_could_take_over() {
     let may_go = |change: fn(&mut View)| {
         let (shop, seen) = world(change);
