@@ -39,5 +39,14 @@ repair(MissedBefore) ->
                         [Name, ra:restart_server(quorum_queues, {Name, node()})])
      || Name <- Missed, lists:member(Name, MissedBefore)],
     %% Those that lead start their worker, if it is not there.
-    [ra:cast_aux_command(amqqueue:get_pid(Queue), {dlx, setup}) || Queue <- rabbit_amqqueue:list_local_leaders()],
+    Leaders = [amqqueue:get_pid(Queue) || Queue <- rabbit_amqqueue:list_local_leaders()],
+    [ra:cast_aux_command(Leader, {dlx, setup}) || Leader <- Leaders, has_begun(Leader)],
     Missed.
+
+%% Until its first election a new queue runs version 0 of the state machine. That crashes on a command it does not know,
+%% and the queue never works.
+has_begun(Replica) ->
+    case catch ra:member_overview(Replica) of
+        {ok, #{effective_machine_module := rabbit_fifo}, _} -> true;
+        _ -> false
+    end.

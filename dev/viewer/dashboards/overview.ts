@@ -1,4 +1,4 @@
-import { below, dashboard, min, of, runbook, see, stat, table, timeline } from "./kit";
+import { below, dashboard, max, min, of, runbook, see, stat, table, timeline } from "./kit";
 import {
   componentStates,
   condition,
@@ -12,8 +12,6 @@ import {
 } from "./shared";
 
 const ready = condition("Ready");
-const timeOf = (end: "min" | "max", when: string) => `${end}_over_time((time() + 0 * (${when}))[1d:1m])`;
-const changedTo = (value: number) => `(${timeOf("max", `${ready} != ${value}`)} and ${ready} == ${value})`;
 const alerts = (metric: string, matcher: string) =>
   `(${of(metric, matcher)} or ${metric}{alertname=~"ShopOperator.+",${matcher}})`;
 const began = alerts("ALERTS_FOR_STATE", 'severity!="none"');
@@ -36,18 +34,27 @@ export default dashboard(
     [
       3,
       stat("Customers can buy", {
-        about: `The condition Ready: the last synthetic order was placed, paid and confirmed in every shard. If not, the red components are the cause, and ${DESCRIBE} says why.`,
+        about: `The condition Ready: the last synthetic order was placed, paid and confirmed in every shard. If not, ${DESCRIBE} says why.`,
         query: ready,
         ...yesOrNo("red"),
         loud: true,
         click: runbook("ShopNotReady"),
-        width: 4,
+        width: 3,
       }),
       stat("Since", {
-        about:
-          "When the answer to the left last changed, to the minute. Looks back one day, or as far as there are metrics.",
-        query: `1000 * (${changedTo(0)} or ${changedTo(1)} or (${timeOf("min", ready)} and ${ready}))`,
+        about: "When the answer to the left last changed.",
+        query: `1000 * ${max(of("shop_ready_transition_timestamp_seconds"))}`,
         unit: "dateTimeFromNow",
+        width: 3,
+      }),
+      stat("Orders fail at", {
+        about:
+          "The part that the last synthetic order could not pass. If it is green below, its clients do not reach it: look at their logs.",
+        query: { "{{tier}}": `${max(of("shop_synthetic_order_failure"), "tier")} > 0` },
+        unit: "none",
+        states: { 1: ["fails", "red"] },
+        empty: "Nowhere",
+        click: runbook("ShopNotReady"),
         width: 3,
       }),
       stat("Redundant", {
@@ -57,8 +64,8 @@ export default dashboard(
         click: runbook("ShopNotRedundant"),
         width: 3,
       }),
-      { ...unpaid, width: 4 },
-      { ...budget("Checkout budget", "checkouts", "ShopCheckoutErrorBudgetBurn"), width: 4 },
+      { ...unpaid, width: 3 },
+      { ...budget("Checkout budget", "checkouts", "ShopCheckoutErrorBudgetBurn"), width: 3 },
       budget("Read budget", "reads", "ShopReadErrorBudgetBurn"),
       revenue,
     ],

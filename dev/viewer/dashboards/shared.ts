@@ -56,7 +56,12 @@ export function componentStates(legend: string, ...matchers: string[]) {
   return { query: { [legend]: max(ranked.join(" or "), "component, part") }, states: STATES };
 }
 
-const checkouts = (digit: number) => partOf(perMinute(requests(CHECKOUT, status(digit))), rate(requests(CHECKOUT)));
+/** At the gateway, which also counts while no pod of `order` runs. */
+function checkouts(digit: number) {
+  const journey = 'envoy_virtual_cluster="checkout"';
+  const answers = of("envoy_vhost_vcluster_upstream_rq_xx", journey, `envoy_response_code_class="${digit}"`);
+  return partOf(perMinute(answers), rate(of("envoy_vhost_vcluster_upstream_rq_total", journey)));
+}
 
 export const orders = graph("Orders", {
   about:

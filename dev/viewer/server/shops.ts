@@ -33,8 +33,11 @@ export async function whyNoStores(cluster: Cluster, { namespace, shop }: Shop) {
   );
   if (status === 404) return `There is no shop ${shop} in the namespace ${namespace}. See: kubectl get shops -A`;
   if (status !== 200) return `The cluster's API server does not tell about the shop: ${status} ${body.trim()}`;
-  const mode = JSON.parse(body).spec.observability?.mode ?? "none";
-  if (mode === "embedded") return undefined;
+  const found = JSON.parse(body);
+  const mode = found.spec.observability?.mode ?? "none";
+  // While an edit is refused, the shop runs as before.
+  const components: { name: string }[] = found.status?.components ?? [];
+  if (mode === "embedded" || components.some(({ name }) => name === "observability/metrics")) return undefined;
   return `The shop ${namespace}/${shop} has no stores of its own: spec.observability.mode is ${mode}. Set it to embedded, or open the dashboards in your Grafana.`;
 }
 

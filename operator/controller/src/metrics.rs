@@ -16,6 +16,8 @@ pub struct Metrics {
     pub leader: IntGauge,
     pub resident: IntGauge,
     conditions: GaugeVec,
+    ready_since: GaugeVec,
+    failing_tier: GaugeVec,
     component_states: GaugeVec,
     pub primary_changes: CounterVec,
     pub drift: CounterVec,
@@ -64,6 +66,16 @@ impl Metrics {
                 "shop_condition",
                 "1 when the shop's condition is True, 0 when it is False; absent while it is Unknown.",
                 &["namespace", "shop", "condition"],
+            )?,
+            ready_since: gauges(
+                "shop_ready_transition_timestamp_seconds",
+                "When the condition Ready last changed its status.",
+                &["namespace", "shop"],
+            )?,
+            failing_tier: gauges(
+                "shop_synthetic_order_failure",
+                "1 for the tier at which the last synthetic order failed; 0 and no tier when it passed.",
+                &["namespace", "shop", "tier"],
             )?,
             component_states: gauges(
                 "shop_component_state",
@@ -152,6 +164,12 @@ impl Metrics {
                 .get("condition")
                 .is_none_or(|condition| known(condition).is_none())
         });
+        let ready = status.condition(shop_api::condition::READY);
+        if let Some(since) = ready.and_then(|ready| ready.last_transition_time.parse::<jiff::Timestamp>().ok()) {
+            self.ready_since
+                .with_label_values(&[namespace, shop])
+                .set(since.as_second() as f64);
+        }
         let states: BTreeSet<_> = status.components.iter().map(state_labels).collect();
         for (component, part, state) in &states {
             let labels = [namespace, shop, component, part, state];
@@ -160,6 +178,16 @@ impl Metrics {
         remove(&self.component_states, namespace, shop, |labels| {
             let label = |name| labels.get(name).copied().unwrap_or_default();
             !states.contains(&(label("component"), label("part"), label("state").to_owned()))
+        });
+    }
+
+    /// Where the last synthetic order failed; `None`: it passed.
+    pub fn failing_tier(&self, namespace: &str, shop: &str, tier: Option<&str>) {
+        let label = tier.unwrap_or_default();
+        let gauge = self.failing_tier.with_label_values(&[namespace, shop, label]);
+        gauge.set(f64::from(tier.is_some()));
+        remove(&self.failing_tier, namespace, shop, |labels| {
+            labels.get("tier") != Some(&label)
         });
     }
 
@@ -180,6 +208,8 @@ impl Metrics {
     pub fn forget(&self, namespace: &str, shop: &str) {
         let gauges = [
             &self.conditions,
+            &self.ready_since,
+            &self.failing_tier,
             &self.component_states,
             &self.shop_managed_elsewhere,
             &self.synthetic_order_seconds,

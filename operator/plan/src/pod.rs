@@ -148,9 +148,10 @@ pub fn lost_node(pod: &Pod) -> Option<String> {
     let says = |words: &[&str]| words.iter().any(|words| why.contains(words));
     (says(&VOLUME_ELSEWHERE) && !says(&AWAY) && !says(&NO_ROOM) && ordinal(name).is_some()).then(|| {
         let claim = crate::component::claim_of(name);
+        let namespace = pod.metadata.namespace.as_deref().unwrap_or("default");
         format!(
             "pod {name} cannot be scheduled where its volume is; if that node is gone for good and another member has \
-             the data: kubectl delete pvc {claim}"
+             the data: kubectl delete pvc {claim} -n {namespace}"
         )
     })
 }

@@ -72,8 +72,10 @@ pub fn choose(shops: &[DynamicObject], wanted: Option<&str>, namespace: &str) ->
     };
     let name = shop.name_any();
     let mode = shop.data["spec"]["observability"]["mode"].as_str().unwrap_or("none");
+    // While an edit is refused, the shop runs as before.
+    let mut components = shop.data["status"]["components"].as_array().into_iter().flatten();
     ensure!(
-        mode == "embedded",
+        mode == "embedded" || components.any(|component| component["name"] == "observability/logs"),
         "shop {name} stores no logs and traces, because spec.observability.mode is {mode}: set it to embedded, or use \
          kubectl logs and your own trace store"
     );

@@ -27,6 +27,7 @@ struct Channel {
 }
 
 pub async fn watch(context: Arc<Context>, base: String) {
+    let (namespace, shop) = (&context.config.namespace, &context.config.shop);
     let (mut channels, mut secrets) = (Channels::default(), Vec::new());
     loop {
         let files = context.config.required_files.iter();
@@ -41,9 +42,8 @@ pub async fn watch(context: Arc<Context>, base: String) {
             let problem = (!failing.is_empty()).then(|| {
                 format!(
                     "Alertmanager cannot deliver notifications by {failing}: check spec.observability.alerts and its \
-                     Secrets (`shop-operator logs part:alertmanager` tells why), then send a test alert: kubectl exec \
-                     {}-alertmanager-0 -- amtool alert add alertname=Test severity=critical",
-                    context.config.shop
+                     Secrets (the log of pod {shop}-alertmanager-0 tells why), then send a test alert: kubectl exec -n \
+                     {namespace} {shop}-alertmanager-0 -- amtool alert add alertname=Test severity=critical"
                 )
             });
             context.board.report("notifications", GRACE, problem);

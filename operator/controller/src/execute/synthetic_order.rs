@@ -57,6 +57,8 @@ pub async fn place(
         &context.metrics.synthetic_orders,
         &context.metrics.synthetic_order_seconds,
     );
+    let tier = result.as_ref().err().map(|failure| failure.tier.as_str());
+    context.metrics.failing_tier(namespace, name, tier);
     // Both from the beginning, so that the first failure is seen as one.
     for (outcome, ended_so) in [("succeeded", result.is_ok()), ("failed", result.is_err())] {
         orders

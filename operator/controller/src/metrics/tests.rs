@@ -29,6 +29,16 @@ fn a_member_that_is_gone_or_silent_has_no_lag() {
 }
 
 #[test]
+fn only_the_tier_that_failed_last_is_named() {
+    let (metrics, name) = (Metrics::new().expect("names differ"), "shop_synthetic_order_failure");
+    metrics.failing_tier("a", "demo", Some("gateway"));
+    metrics.failing_tier("a", "demo", Some("service/order"));
+    assert_eq!(labels(&metrics, name), ["namespace=a,shop=demo,tier=service/order"]);
+    metrics.failing_tier("a", "demo", None);
+    assert_eq!(labels(&metrics, name), ["namespace=a,shop=demo,tier="]);
+}
+
+#[test]
 fn a_shop_that_is_gone_has_no_figures() {
     let metrics = Metrics::new().expect("names differ");
     for shop in ["demo", "other"] {

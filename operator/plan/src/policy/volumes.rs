@@ -153,7 +153,7 @@ fn deleted_claim(stateful_set: &str, seen: &Observed) -> Option<String> {
         let Volume { claim, .. } = Volume::of(seen, pod).filter(|volume| volume.is_leaving)?;
         Some(format!(
             "volume {claim} was deleted and is lost when pod {pod} ends: delete that pod while another member has \
-             the data, or else set the reclaim policy of its PersistentVolume to Retain"
+             the data, or else see runbooks/ShopDegraded.md first"
         ))
     })
 }

@@ -57,19 +57,22 @@ impl Script {
         self.rehearsal.alert
     }
 
+    /// The audit comes before the undoing, which may take away what the runbook has set up.
     pub(super) fn rehearse(&self, round: &Round<'_>) -> Result<Passed> {
-        if !self.rehearsal.under_load {
-            return self.chain(round);
-        }
-        let mut passed = None;
-        under_load(round, LOAD, |_| {
-            passed = Some(self.chain(round)?);
+        let mut mitigated = None;
+        let mut chain = |_| {
+            mitigated = Some(self.chain(round)?);
             Ok(vec![self.runbook.fault.clone()])
-        })?;
-        passed.context("no customers came")
+        };
+        match self.rehearsal.under_load {
+            true => under_load(round, LOAD, chain).map(drop)?,
+            false => chain(Instant::now()).map(drop)?,
+        }
+        let (passed, fault) = mitigated.context("no customers came")?;
+        fault.undo().map(|()| passed)
     }
 
-    fn chain(&self, round: &Round<'_>) -> Result<Passed> {
+    fn chain(&self, round: &Round<'_>) -> Result<(Passed, Injected)> {
         let about = Labels::from_iter(self.rehearsal.about.map(|(label, value)| (label.into(), value.into())));
         let start = |stores| Evaluator::start(round.place, stores, &self.rules, &round.log);
         let mut evaluator = start(Stores::find(&round.kube)?)?;
@@ -99,8 +102,7 @@ impl Script {
         round.wait_until_settled()?;
         until(round, "the alert resolves", || evaluator.is_silent(&about))?;
         let resolved = begun.elapsed();
-        fault.undo()?;
-        Ok(Passed { fired, resolved })
+        Ok((Passed { fired, resolved }, fault))
     }
 
     /// It may take a second look: the alert has come much sooner than it would, maybe before the logs.

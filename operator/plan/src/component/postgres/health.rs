@@ -83,6 +83,7 @@ fn with_primary(
     wanted: u32,
 ) -> (State, String) {
     let degraded = |message: String| (State::Degraded, message);
+    let namespace = &shard.shop.namespace;
     if let Some(unfinished) = unfinished(shard, seen) {
         return unfinished;
     }
@@ -98,8 +99,8 @@ fn with_primary(
     }
     if let Some(Member { name, .. }) = view.members.iter().find(|member| member.state == "start failed") {
         return degraded(format!(
-            "{name} does not start: kubectl logs {name} tells why; if its data are damaged, it is cloned again after \
-             kubectl delete pvc/{} pod/{name}",
+            "{name} does not start: its log tells why; if its data are damaged, it is cloned again after \
+             kubectl delete -n {namespace} pvc/{} pod/{name}",
             claim_of(name)
         ));
     }
@@ -117,7 +118,7 @@ fn with_primary(
     if let Some(member) = view.members.iter().find(|member| !member.pending_restart.is_empty()) {
         let (parameters, scope) = (member.pending_restart.join(", "), shard.scope());
         return degraded(format!(
-            "a restart is pending for {parameters}: kubectl rollout restart statefulset/{scope}"
+            "a restart is pending for {parameters}: kubectl rollout restart statefulset/{scope} -n {namespace}"
         ));
     }
     // Without its readers' pooler the primary serves their reads as well.

@@ -141,6 +141,8 @@ def record_primary():
 def way_out(names, files):
     """Ends up in the shop's condition."""
     them, me, record = " and ".join(names), os.environ["PATRONI_NAME"], sys.argv[1] + "-sync"
+    if names == [me]:
+        return f"its volume is empty: data are lost. To start empty: kubectl delete endpoints {record}, and create the shop again"
     if files:
         choice = f"If they are lost: kubectl annotate --overwrite endpoints {record} leader={me}"
     else:
@@ -200,7 +202,7 @@ try:
     while True:
         config, files = api(f"endpoints/{sys.argv[1]}-config"), entries()
         others = newest_elsewhere(config, files)
-        if others and waited >= OTHERS:
+        if others and (waited >= OTHERS or others == [os.environ["PATRONI_NAME"]]):
             sys.exit(way_out(others, files))
         if not others and in_order(config, waited):
             break

@@ -202,7 +202,7 @@ class Start(unittest.TestCase):
             self.assertEqual(volume.newest_elsewhere(record, pod, running)[0], [], (record, pod))
         others, told = empty.newest_elsewhere(alone, first, running)
         self.assertEqual(others, [first])
-        self.assertTrue(told.endswith("create the shop again") and len(told) <= 160, told)
+        self.assertTrue("data are lost" in told and len(told) <= 160, told)
 
     def test_a_partial_copy_is_made_again_with_and_without_a_mark(self):
         for files in PARTIAL_COPIES:

@@ -169,7 +169,10 @@ fn a_member_whose_node_is_lost_waits_for_a_person() {
         }
     };
     let elsewhere = "2 node(s) didn't match PersistentVolume's node affinity";
-    assert_eq!(stalled(unscheduled(elsewhere)), lost("pvc data-demo-orders-0-1"));
+    assert_eq!(
+        stalled(unscheduled(elsewhere)),
+        lost("pvc data-demo-orders-0-1 -n default")
+    );
     let full = unscheduled(&format!("1 Insufficient memory, {elsewhere}"));
     assert_eq!(stalled(full).0, "PodCannotStart");
 }

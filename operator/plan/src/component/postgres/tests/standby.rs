@@ -67,11 +67,11 @@ fn what_only_a_person_can_do_for_a_member_is_named() {
     };
     assert_eq!(
         told(|view| view.members[1].pending_restart = vec!["huge_pages".into()]),
-        "orders: a restart is pending for huge_pages: kubectl rollout restart statefulset/demo-orders-0"
+        "orders: a restart is pending for huge_pages: kubectl rollout restart statefulset/demo-orders-0 -n default"
     );
     let damaged = told(|view| view.members[2].state = "start failed".into());
     assert!(
-        damaged.ends_with("delete pvc/data-demo-orders-0-2 pod/demo-orders-0-2"),
+        damaged.ends_with("delete -n default pvc/data-demo-orders-0-2 pod/demo-orders-0-2"),
         "{damaged}"
     );
 }
