@@ -8,6 +8,8 @@
 
 %% Run with the Erlang machine.
 -export([start/0]).
+%% For tests.
+-export([repair/1]).
 
 -define(INTERVAL, 5000).
 -define(SUPERVISOR, rabbit_fifo_dlx_sup).

@@ -18,6 +18,7 @@ mod lost_broker_volume;
 mod lost_shard;
 mod monitoring;
 mod names_the_tier;
+mod new_queues_begin;
 mod object_storage;
 mod observability;
 mod redis_heals;
