@@ -66,10 +66,9 @@ pub const GROUPS: &[&[Rehearsal]] = &[
         loaded("ShopOutboxNotDraining").about("outbox", "outbox"),
         idle("ShopOperatorTaskFails").about("task", "grow_volume"),
     ],
-    &[
-        loaded("ShopReconciliationViolation").about("invariant", "order_settled"),
-        idle("ShopManagedElsewhere"),
-    ],
+    // It keeps the shop from settling for longer than another would wait.
+    &[loaded("ShopReconciliationViolation").about("invariant", "order_settled")],
+    &[idle("ShopManagedElsewhere")],
     &[
         idle("ShopDatabaseWithoutPrimary").about("part", "orders-1"),
         idle("ShopOperatorDown"),

@@ -73,7 +73,7 @@ fn passed_row(script: &Script, passed: &Passed, remark: &str) {
 }
 
 fn row([alert, fault, fires, resolves, by]: [&str; 5]) {
-    screen_line!(" {alert:<28} {fault:<31} {fires:>7} {resolves:>8}  {by}");
+    screen_line!(" {alert:<28} {fault:<34} {fires:>7} {resolves:>8}  {by}");
 }
 
 /// Three at once, as a check of `./shop test`.
