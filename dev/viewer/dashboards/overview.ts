@@ -6,7 +6,6 @@ import {
   journeyErrors,
   journeyLatency,
   orders,
-  revenue,
   unpaid,
   yesOrNo,
 } from "./shared";
@@ -39,7 +38,7 @@ export default dashboard(
         ...yesOrNo("red"),
         loud: true,
         click: runbook("ShopNotReady"),
-        width: 3,
+        width: 4,
       }),
       stat("Since", {
         about: "When the answer to the left last changed.",
@@ -64,10 +63,9 @@ export default dashboard(
         click: runbook("ShopNotRedundant"),
         width: 3,
       }),
-      { ...unpaid, width: 3 },
-      { ...budget("Checkout budget", "checkouts", "ShopCheckoutErrorBudgetBurn"), width: 3 },
+      { ...unpaid, width: 4 },
+      { ...budget("Checkout budget", "checkouts", "ShopCheckoutErrorBudgetBurn"), width: 4 },
       budget("Read budget", "reads", "ShopReadErrorBudgetBurn"),
-      revenue,
     ],
     [
       11,
