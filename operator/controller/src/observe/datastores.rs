@@ -5,7 +5,7 @@
 use super::{refusals, secrets};
 use crate::cache::ShopKey;
 use crate::context;
-use crate::memory::{Datastores, Shared};
+use crate::memory::{self, Datastores, Shared};
 use futures::FutureExt;
 use futures::future::join_all;
 use shop_plan::component::{self, Target, View};
@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 
 /// How long an answer counts.
 const HEALTHY_INTERVAL: Duration = Duration::from_secs(30);
-const UNHEALTHY_INTERVAL: Duration = Duration::from_secs(8);
+const UNHEALTHY_INTERVAL: Duration = Duration::from_secs(4);
 /// One datastore may take this long; a slow one never delays the others.
 const DEADLINE: Duration = Duration::from_secs(10);
 
@@ -27,9 +27,12 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
     let interval = if healthy { HEALTHY_INTERVAL } else { UNHEALTHY_INTERVAL };
     {
         let mut memory = memory.lock();
-        let due = memory.pods_changed || memory.datastores_read.is_none_or(|read| read.elapsed() >= interval);
-        if memory.reading_datastores || !due {
+        if memory.reading_datastores {
             return;
+        }
+        if let Some(rest) = still_fresh(&memory, interval) {
+            // The answers that led to this pass may have shortened the interval.
+            return context.queue.wake_in(key.clone(), rest);
         }
         memory.reading_datastores = true;
         memory.pods_changed = false;
@@ -48,7 +51,7 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
             memory.datastores = now;
             memory.datastores_read = Some(Instant::now());
             memory.reading_datastores = false;
-            changed
+            changed || memory.pods_changed
         };
         if changed {
             context.queue.wake_now(key);
@@ -57,6 +60,12 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
             context.queue.wake_in(key, interval);
         }
     });
+}
+
+/// How much longer the last answers count.
+fn still_fresh(memory: &memory::Shop, interval: Duration) -> Option<Duration> {
+    let read = memory.datastores_read.filter(|_| !memory.pods_changed)?;
+    interval.checked_sub(read.elapsed())
 }
 
 async fn ask(targets: &BTreeMap<String, Target>, memory: &Shared) -> BTreeMap<String, Seen<View>> {
