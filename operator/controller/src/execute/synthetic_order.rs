@@ -7,6 +7,7 @@ use super::synthetic_customer::{SyntheticCustomer, customer_of};
 use crate::cache::ShopKey;
 use crate::context::Context;
 use crate::memory::Shared;
+use futures::{StreamExt, TryStreamExt, stream};
 use shop_client::payment_token::PAYS;
 use shop_client::{Client, Error, StatusCode};
 use shop_contract::api::{OrderStatus, RegisterUser};
@@ -21,6 +22,8 @@ use uuid::Uuid;
 const SECOND_LOOK: Duration = Duration::from_secs(1);
 /// From placing an order to its being paid and confirmed.
 const CONFIRMED_WITHIN: Duration = Duration::from_secs(20);
+/// Shards that are tested side by side: 256 have to fit into the time of one task.
+const AT_ONCE: usize = 8;
 
 /// What the task says.
 pub struct Wanted<'a> {
@@ -81,32 +84,35 @@ pub async fn place(
     result.map_err(|failure| format!("{}: {}", failure.tier, failure.message))
 }
 
-/// One shard after the other; the first failure ends it.
+/// The first failure, by the order of the shards, ends it.
 async fn order_in_each(shop: &Client, map: &ShardMap, wanted: &Wanted<'_>) -> Result<String, Failure> {
-    let mut last = String::new();
-    for shard in wanted.shards {
-        let in_shard = |message: String| Failure {
-            tier: format!("postgres/orders/{shard}"),
-            message,
-        };
-        let customer = customer_of(map, *shard, &wanted.key);
-        let customer = customer.ok_or_else(|| in_shard("the shard map gives it no bucket".to_owned()))?;
-        let shop = log_in(shop, &customer).await?;
-        let started = Instant::now();
-        let order = shop.buy(SYNTHETIC_PRODUCT, PAYS).await?;
-        if order.shard != *shard {
-            let message = format!("order {} lies in shard {}, expected {shard}", order.id, order.shard);
-            return Err(in_shard(message));
-        }
-        let placed = started.elapsed().as_millis();
-        confirmed(&shop, order.id).await?;
-        let confirmed = started.elapsed().as_millis();
-        last = format!(
-            "order {} in shard {shard}: placed in {placed} ms, confirmed after {confirmed} ms",
-            order.id
-        );
+    let order = |shard: u16| order_in(shop, map, &wanted.key, shard);
+    let orders: Vec<_> = wanted.shards.iter().copied().map(order).collect();
+    let told: Vec<String> = stream::iter(orders).buffered(AT_ONCE).try_collect().await?;
+    Ok(told.last().cloned().unwrap_or_default())
+}
+
+async fn order_in(shop: &Client, map: &ShardMap, key: &str, shard: u16) -> Result<String, Failure> {
+    let in_shard = |message: String| Failure {
+        tier: format!("postgres/orders/{shard}"),
+        message,
+    };
+    let customer = customer_of(map, shard, key);
+    let customer = customer.ok_or_else(|| in_shard("the shard map gives it no bucket".to_owned()))?;
+    let shop = log_in(shop, &customer).await?;
+    let started = Instant::now();
+    let order = shop.buy(SYNTHETIC_PRODUCT, PAYS).await?;
+    if order.shard != shard {
+        let message = format!("order {} lies in shard {}, expected {shard}", order.id, order.shard);
+        return Err(in_shard(message));
     }
-    Ok(last)
+    let placed = started.elapsed().as_millis();
+    confirmed(&shop, order.id).await?;
+    let confirmed = started.elapsed().as_millis();
+    Ok(format!(
+        "order {} in shard {shard}: placed in {placed} ms, confirmed after {confirmed} ms",
+        order.id
+    ))
 }
 
 /// Registers the customer when nobody can log in; one that is registered already is no mistake.
