@@ -23,11 +23,19 @@ poolers() {
   done < <(timeout 1 getent ahosts "$POOLERS")
 }
 
+# Patroni tells of a promotion before Postgres accepts writes.
+until_writable() {
+  until [ ! -e $DATA/standby.signal ] && [[ $(pg_controldata $DATA) == *'in production'* ]]; do
+    sleep 0.02
+  done
+}
+
 # Sends a command to a pooler within so many seconds: SECONDS COMMAND ADDRESS
-# Fails when it cannot be reached; a pooler that was not paused is no failure.
+# Fails when it cannot be reached; a pooler that was not paused is no failure. Logs in while Postgres gets ready.
 tell() {
-  PGPASSWORD=$POOLER_PASSWORD PGCONNECT_TIMEOUT=2 timeout "$1" \
-    psql --no-psqlrc --host "$3" --port "$POOLER_PORT" --username "$POOLER_USER" --command "$2" pgbouncer
+  { [ "$2" != RESUME ] || until_writable; echo "$2;"; } |
+    PGPASSWORD=$POOLER_PASSWORD PGCONNECT_TIMEOUT=2 timeout "$1" \
+      psql --no-psqlrc --host "$3" --port "$POOLER_PORT" --username "$POOLER_USER" pgbouncer
   [ $? -le 1 ]
 }
 
@@ -76,14 +84,10 @@ case "$*" in
     ;;
   *' primary '* | *' promoted '*)
     rm -f $UNFINISHED
-    # Patroni calls this before Postgres accepts writes.
-    until pg_controldata $DATA | grep -q 'state: *in production'; do
-      sleep 0.03
-    done
     # Neither delays the customers, nor waits for a pooler that cannot be reached.
-    { sleep 1; python3 "${0%/*}/start.py" "$3"; } &
+    { sleep 1; until_writable; python3 "${0%/*}/start.py" "$3"; } &
     # Until its node has the Service's new address, a pooler may connect to a former primary that runs as a standby.
-    { sleep 3; tell_all RECONNECT; } &
+    { sleep 1; until_writable; sleep 3; tell_all RECONNECT; } &
     tell_all RESUME
     wait
     ;;

@@ -20,9 +20,10 @@ echo "Database cluster state:               $state"
 # Writes down whom it told what. The second pooler cannot be reached at first.
 PSQL = """#!/bin/sh
 while [ $# -gt 1 ]; do
-  case $1 in --host) host=$2 ;; --command) command=$2 ;; esac
+  case $1 in --host) host=$2 ;; esac
   shift
 done
+IFS=';' read -r command _
 [ "$command $host" != 'RESUME 10.0.0.2' ] || [ -e "$0.up" ] || { touch "$0.up"; exit 2; }
 [ "$command" != RESUME ] || [ -e "${0%psql}ready" ] || command="too early: $command"
 echo "$command $host" >> "$0.log"
