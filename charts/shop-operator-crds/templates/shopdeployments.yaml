@@ -525,9 +525,7 @@ spec:
                   serviceAnnotations:
                     additionalProperties:
                       type: string
-                    description: |-
-                      Annotations of the gateway's Service, at most 32, such as `networking.gke.io/load-balancer-type: Internal`. A
-                      change restarts nothing.
+                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
@@ -536,7 +534,9 @@ spec:
                   serviceLabels:
                     additionalProperties:
                       type: string
-                    description: Labels of the gateway's Service, at most 32. A change restarts nothing.
+                    description: >-
+                      Labels of its Kubernetes Services, at most 32. A section's are added to the
+                      shop's, and win. A change restarts nothing.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
@@ -1331,6 +1331,31 @@ spec:
                     maxLength: 512
                     pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                     type: string
+                  serviceAnnotations:
+                    additionalProperties:
+                      type: string
+                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: annotations starting with shop-operator.io/ are set by the operator
+                      rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                  serviceLabels:
+                    additionalProperties:
+                      type: string
+                    description: >-
+                      Labels of its Kubernetes Services, at most 32. A section's are added to the
+                      shop's, and win. A change restarts nothing.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: >-
+                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                      rule: >-
+                        self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                        !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                        'role']))
                   traces:
                     default: {}
                     description: Which requests are traced, and where else traces go.
@@ -1688,7 +1713,7 @@ spec:
                         default: {}
                         description: |-
                           Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-                          values Postgres does not take and, without `postgres.image`, names it does not know. One that is taken out goes
+                          names and values Postgres does not take, and buffers that do not fit into its memory. One that is taken out goes
                           back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
                           the condition `Degraded` names any other that needs a restart.
                         maxProperties: 64
@@ -1819,7 +1844,7 @@ spec:
                         default: {}
                         description: |-
                           Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-                          values Postgres does not take and, without `postgres.image`, names it does not know. One that is taken out goes
+                          names and values Postgres does not take, and buffers that do not fit into its memory. One that is taken out goes
                           back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
                           the condition `Degraded` names any other that needs a restart.
                         maxProperties: 64
@@ -1956,7 +1981,7 @@ spec:
                         default: {}
                         description: |-
                           Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-                          values Postgres does not take and, without `postgres.image`, names it does not know. One that is taken out goes
+                          names and values Postgres does not take, and buffers that do not fit into its memory. One that is taken out goes
                           back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
                           the condition `Degraded` names any other that needs a restart.
                         maxProperties: 64
@@ -2330,6 +2355,31 @@ spec:
                         maxItems: 32
                         type: array
                     type: object
+                  serviceAnnotations:
+                    additionalProperties:
+                      type: string
+                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: annotations starting with shop-operator.io/ are set by the operator
+                      rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                  serviceLabels:
+                    additionalProperties:
+                      type: string
+                    description: >-
+                      Labels of its Kubernetes Services, at most 32. A section's are added to the
+                      shop's, and win. A change restarts nothing.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: >-
+                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                      rule: >-
+                        self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                        !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                        'role']))
                 type: object
               rabbitmq:
                 default:
@@ -2661,6 +2711,31 @@ spec:
                             x-kubernetes-int-or-string: true
                         type: object
                     type: object
+                  serviceAnnotations:
+                    additionalProperties:
+                      type: string
+                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: annotations starting with shop-operator.io/ are set by the operator
+                      rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                  serviceLabels:
+                    additionalProperties:
+                      type: string
+                    description: >-
+                      Labels of its Kubernetes Services, at most 32. A section's are added to the
+                      shop's, and win. A change restarts nothing.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: >-
+                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                      rule: >-
+                        self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                        !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                        'role']))
                   storage:
                     default: {}
                     description: The volume of each node.
@@ -3030,6 +3105,31 @@ spec:
                             x-kubernetes-int-or-string: true
                         type: object
                     type: object
+                  serviceAnnotations:
+                    additionalProperties:
+                      type: string
+                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: annotations starting with shop-operator.io/ are set by the operator
+                      rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                  serviceLabels:
+                    additionalProperties:
+                      type: string
+                    description: >-
+                      Labels of its Kubernetes Services, at most 32. A section's are added to the
+                      shop's, and win. A change restarts nothing.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: >-
+                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                      rule: >-
+                        self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                        !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                        'role']))
                   shards:
                     description: "Primaries: 1 for a single server, 3 to 100 for a cluster; sized by the audience. Cannot be changed after creation."
                     maximum: 65535.0
@@ -3071,6 +3171,31 @@ spec:
                 - fieldPath: .shards
                   message: "cannot be changed after creation: moving slots between primaries is not offered yet; create a new shop"
                   rule: "!has(oldSelf.shards) || !has(self.shards) || self.shards == oldSelf.shards"
+              serviceAnnotations:
+                additionalProperties:
+                  type: string
+                description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                maxProperties: 32
+                type: object
+                x-kubernetes-validations:
+                - message: annotations starting with shop-operator.io/ are set by the operator
+                  rule: self.all(key, !key.startsWith('shop-operator.io/'))
+              serviceLabels:
+                additionalProperties:
+                  type: string
+                description: >-
+                  Labels of its Kubernetes Services, at most 32. A section's are added to the
+                  shop's, and win. A change restarts nothing.
+                maxProperties: 32
+                type: object
+                x-kubernetes-validations:
+                - message: >-
+                    names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                    shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                  rule: >-
+                    self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                    !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                    'role']))
               services:
                 additionalProperties:
                   description: A service; any change replaces its pods gradually, new ones first.
@@ -3459,6 +3584,31 @@ spec:
                       x-kubernetes-validations:
                       - message: "must not lie below /internal: the gateway lets no such path in"
                         rule: self != '/internal' && !self.startsWith('/internal/')
+                    serviceAnnotations:
+                      additionalProperties:
+                        type: string
+                      description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                      maxProperties: 32
+                      type: object
+                      x-kubernetes-validations:
+                      - message: annotations starting with shop-operator.io/ are set by the operator
+                        rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                    serviceLabels:
+                      additionalProperties:
+                        type: string
+                      description: >-
+                        Labels of its Kubernetes Services, at most 32. A section's are added to the
+                        shop's, and win. A change restarts nothing.
+                      maxProperties: 32
+                      type: object
+                      x-kubernetes-validations:
+                      - message: >-
+                          names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                          shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        rule: >-
+                          self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                          !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                          'role']))
                   type: object
                   x-kubernetes-validations:
                   - message: give either replicas or autoscaling, not both
@@ -3843,6 +3993,31 @@ spec:
                             x-kubernetes-int-or-string: true
                         type: object
                     type: object
+                  serviceAnnotations:
+                    additionalProperties:
+                      type: string
+                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: annotations starting with shop-operator.io/ are set by the operator
+                      rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                  serviceLabels:
+                    additionalProperties:
+                      type: string
+                    description: >-
+                      Labels of its Kubernetes Services, at most 32. A section's are added to the
+                      shop's, and win. A change restarts nothing.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: >-
+                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                      rule: >-
+                        self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                        !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                        'role']))
                   volume:
                     default: {}
                     description: |-

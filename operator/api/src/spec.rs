@@ -7,7 +7,7 @@
 pub use crate::component::email::{Email, EmailSecretRef, EmailTls};
 pub use crate::component::gateway::{Gateway, GatewayServiceType, IpFamilyPolicy};
 pub use crate::component::observability::{Observability, ObservabilityMode};
-pub use crate::component::pods::{Affinity, Pods};
+pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};
 pub use crate::component::postgres::{Database, Postgres, ShardedDatabase};
 pub use crate::component::rabbitmq::RabbitMq;
 pub use crate::component::redis::Redis;
@@ -85,6 +85,8 @@ pub struct ShopDeploymentSpec {
     /// at a time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
+    #[serde(flatten)]
+    pub service_metadata: ServiceMetadata,
     /// The three databases: `catalog`, `orders` (sharded by customer) and `payments`.
     pub postgres: Postgres,
     /// The cache of the catalogue.
@@ -140,6 +142,33 @@ impl ShopDeploymentSpec {
         ];
         volumes.into_iter().chain(own_store)
     }
+
+    /// Takes out what of datastores and Services changes while their pods run.
+    pub fn clear_live_settings(&mut self) {
+        self.volumes_mut().for_each(|volume| *volume = Storage::default());
+        let Self { postgres, redis, .. } = self;
+        for database in [
+            &mut postgres.catalog,
+            &mut postgres.orders.database,
+            &mut postgres.payments,
+        ] {
+            (database.replicas, database.synchronous) = (None, None);
+            database.parameters.retain(|name, _| name == "shared_buffers");
+        }
+        redis.replicas = None;
+        let sections = [
+            &mut self.service_metadata,
+            &mut postgres.service_metadata,
+            &mut redis.service_metadata,
+            &mut self.rabbitmq.service_metadata,
+            &mut self.gateway.service_metadata,
+        ];
+        let store = self.storage.iter_mut().map(|store| &mut store.service_metadata);
+        let services = self.services.values_mut().map(|service| &mut service.service_metadata);
+        for metadata in sections.into_iter().chain(store).chain(services) {
+            *metadata = ServiceMetadata::default();
+        }
+    }
 }
 
 impl Default for ShopDeploymentSpec {
@@ -148,6 +177,7 @@ impl Default for ShopDeploymentSpec {
             audience: Audience::default(),
             overcommit: false,
             pods: None,
+            service_metadata: ServiceMetadata::default(),
             postgres: Postgres::default(),
             redis: Redis::default(),
             rabbitmq: RabbitMq::default(),

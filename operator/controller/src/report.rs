@@ -6,7 +6,8 @@ use crate::context::{Context, FIELD_MANAGER};
 use crate::events::{self, EventText};
 use crate::installation;
 use crate::memory::Shared;
-use kube::api::{Patch, PatchParams};
+use crate::watch::read_shop;
+use kube::api::{ApiResource, DynamicObject, Patch, PatchParams};
 use kube::{Api, ResourceExt};
 use serde_json::{Value, json};
 use shop_api::condition::{READY, REDUNDANT, STALLED, VALID};
@@ -79,13 +80,15 @@ fn key_of(shop: &ShopDeployment) -> ShopKey {
 /// A merge patch: lists are replaced whole, and fields that are gone are named as null. `Err`: when to try again.
 pub async fn patch_status(context: &Context, shop: &ShopDeployment, patch: &Value) -> Result<ShopDeployment, Duration> {
     let key = key_of(shop);
-    let api: Api<ShopDeployment> = Api::namespaced(context.client.clone(), &key.namespace);
+    let resource = ApiResource::erase::<ShopDeployment>(&());
+    let api: Api<DynamicObject> = Api::namespaced_with(context.client.clone(), &key.namespace, &resource);
     let params = PatchParams {
         field_manager: Some(FIELD_MANAGER.to_owned()),
         ..PatchParams::default()
     };
     match api.patch_status(&key.name, &params, &Patch::Merge(patch)).await {
         Ok(live) => {
+            let live = read_shop(&live);
             context.metrics.writes.with_label_values(&["ShopDeployment"]).inc();
             context.cache.put_shop_if_known(&key, live.clone());
             Ok(live)

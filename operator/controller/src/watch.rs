@@ -3,22 +3,22 @@
 
 use crate::cache::{ShopKey, shop_of};
 use crate::context::{Context, Shared};
-use crate::events::{self, EventText};
 use crate::kinds::{KINDS, Keep, KindIndex, kind_at};
 use futures::{FutureExt, StreamExt};
-use kube::api::{ApiResource, DynamicObject, ObjectMeta, PartialObjectMeta};
+use kube::api::{ApiResource, DynamicObject, PartialObjectMeta};
 use kube::runtime::WatchStreamExt;
 use kube::runtime::watcher::{self, Event, watcher};
 use kube::{Api, Resource};
 use serde::de::DeserializeOwned;
-use shop_api::{ShopDeployment, ShopDeploymentSpec};
-use shop_plan::names;
+use shop_api::ShopDeployment;
+use shop_plan::{names, unreadable};
 use std::collections::HashSet;
 use std::fmt::Debug;
 use std::panic::AssertUnwindSafe;
 use std::time::Duration;
 
-/// Small pages keep the first lists from filling the memory.
+/// Pages keep the first lists from filling the memory. Not streaming lists: `kube` asks for those at any version, which an
+/// API server may answer from a stale cache, and what a list lacks counts as gone.
 const PAGE: u32 = 50;
 /// A burst of changes to children becomes one pass.
 const BURST: Duration = Duration::from_millis(400);
@@ -143,9 +143,8 @@ async fn watch_shops(context: &Context) {
         match event {
             Ok(Event::Init) => listing.clear(),
             Ok(Event::InitApply(object)) => {
-                let key = key_of(&object);
-                take(context, object).await;
-                listing.extend(key);
+                take(context, &object);
+                listing.extend(key_of(&object));
             }
             Ok(Event::InitDone) => {
                 let listed = std::mem::take(&mut listing);
@@ -155,7 +154,7 @@ async fn watch_shops(context: &Context) {
                     .into_iter()
                     .for_each(|key| context.queue.wake_now(key));
             }
-            Ok(Event::Apply(object)) => take(context, object).await,
+            Ok(Event::Apply(object)) => take(context, &object),
             Ok(Event::Delete(object)) => {
                 if let Some(key) = key_of(&object) {
                     context.cache.remove_shop(&key);
@@ -174,40 +173,12 @@ fn key_of(object: &DynamicObject) -> Option<ShopKey> {
     })
 }
 
-async fn take(context: &Context, mut object: DynamicObject) {
-    object.metadata.managed_fields = None;
-    let metadata = object.metadata.clone();
-    let manager = object.data["status"]["managedBy"].as_str();
-    let is_ours = manager.is_none_or(|manager| manager == context.settings.installation());
-    match object.try_parse::<ShopDeployment>() {
-        Ok(shop) => {
-            if let Some(key) = context.cache.put_shop(shop) {
-                context.queue.wake_now(key);
-            }
-        }
-        Err(error) if is_ours => tell_unreadable(context, metadata, error.to_string()).await,
-        Err(_) => {}
+fn take(context: &Context, object: &DynamicObject) {
+    if let Some(key) = context.cache.put_shop(read_shop(object)) {
+        context.queue.wake_now(key);
     }
 }
 
-/// After a rollback a shop may have values that this version does not know. It is left as it is, with its last status.
-async fn tell_unreadable(context: &Context, metadata: ObjectMeta, error: String) {
-    let mut shop = ShopDeployment::new("", ShopDeploymentSpec::default());
-    shop.metadata = metadata;
-    let (Some(namespace), Some(name)) = (shop.metadata.namespace.clone(), shop.metadata.name.clone()) else {
-        return;
-    };
-    let key = ShopKey { namespace, name };
-    let note = format!("shop {key} is left as it is: this version of the operator cannot read it: {error}");
-    tracing::error!("{note}");
-    let memory = context
-        .memory
-        .of(&key, shop.metadata.uid.as_deref().unwrap_or_default());
-    let text = EventText {
-        warning: true,
-        action: "Reconcile",
-        reason: "SpecUnreadable",
-        note: &note,
-    };
-    events::tell(context, &shop, &memory, text).await;
+pub fn read_shop(object: &DynamicObject) -> ShopDeployment {
+    unreadable::read(&serde_json::to_value(object).unwrap_or_default())
 }

@@ -10,6 +10,7 @@ use crate::object::{Body, ComponentId, Object, Plan, Waiting, Wave};
 use crate::observed::{Observed, Seen};
 use crate::policy::{autoscale, former_pods, migrate_from_single_process, rollout, synthetic_order, template, volumes};
 use crate::shop::{Release, ValidatedShop};
+use crate::task::Task;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -22,8 +23,10 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed) -> Result<Plan, PlanError> {
 pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: &Observed) -> Result<Plan, PlanError> {
     let mut health = healths(components, shop, seen);
     let mut plan = Plan::default();
-    // Per engine, who is restarted before the others.
-    let mut first: BTreeMap<String, ComponentId> = BTreeMap::new();
+    let mut turns = Turns {
+        first: BTreeMap::new(),
+        disruption: rollout::member_away(seen),
+    };
     let at_any_time = ValidatedShop {
         next_window: None,
         release: Release::new(shop.release.version.clone()),
@@ -50,7 +53,7 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         } else if only_watches && !shop.has_sold && !has_run(&id, seen) {
             defer_start(&mut part, &id, "the first synthetic order");
         } else {
-            goes_live = plan_rollout(&part, &id, &mut first, shop, seen, &mut plan);
+            goes_live = plan_rollout(&part, &id, &mut turns, shop, seen, &mut plan);
         }
         let held = template::held(shop, &part.objects, seen, goes_live.as_deref());
         plan.held.extend(held);
@@ -144,20 +147,35 @@ fn defer_start(part: &mut ComponentPlan, id: &ComponentId, need: &str) {
     part.incomplete = true;
 }
 
-/// Databases of one engine have nearly the same template: the first goes through with it before the next begins.
+/// What the components that are planned later have to wait for.
+struct Turns {
+    /// Per engine. Its databases have nearly the same template: the first goes through with it before the next begins.
+    first: BTreeMap<String, ComponentId>,
+    /// One at a time in a shop.
+    disruption: Option<String>,
+}
+
 /// Returns the StatefulSet whose new template takes effect now.
 fn plan_rollout(
     part: &ComponentPlan,
     id: &ComponentId,
-    first: &mut BTreeMap<String, ComponentId>,
+    turns: &mut Turns,
     shop: &ValidatedShop,
     seen: &Observed,
     plan: &mut Plan,
 ) -> Option<String> {
     let engine = id.0.split('/').next().unwrap_or_default().to_owned();
-    let step = rollout::next_step(shop, &part.rollouts, &part.objects, first.get(&engine), seen);
-    if step.unfinished && !component::only_watches(&id.0) {
-        first.entry(engine).or_insert_with(|| id.clone());
+    let serves = !component::only_watches(&id.0);
+    let turn = rollout::Turn {
+        before: turns.first.get(&engine),
+        disruption: turns.disruption.as_deref().filter(|_| serves),
+    };
+    let step = rollout::next_step(shop, &part.rollouts, &part.objects, turn, seen);
+    if step.unfinished && serves {
+        turns.first.entry(engine).or_insert_with(|| id.clone());
+    }
+    if let Some(disruption) = step.tasks.iter().find_map(Task::disruption).filter(|_| serves) {
+        turns.disruption.get_or_insert(disruption.description);
     }
     plan.tasks.extend(step.tasks);
     for mut object in step.objects {

@@ -87,6 +87,8 @@ pub struct Rollout {
     pub preflight: Vec<String>,
     /// Why no pod may be missed now; `None`: one may.
     pub restart_blocker: Option<String>,
+    /// A server fails to start although its container runs: waiting does not help it.
+    pub fails_to_start: bool,
     /// The pods that are primaries, each with the task that makes another one primary in its place, if one can take over.
     /// `None` while nobody knows who is.
     pub primaries: Option<BTreeMap<String, Option<Task>>>,

@@ -8,6 +8,7 @@ use crate::object::Plan;
 use crate::observed::Observed;
 use crate::policy::{synthetic_order, upgrade};
 use crate::shop::ValidatedShop;
+use crate::unreadable;
 use crate::validate::{ImmutableShape, Problem, validate};
 use shop_api::ShopDeployment;
 use shop_api::condition::READY;
@@ -30,6 +31,9 @@ pub struct Planned {
 }
 
 pub fn validated(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Result<ValidatedShop, Refused> {
+    if let Some(problem) = unreadable::problem(shop) {
+        return Err(Refused::Invalid(vec![problem]));
+    }
     let shape = ImmutableShape::of(seen).map_err(Refused::Blocked)?;
     let release = upgrade::release(shop, inputs, seen).map_err(Refused::Blocked)?;
     let valid = validate(shop, inputs, &shape).map_err(Refused::Invalid)?;
@@ -60,7 +64,7 @@ pub fn with_accepted_spec(shop: &ShopDeployment, seen: &Observed) -> Option<Shop
         return None;
     }
     let mut earlier = shop.clone();
-    earlier.spec = accepted.spec.clone();
+    unreadable::replace_spec(&mut earlier, accepted.spec.clone());
     let ready = shop.status.as_ref().and_then(|status| status.condition(READY));
     earlier.metadata.generation = ready.and_then(|ready| ready.observed_generation);
     Some(earlier)
@@ -128,6 +132,29 @@ mod tests {
         assert_eq!(running.shop.spec, accepted.spec, "it is kept for the next pass");
         let mut objects = running.plan.objects.iter();
         assert!(objects.any(|object| (object.kind(), object.name()) == ("Deployment", "demo-gateway")));
+    }
+
+    /// It was written for a later version of the operator.
+    #[test]
+    fn a_spec_that_cannot_be_read_is_refused_and_the_shop_goes_on() {
+        let accepted = deployment("gateway: {replicas: 3}");
+        let mut resource = serde_json::to_value(&accepted).expect("a shop is JSON");
+        assert_eq!(unreadable::read(&resource), accepted);
+        resource["spec"] = serde_json::json!({"gateway": {"serviceType": "Tunnel"}, "managedBy": "blue/operator"});
+        let shop = unreadable::read(&resource);
+        assert_eq!(shop.spec.managed_by.as_deref(), Some("blue/operator"));
+        let seen = Observed {
+            accepted_spec: Seen::Known(AcceptedSpec {
+                shop: accepted.metadata.uid.clone().expect("a uid"),
+                spec: accepted.spec,
+                release: None,
+            }),
+            ..empty_world()
+        };
+        let refused = run(&shop, &seen).expect_err("it is refused");
+        assert!(refused.to_string().contains("`Tunnel`"), "{refused}");
+        let earlier = with_accepted_spec(&shop, &seen).expect("it was accepted");
+        assert_eq!(run(&earlier, &seen).expect("it goes on").shop.gateway.replicas, 3);
     }
 
     #[test]

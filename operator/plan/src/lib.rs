@@ -31,6 +31,7 @@ pub mod task;
 #[cfg(test)]
 mod tests;
 pub mod topology;
+pub mod unreadable;
 pub mod validate;
 
 pub use assemble::{plan, plan_with};

@@ -3,11 +3,11 @@
 
 use crate::component::{Database, Datastores};
 use crate::object::ComponentId;
-use crate::validate::pods_sections;
+use crate::validate::sections;
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::Serialize;
 use shop_api::ShopDeploymentSpec;
-use shop_api::spec::{GatewayServiceType, IpFamilyPolicy, Pods};
+use shop_api::spec::{GatewayServiceType, IpFamilyPolicy, Pods, ServiceMetadata};
 use shop_contract::service::BuiltIn;
 use std::collections::BTreeMap;
 
@@ -72,8 +72,6 @@ pub struct Gateway {
     pub resources: ResourceRequirements,
     pub service_type: GatewayServiceType,
     pub node_port: Option<u16>,
-    pub service_labels: BTreeMap<String, String>,
-    pub service_annotations: BTreeMap<String, String>,
     pub ip_family_policy: IpFamilyPolicy,
     pub hostname: Option<String>,
 }
@@ -165,10 +163,13 @@ impl ValidatedShop {
     }
     /// What the user says of a component's pods; what comes later wins.
     pub fn pods_of(&self, component: &ComponentId) -> impl Iterator<Item = &Pods> {
-        let sections = pods_sections(&self.spec).into_iter();
-        sections
-            .filter(move |section| section.applies_to(component))
-            .map(|section| section.pods)
+        let sections = sections(&self.spec).into_iter();
+        sections.filter_map(move |section| section.pods.filter(|_| section.applies_to(component)))
+    }
+    /// The same of its Services.
+    pub fn service_metadata_of(&self, component: &ComponentId) -> impl Iterator<Item = &ServiceMetadata> {
+        let sections = sections(&self.spec).into_iter();
+        sections.filter_map(move |section| section.applies_to(component).then_some(section.services))
     }
 }
 

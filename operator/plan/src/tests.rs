@@ -258,6 +258,19 @@ fn a_small_shop_requests_what_it_needs_unless_it_is_only_tried_out() {
     assert!(memory.0 < 7 << 29, "{memory} requested");
 }
 
+#[test]
+fn every_service_carries_what_the_shop_and_its_section_say() {
+    let spec = "{serviceLabels: {team: shop}, serviceAnnotations: {owner: me}, redis: {serviceLabels: {team: cache}}}";
+    let plan = everything(&fixtures::shop_of(spec));
+    let mut teams = BTreeSet::new();
+    for service in plan.objects.iter().filter(|object| object.kind() == "Service") {
+        let meta = &service.applied().expect("a whole object")["metadata"];
+        assert_eq!(meta["annotations"]["owner"], "me", "{}", service.name());
+        teams.insert((service.component.0 == "redis", meta["labels"]["team"].as_str()));
+    }
+    assert_eq!(teams, [(false, Some("shop")), (true, Some("cache"))].into());
+}
+
 /// What an order passes has two pods or more on different nodes, and never loses two at once to a drain. The others are
 /// started elsewhere when their node is lost, and nobody waits for them.
 #[test]

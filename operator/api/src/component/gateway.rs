@@ -1,11 +1,10 @@
 //! The section `spec.gateway`.
 
-use crate::component::pods::Pods;
+use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::Resources;
 use crate::rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
@@ -25,21 +24,14 @@ pub struct Gateway {
     /// Beside what `spec.pods` says of all. A change replaces the gateway's pods gradually.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
+    #[serde(flatten)]
+    pub service_metadata: ServiceMetadata,
     /// How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing.
     pub service_type: GatewayServiceType,
     /// Port on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(30000, 32767)]))]
     pub node_port: Option<u16>,
-    /// Labels of the gateway's Service, at most 32. A change restarts nothing.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    #[schemars(extend("maxProperties" = 32, "x-kubernetes-validations" = [rule::no_reserved_labels()]))]
-    pub service_labels: BTreeMap<String, String>,
-    /// Annotations of the gateway's Service, at most 32, such as `networking.gke.io/load-balancer-type: Internal`. A
-    /// change restarts nothing.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    #[schemars(extend("maxProperties" = 32, "x-kubernetes-validations" = [rule::no_reserved_annotations()]))]
-    pub service_annotations: BTreeMap<String, String>,
     /// `SingleStack` (default): customers come by the cluster's first address family. `PreferDualStack` and
     /// `RequireDualStack`: by IPv4 and IPv6, if the cluster has both. A change restarts nothing.
     pub ip_family_policy: IpFamilyPolicy,

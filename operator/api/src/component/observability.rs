@@ -1,6 +1,6 @@
 //! The section `spec.observability`.
 
-use crate::component::pods::Pods;
+use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::{Resources, Storage};
 use crate::rule;
 use schemars::JsonSchema;
@@ -36,6 +36,8 @@ pub struct Observability {
     /// Of the collector and the stores, beside what `spec.pods` says of all. A change restarts them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
+    #[serde(flatten)]
+    pub service_metadata: ServiceMetadata,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -1,4 +1,4 @@
-//! Which nodes pods run on, and the labels and annotations they carry: of all pods of the shop, or of one section's.
+//! Which nodes pods run on, and the labels and annotations that pods and Services carry: of the shop, or of one section.
 
 use crate::rule;
 use k8s_openapi::api::core::v1::{NodeAffinity, Toleration};
@@ -41,4 +41,17 @@ pub struct Pods {
 pub struct Affinity {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node_affinity: Option<NodeAffinity>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct ServiceMetadata {
+    /// Labels of its Kubernetes Services, at most 32. A section's are added to the shop's, and win. A change restarts nothing.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(extend("maxProperties" = 32, "x-kubernetes-validations" = [rule::no_reserved_labels()]))]
+    pub service_labels: BTreeMap<String, String>,
+    /// The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(extend("maxProperties" = 32, "x-kubernetes-validations" = [rule::no_reserved_annotations()]))]
+    pub service_annotations: BTreeMap<String, String>,
 }

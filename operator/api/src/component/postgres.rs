@@ -1,6 +1,6 @@
 //! The section `spec.postgres`.
 
-use crate::component::pods::Pods;
+use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::{Resources, Storage};
 use crate::rule;
 use schemars::JsonSchema;
@@ -19,6 +19,8 @@ pub struct Postgres {
     /// new image does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
+    #[serde(flatten)]
+    pub service_metadata: ServiceMetadata,
     /// Products and stock: read much, written little.
     pub catalog: Database,
     /// Customers and their orders, spread over shards by the customer's id.
@@ -41,7 +43,7 @@ pub struct Database {
     /// Of each instance. `shared_buffers` is a quarter of the memory.
     pub resources: Resources,
     /// Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-    /// values Postgres does not take and, without `postgres.image`, names it does not know. One that is taken out goes
+    /// names and values Postgres does not take, and buffers that do not fit into its memory. One that is taken out goes
     /// back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
     /// the condition `Degraded` names any other that needs a restart.
     #[schemars(extend("maxProperties" = 64, "x-kubernetes-validations" = [rule::no_reserved_parameters(), rule::parameters_have_one_spelling()]))]

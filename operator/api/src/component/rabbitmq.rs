@@ -1,6 +1,6 @@
 //! The section `spec.rabbitmq`.
 
-use crate::component::pods::Pods;
+use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::{Resources, Storage};
 use crate::rule;
 use schemars::JsonSchema;
@@ -21,6 +21,8 @@ pub struct RabbitMq {
     /// Beside what `spec.pods` says of all. A change restarts every node, one at a time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
+    #[serde(flatten)]
+    pub service_metadata: ServiceMetadata,
     /// Nodes: 1, 3, 5 or 7; sized by the audience. Odd, because queues need a majority. Cannot be changed after creation.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::one_of(&[1, 3, 5, 7])]))]

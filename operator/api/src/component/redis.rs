@@ -1,6 +1,6 @@
 //! The section `spec.redis`.
 
-use crate::component::pods::Pods;
+use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::{Resources, Storage};
 use crate::quantity::Quantity;
 use crate::rule;
@@ -22,6 +22,8 @@ pub struct Redis {
     /// Beside what `spec.pods` says of all. A change restarts every server, one at a time, replicas first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
+    #[serde(flatten)]
+    pub service_metadata: ServiceMetadata,
     /// Primaries: 1 for a single server, 3 to 100 for a cluster; sized by the audience. Cannot be changed after creation.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::one_or_a_cluster()]))]

@@ -1,6 +1,6 @@
 //! An entry of the map `spec.services`.
 
-use crate::component::pods::Pods;
+use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::Resources;
 use crate::rule;
 use schemars::JsonSchema;
@@ -37,6 +37,8 @@ pub struct Service {
     /// Of the service and its workers, beside what `spec.pods` says of all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
+    #[serde(flatten)]
+    pub service_metadata: ServiceMetadata,
     /// Plain environment variables, at most 64; names starting with `SHOP_` are the operator's.
     #[schemars(extend("maxProperties" = 64, "x-kubernetes-validations" = [rule::no_reserved_env()]))]
     pub env: BTreeMap<String, String>,

@@ -1,6 +1,6 @@
 //! The section `spec.storage`.
 
-use crate::component::pods::Pods;
+use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::{Resources, Storage};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -31,6 +31,8 @@ pub struct ObjectStorage {
     /// Of the server, beside what `spec.pods` says of all. A change restarts it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
+    #[serde(flatten)]
+    pub service_metadata: ServiceMetadata,
     /// A store that exists; default: none, the shop runs a server of its own. With it nothing runs: the buckets are
     /// looked for, and created where they are missing.
     #[serde(default, skip_serializing_if = "Option::is_none")]

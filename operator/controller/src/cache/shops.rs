@@ -34,8 +34,7 @@ impl Cache {
     }
 
     /// Takes in the answer to a write of ours, unless the shop has gone or become another meanwhile.
-    pub fn put_shop_if_known(&self, key: &ShopKey, mut shop: ShopDeployment) {
-        shop.metadata.managed_fields = None;
+    pub fn put_shop_if_known(&self, key: &ShopKey, shop: ShopDeployment) {
         let mut inner = self.write();
         let Some(known) = inner.shops.get_mut(key) else { return };
         let version = |shop: &ShopDeployment| shop.metadata.resource_version.clone().unwrap_or_default();

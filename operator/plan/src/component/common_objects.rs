@@ -133,8 +133,17 @@ impl Owner<'_> {
     }
 
     pub fn service_of(&self, name: &str, spec: ServiceSpec) -> Object {
+        let (mut labels, mut annotations) = (self.labels(), BTreeMap::new());
+        for wished in self.shop.service_metadata_of(&self.id) {
+            labels.extend(wished.service_labels.clone());
+            annotations.extend(wished.service_annotations.clone());
+        }
         let service = Service {
-            metadata: self.meta(name),
+            metadata: ObjectMeta {
+                labels: Some(labels),
+                annotations: (!annotations.is_empty()).then_some(annotations),
+                ..self.meta(name)
+            },
             spec: Some(spec),
             ..Service::default()
         };

@@ -110,7 +110,9 @@ impl<'a> PlannedSet<'a> {
     pub fn is_stuck(&self) -> bool {
         let serves = self.ready() > 0;
         let mut pods = self.pods.iter();
-        self.pods.is_empty() || pods.any(|pod| cannot_run(pod) && !(serves && pod::waits_for_node(pod)))
+        self.pods.is_empty()
+            || self.rollout.fails_to_start
+            || pods.any(|pod| cannot_run(pod) && !(serves && pod::waits_for_node(pod)))
     }
 
     /// An outdated pod whose restart takes nothing away. One that may only have paused for a moment counts when all

@@ -142,26 +142,25 @@ fn claim(old: &Pod, seen: &Observed) -> Option<Value> {
     stays.then(|| json!({"name": CLAIM, "persistentVolumeClaim": {"claimName": name}}))
 }
 
-/// It requests what the new container does beyond the old one, which makes room for the rest. A quota on limits admits no
-/// pod without them, and has no room for a second database.
+/// It requests what the new container does beyond the old one, which makes room for the rest, and so it goes for the limit
+/// of memory. A quota on limits admits no pod without them, and has no room for a second database.
 fn resources(old: Option<&Pod>, container: &Value) -> Value {
     let is_it = |running: &&Container| container["name"] == running.name.as_str();
     let spec = old.and_then(|old| old.spec.as_ref());
     let running = spec.and_then(|spec| spec.containers.iter().find(is_it));
-    let running = running.and_then(|running| running.resources.as_ref()?.requests.as_ref());
-    let old = |name: &str| {
-        running
-            .and_then(|requests| requests.get(name))
-            .map_or("0", |quantity| quantity.0.as_str())
+    let (old, new) = (
+        json!(running.map(|running| &running.resources)),
+        &container["resources"],
+    );
+    let more = |kind: &str, name: &str, read: fn(&str) -> u64| {
+        let of = |resources: &Value| resources[kind][name].as_str().map_or(0, read);
+        of(new).saturating_sub(of(&old))
     };
-    let new = |name: &str| container["resources"]["requests"][name].as_str().unwrap_or("0");
-    let cpu = |text: &str| quantity::millicores(text).unwrap_or_default();
-    let memory = |text: &str| quantity::bytes(text).unwrap_or_default().0;
-    let more_cpu = cpu(new("cpu")).saturating_sub(cpu(old("cpu")));
-    let more_memory = memory(new("memory")).saturating_sub(memory(old("memory")));
-    let mut limits = container["resources"]["limits"].clone();
-    limits["memory"] = json!(Bytes(more_memory.max(MEMORY)).to_string());
-    json!({"requests": {"cpu": format!("{more_cpu}m"), "memory": Bytes(more_memory).to_string()}, "limits": limits})
+    let cpu = more("requests", "cpu", |text| quantity::millicores(text).unwrap_or_default());
+    let memory = |kind| more(kind, "memory", |text| quantity::bytes(text).unwrap_or_default().0);
+    let mut limits = new["limits"].clone();
+    limits["memory"] = json!(Bytes(memory("limits").max(memory("requests")).max(MEMORY)).to_string());
+    json!({"requests": {"cpu": format!("{cpu}m"), "memory": Bytes(memory("requests")).to_string()}, "limits": limits})
 }
 
 #[cfg(test)]

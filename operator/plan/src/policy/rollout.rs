@@ -4,19 +4,21 @@
 //!
 //! The rules: a template goes live when it is its StatefulSet's turn and a preflight has passed. Then pods restart one
 //! at a time: replicas first, then a switchover, then the former primary; only while everything else in the component
-//! is known to be well. After a replaced pod fails to come up, nothing more is touched, nor any other database of its
+//! is known to be well, and no member of another datastore is away. After a replaced pod fails to come up, nothing more is touched, nor any other database of its
 //! engine. What cannot run as it is waits neither for its turn nor for others to be well, nor for a maintenance window;
 //! a pod that only waits for its node does.
 //! See docs/decisions/rolling-restarts.md.
 
 use super::planned_set::{PlannedSet, Role};
 use super::preflight::{self, Preflight};
+use super::template;
 use crate::contract::Rollout;
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
-use crate::pod;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
+use crate::{component, names, pod};
+use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Pod;
 
 /// The next step of a component; at most one.
@@ -31,14 +33,39 @@ pub struct Step {
     pub unfinished: bool,
 }
 
-/// `before`: a component that is to finish first.
-pub fn next_step(
-    shop: &ValidatedShop,
-    rollouts: &[Rollout],
-    objects: &[Object],
-    before: Option<&ComponentId>,
-    seen: &Observed,
-) -> Step {
+/// Whom a component has to let go first.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Turn<'a> {
+    /// A component of its engine that is to finish.
+    pub before: Option<&'a ComponentId>,
+    /// What is being taken from the shop already, in words.
+    pub disruption: Option<&'a str>,
+}
+
+/// A member of any datastore that is on its way out or back. Not one for which waiting does not help.
+pub fn member_away(seen: &Observed) -> Option<String> {
+    let serves = |set: &&StatefulSet| {
+        !template::annotation(&set.metadata, names::COMPONENT_ANNOTATION).is_some_and(component::only_watches)
+    };
+    let mut members = seen.stateful_sets.known()?.iter().filter(serves).flat_map(|set| {
+        let replicas = set.spec.as_ref().and_then(|spec| spec.replicas).unwrap_or_default();
+        let name = set.metadata.name.as_deref().unwrap_or_default();
+        (0..replicas.unsigned_abs()).map(move |ordinal| names::pod(name, ordinal))
+    });
+    let pods = seen.pods.known()?;
+    members.find_map(|member| {
+        let state = match pods.iter().find(|pod| pod::name(pod) == member) {
+            None => "does not exist yet",
+            Some(pod) if pod::is_ready(pod) || pod::is_stranded(pod) => return None,
+            Some(pod) if pod::is_terminating(pod) => "is stopping",
+            Some(pod) if pod::problem_of(pod).is_none() => "is not ready yet",
+            Some(_) => return None,
+        };
+        Some(format!("pod {member} {state}"))
+    })
+}
+
+pub fn next_step(shop: &ValidatedShop, rollouts: &[Rollout], objects: &[Object], turn: Turn, seen: &Observed) -> Step {
     let planned = |rollout| PlannedSet::of(shop, rollout, objects, seen);
     let sets: Vec<PlannedSet> = rollouts.iter().filter_map(planned).collect();
     if !sets.iter().any(|set| set.is_changed() || set.is_outdated()) {
@@ -51,11 +78,12 @@ pub fn next_step(
     let goes_on = shop.next_window.is_none() || sets.iter().any(PlannedSet::is_restart_requested);
     Step {
         unfinished: goes_on || !sets.iter().all(PlannedSet::is_ready),
-        ..step_of(shop, &sets, before, seen)
+        ..step_of(shop, &sets, turn, seen)
     }
 }
 
-fn step_of(shop: &ValidatedShop, sets: &[PlannedSet], before: Option<&ComponentId>, seen: &Observed) -> Step {
+fn step_of(shop: &ValidatedShop, sets: &[PlannedSet], turn: Turn, seen: &Observed) -> Step {
+    let Turn { before, disruption } = turn;
     if let Some(broken) = sets.iter().find_map(PlannedSet::broken) {
         return restart(broken, "it is broken and its template has changed");
     }
@@ -77,7 +105,10 @@ fn step_of(shop: &ValidatedShop, sets: &[PlannedSet], before: Option<&ComponentI
         return wait(why);
     }
     if let Some(set) = outdated {
-        return set.restart_next();
+        return match disruption {
+            Some(other) => wait(format!("one restart at a time: {other}")),
+            None => set.restart_next(),
+        };
     }
     match sets.iter().find(|set| set.is_changed()) {
         Some(set) => set.change(shop, seen),

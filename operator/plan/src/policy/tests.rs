@@ -41,7 +41,10 @@ impl Toy {
 
 impl Component for Toy {
     fn id(&self) -> ComponentId {
-        ComponentId(format!("postgres/{}", self.database))
+        match self.database {
+            "cache" => "another-engine".into(),
+            database => ComponentId(format!("postgres/{database}")),
+        }
     }
     fn needs(&self) -> Vec<ComponentId> {
         vec![]
@@ -62,7 +65,7 @@ impl Component for Toy {
                 wave: Wave::Data,
                 body: Body::Applied(body),
             }],
-            rollouts: vec![rollout(&name, self.replicas, seen)],
+            rollouts: vec![rollout(&name, self.replicas, true, seen)],
             ..ComponentPlan::default()
         })
     }
@@ -384,6 +387,27 @@ fn one_database_is_changed_after_the_other() {
 }
 
 #[test]
+fn a_shop_has_one_restart_at_a_time_whatever_the_engine() {
+    let mut world = World::with(&["orders", "cache"], 2, "old");
+    world.want("new");
+    for _ in 0..20 {
+        assert!(world.step().tasks.len() <= 1, "{:?}", world.log);
+    }
+    assert_eq!(world.log.last().map(String::as_str), Some("restart demo-cache-0-0"));
+
+    let mut world = World::with(&["orders", "cache"], 2, "old");
+    world.toys[0].image = "new".into();
+    world.pause("demo-cache-0-1");
+    let plan = world.run();
+    assert_eq!(world.log, ["test demo-orders-0"]);
+    let why = "one restart at a time: pod demo-cache-0-1 is not ready yet";
+    assert_eq!(plan.waiting[0].reason, why);
+    world.unschedule("demo-cache-0-1", "3 Insufficient memory.");
+    world.run();
+    assert_eq!(world.log.len(), 4, "one that stays away is not waited for");
+}
+
+#[test]
 fn a_restart_that_somebody_asks_for_needs_no_test() {
     let mut world = World::settled(2);
     let set = world.live.get_mut("demo-orders-0").expect("the set");
@@ -446,6 +470,22 @@ fn the_only_instance_waits_neither_for_its_node_nor_for_a_window() {
         "1 node(s) were unschedulable, 2 Insufficient memory.",
     );
     world.run();
+    assert_eq!(world.log, ["test demo-orders-0", "restart demo-orders-0-0"]);
+}
+
+/// Patroni runs on, so Kubernetes sees nothing wrong with the container.
+#[test]
+fn a_server_that_does_not_start_waits_for_no_window() {
+    let mut world = World::settled(1);
+    world.shop.next_window = Some("Sunday".into());
+    world.want("new");
+    world.pause("demo-orders-0-0");
+    for _ in 0..3 {
+        let mut view = postgres::View::healthy("demo-orders-0", 1, 0);
+        view.members[0].state = "start failed".into();
+        datastores(&mut world.seen).insert("demo-orders-0".into(), Seen::Known(View::Postgres(view)));
+        world.step();
+    }
     assert_eq!(world.log, ["test demo-orders-0", "restart demo-orders-0-0"]);
 }
 
@@ -521,6 +561,10 @@ fn nothing_is_restarted_while_something_is_unknown() {
     datastores(&mut world.seen).insert("demo-orders-0".into(), Seen::Unknown("no answer".into()));
     assert!(world.plan().tasks.is_empty());
     assert!(world.plan().waiting[0].reason.contains("no answer"));
+    let mut view = postgres::View::healthy("demo-orders-0", 3, 0);
+    view.members[1].role = "replica".into();
+    datastores(&mut world.seen).insert("demo-orders-0".into(), Seen::Known(View::Postgres(view)));
+    assert!(world.plan().waiting[0].reason.contains("no synchronous standby"));
     world.look();
     world.seen.pods = Seen::Unknown("the watch broke".into());
     assert!(world.plan().tasks.is_empty());

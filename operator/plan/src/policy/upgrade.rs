@@ -15,7 +15,7 @@ use crate::shop::{Release, ValidatedShop};
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
 use shop_api::condition::{NODE_LOST, READY, STALLED};
-use shop_api::spec::{Observability, Service, Storage};
+use shop_api::spec::{Observability, Service};
 use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
 use std::sync::Arc;
 
@@ -65,9 +65,7 @@ fn without_harmless(spec: &ShopDeploymentSpec) -> ShopDeploymentSpec {
         },
         ..spec.clone()
     };
-    for volume in spec.volumes_mut() {
-        *volume = Storage::default();
-    }
+    spec.clear_live_settings();
     spec.gateway.replicas = None;
     spec.services.retain(|_, service| {
         (service.replicas, service.autoscaling) = (None, None);

@@ -11,7 +11,7 @@ mod services;
 mod shape;
 
 pub use all_in_one::NAME as ALL_IN_ONE;
-pub(crate) use pods::pods_sections;
+pub(crate) use pods::sections;
 pub use problem::{Problem, Problems};
 pub use shape::{ImmutableShape, Shape};
 
@@ -132,8 +132,6 @@ fn gateway(context: &Context, problems: &mut Problems) -> Gateway {
     let (spec, sizes) = (&context.spec.gateway, &context.sizes);
     let field = "spec.gateway.resources";
     let (resources, _) = compute::resources(context, field, &spec.resources, sizes.gateway, problems);
-    labels::check_labels("spec.gateway.serviceLabels", &spec.service_labels, problems);
-    labels::check_annotations("spec.gateway.serviceAnnotations", &spec.service_annotations, problems);
     if let Some(port) = spec.node_port {
         problems.between("spec.gateway.nodePort", Some(port), port, (30000, 32767));
         if spec.service_type == shop_api::spec::GatewayServiceType::ClusterIP {
@@ -150,8 +148,6 @@ fn gateway(context: &Context, problems: &mut Problems) -> Gateway {
         resources,
         service_type: spec.service_type,
         node_port: spec.node_port,
-        service_labels: spec.service_labels.clone(),
-        service_annotations: spec.service_annotations.clone(),
         ip_family_policy: spec.ip_family_policy,
         hostname: spec.hostname.clone(),
     }

@@ -1,5 +1,5 @@
-//! What the user says of pods: which nodes they run on and what they carry. Comes in: the spec. Goes out: its sections,
-//! and as a problem whatever the API server would refuse in a pod, because nothing may have been applied by then.
+//! What the user says of pods and Services: where they run and what they carry. Comes in: the spec. Goes out: its sections,
+//! and as a problem whatever the API server would refuse in them, because nothing may have been applied by then.
 
 use super::labels::{check_annotations, check_labels, check_selector, is_key, is_value};
 use super::problem::Problems;
@@ -7,17 +7,27 @@ use crate::object::ComponentId;
 use k8s_openapi::api::core::v1::{NodeAffinity, NodeSelectorRequirement, Toleration};
 use serde_json::json;
 use shop_api::ShopDeploymentSpec;
-use shop_api::spec::Pods;
+use shop_api::spec::{Pods, ServiceMetadata};
 
-/// A field `pods` of the spec.
-pub struct PodsSection<'a> {
+/// What the spec says of the pods and Services of some components.
+pub struct Section<'a> {
     field: String,
     /// The id of the component that it is for, or the first part of several; `None`: of all.
     component: Option<String>,
-    pub pods: &'a Pods,
+    pub pods: Option<&'a Pods>,
+    pub services: &'a ServiceMetadata,
 }
 
-impl PodsSection<'_> {
+impl<'a> Section<'a> {
+    fn new(name: &str, pods: &'a Option<Pods>, services: &'a ServiceMetadata) -> Self {
+        Self {
+            field: format!("spec.{name}"),
+            component: Some(name.into()),
+            pods: pods.as_ref(),
+            services,
+        }
+    }
+
     pub fn applies_to(&self, id: &ComponentId) -> bool {
         self.component.as_deref().is_none_or(|component| {
             let rest = id.0.strip_prefix(component);
@@ -26,13 +36,14 @@ impl PodsSection<'_> {
     }
 }
 
-/// That for all pods comes first: whatever a section says wins over it.
-pub fn pods_sections(spec: &ShopDeploymentSpec) -> Vec<PodsSection<'_>> {
+/// That for the whole shop comes first: whatever a section says wins over it.
+pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
     // Without `..`, so that the compiler asks for the pods of a new engine.
     let ShopDeploymentSpec {
         audience: _,
         overcommit: _,
         pods,
+        service_metadata,
         postgres,
         redis,
         rabbitmq,
@@ -46,57 +57,68 @@ pub fn pods_sections(spec: &ShopDeploymentSpec) -> Vec<PodsSection<'_>> {
         deletion_protection: _,
         managed_by: _,
     } = spec;
-    let sections = [
-        ("postgres", postgres.pods.as_ref()),
-        ("redis", redis.pods.as_ref()),
-        ("rabbitmq", rabbitmq.pods.as_ref()),
-        ("storage", storage.as_ref().and_then(|storage| storage.pods.as_ref())),
-        ("observability", observability.pods.as_ref()),
-        ("gateway", gateway.pods.as_ref()),
+    let mut sections = vec![
+        Section {
+            field: "spec".into(),
+            component: None,
+            pods: pods.as_ref(),
+            services: service_metadata,
+        },
+        Section::new("postgres", &postgres.pods, &postgres.service_metadata),
+        Section::new("redis", &redis.pods, &redis.service_metadata),
+        Section::new("rabbitmq", &rabbitmq.pods, &rabbitmq.service_metadata),
+        Section::new("observability", &observability.pods, &observability.service_metadata),
+        Section::new("gateway", &gateway.pods, &gateway.service_metadata),
     ];
-    let section = |field: String, component: Option<String>, pods| PodsSection {
-        field: format!("{field}.pods"),
-        component,
-        pods,
-    };
-    let all = pods.iter().map(|pods| section("spec".into(), None, pods));
-    let sections = sections
-        .into_iter()
-        .filter_map(|(name, pods)| Some(section(format!("spec.{name}"), Some(name.into()), pods?)));
-    let services = services.iter().filter_map(|(name, service)| {
-        let component = format!("service/{name}");
-        Some(section(
-            format!("spec.services.{name}"),
-            Some(component),
-            service.pods.as_ref()?,
-        ))
-    });
-    all.chain(sections).chain(services).collect()
+    sections.extend(
+        storage
+            .iter()
+            .map(|storage| Section::new("storage", &storage.pods, &storage.service_metadata)),
+    );
+    sections.extend(services.iter().map(|(name, service)| Section {
+        field: format!("spec.services.{name}"),
+        ..Section::new(&format!("service/{name}"), &service.pods, &service.service_metadata)
+    }));
+    sections
 }
 
 pub fn check(spec: &ShopDeploymentSpec, problems: &mut Problems) {
-    for section in pods_sections(spec) {
-        let field = &section.field;
-        let Pods {
-            node_selector,
-            tolerations,
-            affinity,
-            priority_class_name: _,
-            labels,
-            annotations,
-        } = section.pods;
-        check_selector(&format!("{field}.nodeSelector"), node_selector, problems);
-        for (index, toleration) in tolerations.iter().enumerate() {
-            if let Some(rule) = toleration_problem(toleration) {
-                problems.add(format!("{field}.tolerations[{index}]"), json!(toleration), rule);
-            }
+    for Section {
+        field, pods, services, ..
+    } in sections(spec)
+    {
+        if let Some(pods) = pods {
+            check_pods(&format!("{field}.pods"), pods, problems);
         }
-        if let Some(affinity) = affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref()) {
-            check_affinity(&format!("{field}.affinity.nodeAffinity"), affinity, problems);
-        }
-        check_labels(&format!("{field}.labels"), labels, problems);
-        check_annotations(&format!("{field}.annotations"), annotations, problems);
+        check_labels(&format!("{field}.serviceLabels"), &services.service_labels, problems);
+        check_annotations(
+            &format!("{field}.serviceAnnotations"),
+            &services.service_annotations,
+            problems,
+        );
     }
+}
+
+fn check_pods(field: &str, pods: &Pods, problems: &mut Problems) {
+    let Pods {
+        node_selector,
+        tolerations,
+        affinity,
+        priority_class_name: _,
+        labels,
+        annotations,
+    } = pods;
+    check_selector(&format!("{field}.nodeSelector"), node_selector, problems);
+    for (index, toleration) in tolerations.iter().enumerate() {
+        if let Some(rule) = toleration_problem(toleration) {
+            problems.add(format!("{field}.tolerations[{index}]"), json!(toleration), rule);
+        }
+    }
+    if let Some(affinity) = affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref()) {
+        check_affinity(&format!("{field}.affinity.nodeAffinity"), affinity, problems);
+    }
+    check_labels(&format!("{field}.labels"), labels, problems);
+    check_annotations(&format!("{field}.annotations"), annotations, problems);
 }
 
 fn toleration_problem(toleration: &Toleration) -> Option<&'static str> {

@@ -354,3 +354,23 @@ fn a_parameter_is_known_by_one_spelling_only() {
         assert!(result.is_ok(), "{name}: {:?}", result.err());
     }
 }
+
+#[test]
+fn parameters_with_which_postgres_would_not_start_in_its_pod_are_refused() {
+    let of = |parameters: &str| {
+        format!(
+            "postgres: {{image: own, orders: {{resources: {{limits: {{memory: 1Gi}}}}, parameters: {parameters}}}}}"
+        )
+    };
+    for (parameters, way_out) in [
+        ("{shared_buffers: 769MB}", "raise resources.limits.memory"),
+        ("{shared_buffers: '131072'}", "which is 1Gi"),
+        ("{huge_pages: 'on'}", "try or off"),
+        ("{wrok_mem: 8MB}", "did you mean work_mem?"),
+    ] {
+        let found = problems(&of(parameters));
+        assert!(found[0].contains(way_out), "{found:?}");
+    }
+    let fits = deployment(&of("{shared_buffers: 768MB, huge_pages: try}"));
+    assert_eq!(validate(&fits, &inputs(), &ImmutableShape::default()).err(), None);
+}

@@ -17,10 +17,10 @@ use super::workload_status::stateless;
 use crate::contract::{Component, ComponentPlan, PlanError};
 use crate::health::Health;
 use crate::names;
-use crate::object::{ComponentId, Object, Wave};
+use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
-use k8s_openapi::api::core::v1::{Service, ServicePort, ServiceSpec};
+use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use shop_api::spec::{GatewayServiceType, IpFamilyPolicy};
 use shop_contract::port::GATEWAY;
@@ -67,27 +67,13 @@ fn objects(owner: &Owner<'_>) -> Vec<Object> {
     let mut objects = vec![
         owner.account(&name),
         owner.config_map(&name, &[(config::FILE, file)]),
-        service(owner, &name),
+        owner.service_of(&name, service_spec(owner)),
     ];
     if shop.gateway.replicas > 1 {
         objects.push(owner.budget(&name));
     }
     objects.push(deployment(owner, &name, Some(shop.gateway.replicas), pod));
     objects
-}
-
-fn service(owner: &Owner<'_>, name: &str) -> Object {
-    let gateway = &owner.shop.gateway;
-    let mut metadata = owner.meta(name);
-    let labels = metadata.labels.get_or_insert_default();
-    labels.extend(gateway.service_labels.clone());
-    metadata.annotations = Some(gateway.service_annotations.clone());
-    let service = Service {
-        metadata,
-        spec: Some(service_spec(owner)),
-        ..Service::default()
-    };
-    owner.object(Wave::Network, &service)
 }
 
 fn service_spec(owner: &Owner<'_>) -> ServiceSpec {

@@ -48,6 +48,7 @@ impl Server {
         let rollout = Rollout {
             preflight: vec![self.containers[0].name.clone(), "--version".into()],
             restart_blocker: None,
+            fails_to_start: false,
             primaries: Some([(names::pod(&name, 0), None)].into()),
             stateful_set: name.clone(),
         };

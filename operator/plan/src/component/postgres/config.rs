@@ -178,7 +178,6 @@ struct File {
 
 pub fn fixed(shard: &Shard<'_>) -> Static {
     let ports = shards::ports(&shard.id);
-    let mut sized = parameters(shard.database, shard.database.memory, shard.database.storage.size);
     let users = [
         ("superuser", SUPERUSER),
         ("replication", REPLICATION),
@@ -211,11 +210,7 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
             data_dir: format!("{DATA}/postgres"),
             bin_dir: PROGRAMS,
             pgpass: "/tmp/pgpass",
-            parameters: [
-                ("unix_socket_directories", SOCKETS.to_owned()),
-                (SHARED_BUFFERS, sized.remove(SHARED_BUFFERS).unwrap_or_default()),
-            ]
-            .into(),
+            parameters: [("unix_socket_directories", SOCKETS.to_owned())].into(),
             pg_hba: vec![
                 "local all all scram-sha-256",
                 "host all all all scram-sha-256",
@@ -236,6 +231,13 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
             loggers: [("patroni.api", "ERROR")].into(),
         },
     }
+}
+
+/// It comes by environment, and `start.py` adds it to the file: a container that restarts in an old pod reads the newest file,
+/// and has the old memory.
+pub fn shared_buffers(shard: &Shard<'_>) -> String {
+    let mut sized = parameters(shard.database, shard.database.memory, shard.database.storage.size);
+    sized.remove(SHARED_BUFFERS).unwrap_or_default()
 }
 
 /// The command that runs the script; an argument follows.

@@ -44,7 +44,7 @@ fn of_shard(shard: &Shard<'_>, seen: &Observed) -> Health {
     let (state, message) = match &view {
         Seen::Unknown(why) if pods.ready > 0 => (State::Unknown, format!("Patroni cannot be asked: {why}")),
         Seen::Known(view) if view.primary().is_some() => with_primary(shard, seen, view, &pods, wanted),
-        Seen::Known(_) | Seen::Unknown(_) | Seen::Absent => without_primary(&pods, view.known().copied()),
+        Seen::Known(_) | Seen::Unknown(_) | Seen::Absent => without_primary(shard, seen, &pods, view.known().copied()),
     };
     let message = if message.is_empty() {
         message
@@ -57,7 +57,12 @@ fn of_shard(shard: &Shard<'_>, seen: &Observed) -> Health {
     }
 }
 
-fn without_primary(pods: &WorkloadStatus<'_>, view: Option<&View>) -> (State, String) {
+fn without_primary(
+    shard: &Shard<'_>,
+    seen: &Observed,
+    pods: &WorkloadStatus<'_>,
+    view: Option<&View>,
+) -> (State, String) {
     let has_data = |member: &&Member| member.is_well() || member.state == "in archive recovery";
     if let Some(problem) = &pods.problem {
         return (State::Unavailable, format!("no primary: {problem}"));
@@ -68,6 +73,22 @@ fn without_primary(pods: &WorkloadStatus<'_>, view: Option<&View>) -> (State, St
         let why = leader.map_or_else(
             || format!("no primary: no member holds the leader lock ({members} running)"),
             |leader| format!("primary {} is {}", leader.name, leader.state),
+        );
+        return (State::Unavailable, why);
+    }
+    let all = view.map_or(&[][..], |view| &view.members).iter();
+    if let Some(Member { name, .. }) = all.clone().find(|member| member.fails_to_start()) {
+        return (
+            State::Unavailable,
+            format!("no primary: {name} does not start: its log tells why"),
+        );
+    }
+    let stopped = all.filter(|member| member.state == "stopped").count();
+    if stopped > usize::from(shard.database.replicas) && shard.shop.has_sold && services_exist(seen) {
+        let (scope, namespace) = (shard.scope(), &shard.shop.namespace);
+        let why = format!(
+            "no primary: every member is stopped. If all their volumes were lost, the data are gone; to start empty: \
+             kubectl delete -n {namespace} endpoints {scope}-sync, and create the shop again"
         );
         return (State::Unavailable, why);
     }
@@ -97,7 +118,7 @@ fn with_primary(
     if let Some(problem) = &pods.problem {
         return degraded(problem.clone());
     }
-    if let Some(Member { name, .. }) = view.members.iter().find(|member| member.state == "start failed") {
+    if let Some(Member { name, .. }) = view.members.iter().find(|member| member.fails_to_start()) {
         return degraded(format!(
             "{name} does not start: its log tells why; if its data are damaged, it is cloned again after \
              kubectl delete -n {namespace} pvc/{} pod/{name}",

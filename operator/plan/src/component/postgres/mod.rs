@@ -91,9 +91,12 @@ impl Component for Postgres {
             match instances.switchover.or_else(handover) {
                 // No restart meanwhile: it could ask for the same switchover.
                 Some(switchover) => plan.tasks.push(switchover),
-                None => plan
-                    .rollouts
-                    .push(rollout::rollout(&shard.scope(), instances.count, seen)),
+                None => plan.rollouts.push(rollout::rollout(
+                    &shard.scope(),
+                    instances.count,
+                    shard.synchronous(),
+                    seen,
+                )),
             }
         }
         Ok(plan)

@@ -1,5 +1,5 @@
 //! postgresql.conf, computed from memory, disk and connections; the user's own settings win. `shared_buffers` is in the
-//! file that a pod starts with, so it comes together with the memory for it. Everything else is among Patroni's dynamic
+//! pod's template, so it comes together with the memory for it. Everything else is among Patroni's dynamic
 //! settings, which reach all pods at once.
 //! Formulas: the Postgres documentation's starting points (a quarter of memory for shared_buffers), kept conservative
 //! because memory is a hard limit in a container.

@@ -119,6 +119,7 @@ fn environment(shard: &Shard<'_>) -> Vec<EnvVar> {
         password("PATRONI_REPLICATION_PASSWORD", credentials::REPLICATION),
         env::plain("PATRONI_REWIND_USERNAME", config::REWIND),
         password("PATRONI_REWIND_PASSWORD", credentials::REWIND),
+        env::plain("SHARED_BUFFERS", config::shared_buffers(shard)),
         env::plain("LANG", "C.UTF-8"),
         // For psql in the pod.
         env::plain("PGPORT", ports.postgres.to_string()),

@@ -7,15 +7,18 @@ use crate::component;
 use crate::contract::Rollout;
 use crate::observed::{Observed, Seen};
 
-/// `instances`: how many the StatefulSet is to have.
-pub fn rollout(scope: &str, instances: u32, seen: &Observed) -> Rollout {
+/// `instances`: how many the StatefulSet is to have. `synchronous`: commits are to wait for a standby.
+pub fn rollout(scope: &str, instances: u32, synchronous: bool, seen: &Observed) -> Rollout {
     let view = seen.datastore(scope, component::View::postgres);
     // An image with another major version has no such folder, and could not open the data.
     let versions = format!("{} --version; {}/postgres --version", pod::PROGRAM, config::PROGRAMS);
     Rollout {
         stateful_set: scope.into(),
         preflight: vec!["/bin/sh".into(), "-ec".into(), versions],
-        restart_blocker: restart_blocker(scope, instances, &view),
+        restart_blocker: restart_blocker(scope, instances, synchronous, &view),
+        fails_to_start: view
+            .known()
+            .is_some_and(|view| view.members.iter().any(Member::fails_to_start)),
         primaries: view.known().map(|view| {
             let primaries = view.members.iter().filter(|member| member.is_primary());
             let switchover = |primary: &Member| switchover(scope, instances, &primary.name, view, seen);
@@ -26,7 +29,7 @@ pub fn rollout(scope: &str, instances: u32, seen: &Observed) -> Rollout {
     }
 }
 
-fn restart_blocker(scope: &str, instances: u32, view: &Seen<&View>) -> Option<String> {
+fn restart_blocker(scope: &str, instances: u32, synchronous: bool, view: &Seen<&View>) -> Option<String> {
     let view = match view {
         Seen::Known(view) => view,
         Seen::Absent => return Some(format!("{scope} has not answered yet")),
@@ -42,7 +45,11 @@ fn restart_blocker(scope: &str, instances: u32, view: &Seen<&View>) -> Option<St
     let in_place = |member: &&Member| member.state == if member.is_primary() { "running" } else { "streaming" };
     let in_place = view.members.iter().filter(in_place).count();
     let in_place = u32::try_from(in_place).unwrap_or(u32::MAX);
-    (in_place < instances).then(|| format!("{scope}: {in_place} of {instances} instances run or stream"))
+    if in_place < instances {
+        return Some(format!("{scope}: {in_place} of {instances} instances run or stream"));
+    }
+    // Patroni would refuse the switchover.
+    (synchronous && instances > 1 && view.in_sync() == 0).then(|| format!("{scope} has no synchronous standby yet"))
 }
 
 /// To an instance that stays: right after a scale-down Patroni still lists those that go.

@@ -1,5 +1,6 @@
 //! The section `spec.postgres`, validated: what the user wrote over what the audience asks for.
 
+use super::parameters::SHARED_BUFFERS;
 use super::shards::ShardId;
 use super::size::{Size, sizes};
 use super::{names, pg_settings};
@@ -106,9 +107,8 @@ fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, pr
         let rule = "needs replicas of at least 1: a commit waits for a standby";
         problems.add(at("synchronous"), true, rule);
     }
-    let known_version = context.spec.postgres.image.is_none();
-    check_parameters(&at("parameters"), spec, known_version, problems);
     let (resources, memory) = compute::resources(context, &at("resources"), &spec.resources, size.compute, problems);
+    check_parameters(&at("parameters"), spec, memory, problems);
     let volume = |index| {
         let shard = ShardId {
             database: name.into(),
@@ -135,8 +135,7 @@ fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, pr
     }
 }
 
-/// Another image may have another version of Postgres, with names of its own.
-fn check_parameters(field: &str, spec: &spec::Database, known_version: bool, problems: &mut Problems) {
+fn check_parameters(field: &str, spec: &spec::Database, memory: Bytes, problems: &mut Problems) {
     for (parameter, value) in &spec.parameters {
         if !is_parameter(parameter) {
             let rule =
@@ -144,12 +143,31 @@ fn check_parameters(field: &str, spec: &spec::Database, known_version: bool, pro
             problems.add(field, parameter, rule);
         } else if RESERVED_PARAMETERS.contains(&parameter.as_str()) {
             problems.add(field, parameter, "is set by the operator itself: leave it out");
-        } else if let Some(rule) = pg_settings::name_problem(parameter).filter(|_| known_version) {
+        } else if let Some(rule) = pg_settings::name_problem(parameter) {
             problems.add(field, parameter, rule);
         } else if let Some(rule) = pg_settings::value_problem(parameter, value) {
             problems.add(format!("{field}.{parameter}"), value, rule);
+        } else if let Some(rule) = memory_problem(parameter, value, memory) {
+            problems.add(format!("{field}.{parameter}"), value, rule);
         }
     }
+}
+
+/// What Postgres takes, and with which it does not start in its pod or is killed there.
+fn memory_problem(parameter: &str, value: &str, memory: Bytes) -> Option<String> {
+    if parameter == "huge_pages" {
+        let is_optional = ["try", "off", "false", "no", "0"]
+            .iter()
+            .any(|word| word.eq_ignore_ascii_case(value));
+        return (!is_optional).then(|| "must be try or off: the pods request no huge pages".into());
+    }
+    let is_allocated = [SHARED_BUFFERS, "wal_buffers", "min_dynamic_shared_memory"].contains(&parameter);
+    let bytes = pg_settings::bytes(parameter, value).filter(|_| is_allocated)?;
+    (bytes > memory.0 as f64 * 0.75).then(|| {
+        format!(
+            "must be at most three quarters of an instance's memory, which is {memory}: raise resources.limits.memory"
+        )
+    })
 }
 
 /// Postgres takes any mix of cases for the same parameter; here it has one name, so that a reserved one is recognised.

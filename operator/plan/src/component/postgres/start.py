@@ -17,6 +17,8 @@ DATA = "/data/postgres"
 INCOMPLETE = "/data/postgres.incomplete"
 # There from before a database is created or cloned in an empty volume until it has started (Patroni's `on_start`).
 UNFINISHED = "/data/.unfinished"
+# Patroni's file as this pod runs with it.
+OWN_FILE = "/tmp/patroni.yml"
 # Seconds that other members get to be there, or to create the first database of a cluster.
 OTHERS = 60
 # Beside Patroni's own record, which names nobody while commits wait for no standby.
@@ -194,6 +196,16 @@ def release_bootstrap(config):
     return api(f"endpoints/{sys.argv[1]}-config", {"metadata": metadata}) is not None
 
 
+def with_own_buffers(path):
+    """The file is that of all members, and may be newer than this pod and the memory it has."""
+    with open(path) as file:
+        config = json.load(file)
+    config["postgresql"]["parameters"]["shared_buffers"] = os.environ["SHARED_BUFFERS"]
+    with open(OWN_FILE, "w") as file:
+        json.dump(config, file)
+    return OWN_FILE
+
+
 if not sys.argv[2:]:
     sys.exit(record_primary())
 forget_old_address()
@@ -212,4 +224,4 @@ try:
         waited = time.monotonic() - began
 except OSError as error:
     sys.exit(f"the database is left as it is: {error}")
-os.execv(sys.argv[2], sys.argv[2:])
+os.execv(sys.argv[2], [sys.argv[2], with_own_buffers(sys.argv[3])])

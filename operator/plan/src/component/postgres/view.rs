@@ -93,6 +93,10 @@ impl Member {
         matches!(self.state.as_str(), "running" | "streaming")
     }
 
+    pub fn fails_to_start(&self) -> bool {
+        matches!(self.state.as_str(), "start failed" | "restart failed")
+    }
+
     /// It follows the primary closely.
     pub fn is_caught_up(&self) -> bool {
         self.state == "streaming" && self.lag_bytes.is_some_and(|lag| lag < CAUGHT_UP)

@@ -104,6 +104,7 @@ fn rollout(shop: &ValidatedShop, seen: &Observed) -> Rollout {
             .map(str::to_owned)
             .into(),
         restart_blocker,
+        fails_to_start: false,
         primaries: Some(single.into_iter().collect()),
         stateful_set,
     }

@@ -19,6 +19,7 @@ pub fn rollout(shop: &ValidatedShop, seen: &Observed) -> Rollout {
     Rollout {
         preflight: vec![super::pod::PROGRAM.into(), "--version".into()],
         restart_blocker: restart_blocker(&stateful_set, &view),
+        fails_to_start: false,
         primaries: view.known().map(primaries),
         stateful_set,
     }

@@ -97,6 +97,7 @@ fn server(settings: &Settings, shop: &ValidatedShop, seen: &Observed) -> Compone
     let rollout = Rollout {
         preflight: vec![pod::PROGRAM.into(), "--version".into()],
         restart_blocker: None,
+        fails_to_start: false,
         primaries: Some([(names::pod(&name, 0), None)].into()),
         stateful_set: name,
     };

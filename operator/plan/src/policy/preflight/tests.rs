@@ -62,6 +62,7 @@ fn tests(pods: &Value, claims: &Value) -> Vec<Value> {
         stateful_set: "demo-payments-0".into(),
         preflight: vec!["/usr/bin/patroni".into(), "--version".into()],
         restart_blocker: None,
+        fails_to_start: false,
         primaries: None,
     };
     let seen = Observed {
@@ -81,7 +82,7 @@ fn each_goes_where_its_pod_can_run_and_requests_only_what_is_new() {
     let pods = json!([
         {"metadata": {"name": "demo-payments-0-0"}, "spec": {"nodeName": "worker-1", "containers": [
             {"name": "a-mesh", "resources": {"requests": {"cpu": "100m"}}},
-            {"name": "postgres", "resources": {"requests": {"cpu": "200m", "memory": "1Gi"}}},
+            {"name": "postgres", "resources": {"requests": {"cpu": "200m", "memory": "1Gi"}, "limits": {"memory": "1536Mi"}}},
         ]}},
         {"metadata": {"name": "demo-payments-0-1"}, "spec": {"containers": []}},
     ]);
@@ -95,9 +96,9 @@ fn each_goes_where_its_pod_can_run_and_requests_only_what_is_new() {
     assert_ne!(tests[0]["metadata"]["name"], tests[1]["metadata"]["name"]);
     let (first, second) = (&tests[0]["spec"], &tests[1]["spec"]);
     let resources = |spec: &Value| spec["containers"][0]["resources"].clone();
-    let increase = json!({"requests": {"cpu": "300m", "memory": "0"}, "limits": {"memory": "256Mi"}});
+    let increase = json!({"requests": {"cpu": "300m", "memory": "0"}, "limits": {"memory": "512Mi"}});
     assert_eq!(resources(first), increase);
-    let all = json!({"requests": {"cpu": "500m", "memory": "1Gi"}, "limits": {"memory": "1Gi"}});
+    let all = json!({"requests": {"cpu": "500m", "memory": "1Gi"}, "limits": {"memory": "2Gi"}});
     assert_eq!(resources(second), all);
     assert_eq!(first["nodeSelector"], json!({"disktype": "ssd"}));
     assert_eq!(first["topologySpreadConstraints"], json!([{"maxSkew": 1}]));

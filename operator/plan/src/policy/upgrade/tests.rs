@@ -188,7 +188,10 @@ fn an_edit_that_restarts_pods_begins_at_once() {
     let scaled = "{audience: {dailyActiveUsers: 100k}, services: {user: {replicas: 3}}, gateway: {replicas: 3}}";
     let larger = "{audience: {dailyActiveUsers: 100k}, postgres: {orders: {storage: {size: 50Gi}}}}";
     let watched = "{audience: {dailyActiveUsers: 100k}, observability: {alerts: {dashboardsUrl: 'http://g'}}}";
+    let tuned = "{audience: {dailyActiveUsers: 100k}, postgres: {catalog: {replicas: 2, parameters: {work_mem: 8MB}}}, \
+                 serviceLabels: {team: a}}";
     for before in [
+        deployment(tuned).spec,
         deployment(scaled).spec,
         deployment(watched).spec,
         with_windows(shop.clone(), CLOSED).spec,

@@ -46,6 +46,12 @@ pub fn value_problem(name: &str, value: &str) -> Option<String> {
     }
 }
 
+/// The value of a parameter that is an amount of memory.
+pub fn bytes(name: &str, value: &str) -> Option<f64> {
+    let unit = columns(name)?.split('|').nth(1)?;
+    Some(number::parse(value, true, unit)? / number::parse("1B", false, unit)?)
+}
+
 /// Type, unit, minimum, maximum and words of a parameter.
 fn columns(name: &str) -> Option<&'static str> {
     TABLE

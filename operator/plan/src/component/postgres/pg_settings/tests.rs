@@ -74,26 +74,6 @@ fn a_misspelt_name_is_refused_with_the_one_that_was_meant() {
     assert_eq!(meant("auto_explain.log_min_duration"), None);
 }
 
-/// Another image may be another version; values of names that are known are checked all the same.
-#[test]
-fn another_image_may_know_other_names() {
-    let problems = |image: &str| {
-        let spec =
-            format!("postgres: {{{image} orders: {{parameters: {{io_method: worker, jit: maybe, wrok_mem: 1MB}}}}}}");
-        let problems = validate(&deployment(&spec), &inputs(), &ImmutableShape::default()).expect_err("jit is wrong");
-        problems.iter().map(Problem::to_string).collect::<Vec<_>>()
-    };
-    let value = "spec.postgres.orders.parameters.jit: Invalid value: maybe: must be on or off";
-    assert_eq!(problems("image: mine,"), [value]);
-    let unknown = "spec.postgres.orders.parameters: Invalid value: wrok_mem: is not a parameter of PostgreSQL 17: did you \
-                   mean work_mem?";
-    let found = problems("");
-    assert!(
-        found.len() == 3 && found[1] == value && found[2] == unknown,
-        "{found:#?}"
-    );
-}
-
 #[test]
 fn what_the_operator_sets_itself_is_taken() {
     for users in ["10k", "100k", "1M", "10M", "100M"] {

@@ -157,7 +157,10 @@ fn settings_fit_a_pod_that_waits_for_its_restart_with_more_memory() {
     assert_eq!(settings["effective_cache_size"], small["effective_cache_size"].as_str());
     // It comes with the pod itself.
     assert_eq!(settings["shared_buffers"], Value::Null);
-    let file: Value = serde_json::from_str(&config::file(&orders().shards(&shop)[0])).unwrap();
-    let started_with = &file["postgresql"]["parameters"]["shared_buffers"];
-    assert_eq!(started_with, large["shared_buffers"].as_str());
+    assert!(!config::file(&orders().shards(&shop)[0]).contains("shared_buffers"));
+    let set = object(&shop, &seen, "StatefulSet", SCOPE);
+    let environment = set["spec"]["template"]["spec"]["containers"][0]["env"]
+        .as_array()
+        .unwrap();
+    assert!(environment.contains(&json!({"name": "SHARED_BUFFERS", "value": large["shared_buffers"]})));
 }
