@@ -57,7 +57,7 @@ pub enum RoundKind {
     Faults,
     /// Load, a power cut of all nodes, audit
     Power,
-    /// Load, one or two acts of ordinary administration, audit
+    /// Load, two acts of ordinary administration, audit
     Week,
     /// The random promises of the end-to-end tests
     Promises,

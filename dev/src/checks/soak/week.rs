@@ -48,12 +48,18 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
     Ok(impact.line())
 }
 
-/// Those of these names; without any, one or two that the seed chooses.
+/// Those of these names; without any, two that the seed chooses. Both are planned or neither: a loss would excuse the
+/// requests that the other one failed.
 fn acts(admin: &mut Admin<'_>, names: &[String]) -> Result<Vec<&'static Act>> {
     let named = |name: &String| act::ALL.iter().find(|act| act.name == name);
     let found: Option<Vec<&Act>> = if names.is_empty() {
-        let count = 1 + admin.random.below(2);
-        (0..count).map(|_| admin.random.choose(act::ALL)).collect()
+        let first = admin.random.choose(act::ALL).context("there are no acts")?;
+        let alike: Vec<&Act> = act::ALL
+            .iter()
+            .filter(|act| act.is_planned == first.is_planned)
+            .collect();
+        let second = admin.random.choose(&alike).copied();
+        Some(std::iter::once(first).chain(second).collect())
     } else {
         names.iter().map(named).collect()
     };

@@ -74,6 +74,7 @@ pub const ALL: &[Act] = &[
     planned("delete-budget", |admin| object::delete_any(admin, "pdb")),
     planned("operator-restart", operator::restart),
     planned("operator-upgrade", operator::upgrade),
+    planned("operator-upgrade-mistyped", operator::upgrade_badly),
 ];
 
 pub fn names() -> impl Iterator<Item = &'static str> {

@@ -1,30 +1,76 @@
-//! The operator's own Deployment: shops go on whatever becomes of it.
+//! The operator's own installation: shops go on whatever becomes of it.
 
-use anyhow::Result;
+use anyhow::{Context, Result, ensure};
+use serde_json::Value;
 
 use super::Admin;
+use crate::command;
 use crate::shop::install::{NAMESPACE, RELEASE};
+
+/// They all run the image `server`.
+const SERVICES: &str = "app.kubernetes.io/component=service";
 
 pub fn restart(admin: &mut Admin<'_>) -> Result<String> {
     let pods = format!("app.kubernetes.io/name={RELEASE}");
     admin.kube.run(&["-n", NAMESPACE, "delete", "pods", "-l", &pods])?;
-    rollout(admin, "status")?;
+    let deployment = format!("deployment/{RELEASE}");
+    admin
+        .kube
+        .run(&["-n", NAMESPACE, "rollout", "status", &deployment, "--timeout=180s"])?;
     Ok("restart of the operator".into())
 }
 
-/// With the same image: what matters is that another process takes over, twice.
+/// To a release that names the image of the services by its digest, which replaces all their pods.
 pub fn upgrade(admin: &mut Admin<'_>) -> Result<String> {
-    for step in ["restart", "status", "undo", "status"] {
-        rollout(admin, step)?;
-    }
-    Ok("upgrade of the operator and back".into())
+    let before = admin.pods(SERVICES)?;
+    let image = of_container(admin, "imageID")?;
+    with_release(admin, &image, || admin.wait_until_replaced(SERVICES, &before))?;
+    Ok("upgrade of all services and rollback".into())
 }
 
-fn rollout(admin: &Admin<'_>, step: &str) -> Result<()> {
-    let deployment = format!("deployment/{RELEASE}");
-    let mut args = vec!["-n", NAMESPACE, "rollout", step, &deployment];
-    if step == "status" {
-        args.push("--timeout=180s");
-    }
-    admin.kube.run(&args).map(drop)
+/// To a release whose image nobody pushed.
+pub fn upgrade_badly(admin: &mut Admin<'_>) -> Result<String> {
+    let image = format!("{}-mistyped", of_container(admin, "image")?);
+    with_release(admin, &image, || {
+        admin.until("the status names the mistyped image", || {
+            let status = &admin.shop()?["status"];
+            ensure!(status.to_string().contains(&image), "{}", status["message"]);
+            Ok(())
+        })
+    })?;
+    Ok("upgrade to a mistyped image and rollback".into())
+}
+
+fn of_container(admin: &mut Admin<'_>, field: &str) -> Result<String> {
+    let pod = admin.any_pod(SERVICES)?;
+    let value = pod["status"]["containerStatuses"][0][field].as_str();
+    value.map(str::to_owned).context("a pod that runs has an image")
+}
+
+/// `helm upgrade` to this image of the services, and whatever comes of `meanwhile`, `helm rollback`.
+fn with_release(admin: &Admin<'_>, image: &str, meanwhile: impl FnOnce() -> Result<()>) -> Result<()> {
+    let helm = |args: &[&str]| {
+        let mut helm = admin.kube.helm(&[args, &["-n", NAMESPACE]].concat());
+        command::logged(&mut helm, &admin.place.log("operator"))
+    };
+    let version = admin.shop()?["status"]["version"].clone();
+    let chart = admin.place.checkout.join("charts").join(RELEASE);
+    let value = format!("images.server={image}");
+    helm(&[
+        "upgrade",
+        RELEASE,
+        &chart.to_string_lossy(),
+        "--reuse-values",
+        "--set",
+        &value,
+    ])?;
+    let done = meanwhile();
+    helm(&["rollback", RELEASE])?;
+    done?;
+    admin.until("the shop runs its release again", || {
+        let status = &admin.shop()?["status"];
+        let is_back = status["version"] == version && status["upgradingTo"] == Value::Null;
+        ensure!(is_back, "{}", status["message"]);
+        Ok(())
+    })
 }

@@ -1,0 +1,134 @@
+//! What a database meets once in a long while: a stale volume that is attached first, the loss of all volumes, a quota that
+//! has no room for a change, a volume that is full.
+
+use anyhow::{Context, Result, ensure};
+use k8s_openapi::api::core::v1::{Node, Pod, ResourceQuota};
+use kube::ResourceExt;
+use kube::api::{Api, PostParams};
+use serde_json::json;
+use shop_api::condition::{DEGRADED, READY, STALLED};
+use shop_e2e::fixture::{alone, with_tiny_shop};
+use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault, pod, postgres, throughout};
+use std::time::Duration;
+
+const ORDERS: &str = "app.kubernetes.io/component=postgres,app.kubernetes.io/name=orders-0";
+const FIRST: &str = "tiny-orders-0-0";
+const SECOND: &str = "tiny-orders-0-1";
+
+/// The primary no longer has the WAL that a member needs which left before.
+const DROP_WAL: &str = r#"export PGPASSWORD=$PATRONI_SUPERUSER_PASSWORD
+sql() { psql -h /run/postgresql -U postgres -c "$1" > /dev/null; }
+sql "select pg_drop_replication_slot(slot_name) from pg_replication_slots"
+for _ in 1 2 3 4 5 6; do sql "select pg_logical_emit_message(true, '', ''), pg_switch_wal()"; sql checkpoint; done"#;
+/// Leaves 3 % of 1 GiB.
+const FILL: &str = r#"set -- $(df -m --output=source,avail /data | tail -n 1)
+case $1 in /dev/loop*) fallocate -l $(($2 - 30))MiB /data/ballast ;; *) echo "$1 is shared" >&2; exit 1 ;; esac"#;
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn a_stale_volume_neither_leads_nor_stays_behind() {
+    let with_standby = json!({"services": null, "postgres": {"orders": {"replicas": 1}}});
+    alone()
+        .with_tiny_shop("stale-volume", with_standby, |shop| async move {
+            shop.comes_up().await;
+            let storefront = shop.storefront().await;
+            let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
+            shop.edit(json!({"postgres": {"orders": {"replicas": 0}}})).await;
+            let primary = eventually(TIMEOUT, "the standby is gone", || only_pod(&shop)).await;
+            let order = eventually(SOON, "an order is placed", || customer.buy()).await;
+            let drop_wal = ["sh", "-ec", DROP_WAL];
+            eventually(SOON, "old WAL is dropped", || pod::run(&shop, FIRST, &drop_wal)).await;
+
+            let node = primary.spec.and_then(|spec| spec.node_name).expect("it has a node");
+            make_again_without(&shop, &node).await;
+            eventually(TIMEOUT, "the stale member is cloned again", || async {
+                ensure!(shop.ready_pods(ORDERS).await?.len() == 2, "not both are ready");
+                anyhow::Ok(())
+            })
+            .await;
+            let rows = postgres::rows_of_order(&shop, 0, order.id).await;
+            assert_eq!(rows.expect("the shard answers"), 1, "the newest order is lost");
+
+            fault::while_cordoned(&shop.cluster, || async {
+                for member in [SECOND, FIRST] {
+                    fault::lose_volume(&shop.cluster, shop.namespace(), member).await;
+                }
+            })
+            .await;
+            shop.until_condition(DEGRADED, "True", &["the data are gone", "data are lost"])
+                .await;
+        })
+        .await;
+}
+
+/// Deletes the shop and creates it with a standby, while the node with the newest data takes no pod for a while.
+async fn make_again_without(shop: &Shop, node: &str) {
+    shop.delete().await.expect("it is not protected");
+    eventually(TIMEOUT, "its pods are gone", || async {
+        ensure!(shop.pods("").await?.is_empty(), "some are left");
+        anyhow::Ok(())
+    })
+    .await;
+    let nodes: Api<Node> = Api::all(shop.cluster.client.clone());
+    nodes.cordon(node).await.expect("the node can be cordoned");
+    shop.create().await;
+    let stale = shop.clone();
+    let waited = tokio::spawn(async move {
+        eventually(TIMEOUT, "the stale member runs", || pod::run(&stale, SECOND, &["true"])).await;
+        throughout(Duration::from_secs(20), "it does not lead", || async {
+            ensure!(
+                stale.pods(&format!("{ORDERS},role=primary")).await?.is_empty(),
+                "it does"
+            );
+            anyhow::Ok(())
+        })
+        .await;
+    })
+    .await;
+    nodes.uncordon(node).await.expect("the node takes pods again");
+    waited.expect("the stale member waits");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn the_only_instance_survives_a_tight_quota_and_a_full_volume() {
+    with_tiny_shop("tight", json!({"services": null}), |shop| async move {
+        let quotas: Api<ResourceQuota> = shop.cluster.api(shop.namespace());
+        let quota = json!({"metadata": {"name": "memory"}, "spec": {"hard": {"limits.memory": "12Gi"}}});
+        let quota: ResourceQuota = serde_json::from_value(quota).expect("a ResourceQuota");
+        quotas
+            .create(&PostParams::default(), &quota)
+            .await
+            .expect("it can be made");
+        shop.comes_up().await;
+        let uid = || async { anyhow::Ok(only_pod(&shop).await?.uid()) };
+        let before = uid().await.expect("orders runs");
+        let limit = |memory: &str| json!({"postgres": {"orders": {"resources": {"limits": {"memory": memory}}}}});
+        shop.edit(limit("12Gi")).await;
+        shop.until_condition(STALLED, "True", &["exceeded quota"]).await;
+        assert_eq!(uid().await.expect("orders runs"), before, "it was given up");
+        shop.edit(limit("2Gi")).await;
+        eventually(TIMEOUT, "a change that fits is carried out", || async {
+            ensure!(uid().await? != before, "still the old pod");
+            anyhow::Ok(())
+        })
+        .await;
+        shop.settles().await;
+
+        pod::run(&shop, FIRST, &["sh", "-ec", FILL])
+            .await
+            .expect("the volume can be filled");
+        shop.until_condition(DEGRADED, "True", &["refuses writes"]).await;
+        shop.until_condition(READY, "False", &[]).await;
+        shop.edit(json!({"postgres": {"orders": {"storage": {"size": "2Gi"}}}}))
+            .await;
+        shop.settles().await;
+    })
+    .await;
+}
+
+async fn only_pod(shop: &Shop) -> Result<Pod> {
+    let mut pods = shop.pods(ORDERS).await?;
+    ensure!(pods.len() == 1, "orders has {} pods", pods.len());
+    pods.pop().filter(pod::is_ready).context("it is not ready")
+}
