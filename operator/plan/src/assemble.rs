@@ -25,7 +25,7 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
     let mut plan = Plan::default();
     let mut turns = Turns {
         first: BTreeMap::new(),
-        disruption: rollout::member_away(seen),
+        disruption: shop.member_away.clone(),
     };
     let at_any_time = ValidatedShop {
         next_window: None,
@@ -174,7 +174,12 @@ fn plan_rollout(
     if step.unfinished && serves {
         turns.first.entry(engine).or_insert_with(|| id.clone());
     }
-    if let Some(disruption) = step.tasks.iter().find_map(Task::disruption).filter(|_| serves) {
+    // One that is refused again and again does not keep its turn.
+    let mut promising = step
+        .tasks
+        .iter()
+        .filter(|task| serves && seen.failure_of(task).is_none());
+    if let Some(disruption) = promising.find_map(Task::disruption) {
         turns.disruption.get_or_insert(disruption.description);
     }
     plan.tasks.extend(step.tasks);

@@ -116,6 +116,14 @@ pub fn is_ready(pod: &Pod) -> bool {
     !is_terminating(pod) && condition(pod, "Ready").is_some_and(|(status, _)| status == "True")
 }
 
+/// When it last became ready, or stopped being so.
+pub fn ready_changed_at(pod: &Pod) -> Option<jiff::Timestamp> {
+    let mut conditions = pod.status.iter().flat_map(|status| status.conditions.iter().flatten());
+    let ready = conditions.find(|condition| condition.type_ == "Ready");
+    let changed = ready.and_then(|ready| ready.last_transition_time.as_ref());
+    Some(changed.or(pod.metadata.creation_timestamp.as_ref())?.0)
+}
+
 fn condition<'a>(pod: &'a Pod, kind: &str) -> Option<(&'a str, &'a str)> {
     let conditions = pod.status.as_ref()?.conditions.as_ref()?;
     let found = conditions.iter().find(|condition| condition.type_ == kind)?;

@@ -24,6 +24,8 @@ pub struct ValidatedShop {
     pub has_sold: bool,
     /// Its first synthetic order has waited long enough.
     pub is_overdue: bool,
+    /// A member of a datastore that restarts wait for, in words.
+    pub member_away: Option<String>,
     /// By which it is carried out.
     pub release: Release,
     /// When its next maintenance window opens; `None`: its datastores may be restarted now.

@@ -1,6 +1,7 @@
 //! Step 5: planned objects → objects in the cluster. One generic server-side apply for every kind, in waves; an object
 //! that is there as wanted costs no request. Decides nothing: what is wanted, and who owns it, comes from the plan.
 
+mod admission;
 mod credentials_in_use;
 mod drift;
 mod generate;
@@ -99,7 +100,7 @@ async fn apply(applier: &Applier<'_>, plan: &Plan) -> Applied {
         // Collected first: a lazy iterator over borrowed futures is more than the compiler proves `Send`.
         let mut of_wave = Vec::new();
         for object in plan.objects.iter().filter(|object| object.wave == wave) {
-            of_wave.push(apply_one(applier, object, plan.held_field(object)));
+            of_wave.push(apply_one(applier, plan, object));
         }
         let mut results = stream::iter(of_wave).buffer_unordered(PARALLEL);
         while let Some(result) = results.next().await {
@@ -122,9 +123,10 @@ fn blocks_later_waves(error: &ApplyError) -> bool {
     error.class == Class::Transient || error.kind == secret::KIND
 }
 
-async fn apply_one(applier: &Applier<'_>, object: &Object, stays: Option<&str>) -> Result<Option<String>, ApplyError> {
+async fn apply_one(applier: &Applier<'_>, plan: &Plan, object: &Object) -> Result<Option<String>, ApplyError> {
+    admission::try_real_pod(applier, plan, object).await?;
     match &object.body {
-        Body::Applied(body) => object::apply(applier, &object.component, body, stays).await,
+        Body::Applied(body) => object::apply(applier, &object.component, body, plan.held_field(object)).await,
         Body::Generated { name, labels, keys } => {
             let wanted = secret::Wanted {
                 component: &object.component,

@@ -18,8 +18,12 @@ use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
 use crate::{component, names, pod};
+use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Pod;
+
+/// So long a member that is not ready holds up restarts in other datastores. A clone may take hours.
+const AWAY_AT_MOST: SignedDuration = SignedDuration::from_mins(5);
 
 /// The next step of a component; at most one.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -42,8 +46,8 @@ pub struct Turn<'a> {
     pub disruption: Option<&'a str>,
 }
 
-/// A member of any datastore that is on its way out or back. Not one for which waiting does not help.
-pub fn member_away(seen: &Observed) -> Option<String> {
+/// A member of any datastore that is on its way out or back. Not one for which waiting does not help, or has not helped.
+pub fn member_away(seen: &Observed, now: Timestamp) -> Option<String> {
     let serves = |set: &&StatefulSet| {
         !template::annotation(&set.metadata, names::COMPONENT_ANNOTATION).is_some_and(component::only_watches)
     };
@@ -53,12 +57,14 @@ pub fn member_away(seen: &Observed) -> Option<String> {
         (0..replicas.unsigned_abs()).map(move |ordinal| names::pod(name, ordinal))
     });
     let pods = seen.pods.known()?;
+    let is_late = |pod: &Pod| pod::ready_changed_at(pod).is_some_and(|since| now.duration_since(since) > AWAY_AT_MOST);
     members.find_map(|member| {
         let state = match pods.iter().find(|pod| pod::name(pod) == member) {
+            None if pod::refusal::all(seen, |_| true).next().is_some() => return None,
             None => "does not exist yet",
             Some(pod) if pod::is_ready(pod) || pod::is_stranded(pod) => return None,
             Some(pod) if pod::is_terminating(pod) => "is stopping",
-            Some(pod) if pod::problem_of(pod).is_none() => "is not ready yet",
+            Some(pod) if pod::problem_of(pod).is_none() && !is_late(pod) => "is not ready yet",
             Some(_) => return None,
         };
         Some(format!("pod {member} {state}"))

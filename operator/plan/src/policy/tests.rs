@@ -130,7 +130,11 @@ impl World {
             stateful_sets: Seen::Known(sets),
             ..self.seen.clone()
         };
-        let plan = plan_with(&toys, &self.shop, &seen).expect("the toys can be planned");
+        let shop = ValidatedShop {
+            member_away: super::rollout::member_away(&seen, fixtures::inputs().now),
+            ..self.shop.clone()
+        };
+        let plan = plan_with(&toys, &shop, &seen).expect("the toys can be planned");
         check(&plan, &seen).expect("the plan passes its check");
         plan
     }
@@ -404,7 +408,14 @@ fn a_shop_has_one_restart_at_a_time_whatever_the_engine() {
     assert_eq!(plan.waiting[0].reason, why);
     world.unschedule("demo-cache-0-1", "3 Insufficient memory.");
     world.run();
-    assert_eq!(world.log.len(), 4, "one that stays away is not waited for");
+    assert_eq!(world.log.len(), 4, "one that cannot start is not waited for");
+
+    world.toys[0].image = "newer".into();
+    world.pause("demo-cache-0-1");
+    let long_ago = fixtures::inputs().now - jiff::SignedDuration::from_mins(6);
+    world.pod("demo-cache-0-1").metadata.creation_timestamp = serde_json::from_value(json!(long_ago.to_string())).ok();
+    world.run();
+    assert_eq!(world.log.len(), 8, "nor one that takes long");
 }
 
 #[test]

@@ -12,6 +12,7 @@ use crate::object::{ComponentId, Object, Plan};
 use crate::observed::{Observed, Seen};
 use crate::pod;
 use crate::shop::{Release, ValidatedShop};
+use crate::unreadable;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
 use shop_api::condition::{NODE_LOST, READY, STALLED};
@@ -135,7 +136,8 @@ fn is_true(status: &ShopDeploymentStatus, condition: &str) -> bool {
 /// Whether `shop` has to wait for another one. Nobody waits for one that has never sold, that only waits for a
 /// maintenance window or a lost node, or that had a problem before its upgrade, which may never end.
 fn is_ahead(other: &ShopDeployment, shop: &ShopDeployment, newest: &str, now: Timestamp) -> bool {
-    let Some(status) = other.status.as_ref().filter(|status| status.has_sold()) else {
+    let takes_part = |status: &&ShopDeploymentStatus| status.has_sold() && unreadable::problem(other).is_none();
+    let Some(status) = other.status.as_ref().filter(takes_part) else {
         return false;
     };
     let is_open = maintenance::next_opening(&other.spec.maintenance_windows, now).is_none();

@@ -70,6 +70,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
             .unwrap_or_default(),
         has_sold,
         is_overdue: false,
+        member_away: None,
         release: Release::new(inputs.release()),
         // Customers of a shop that has sold nothing yet lose nothing.
         next_window: has_sold

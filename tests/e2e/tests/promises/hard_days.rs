@@ -2,7 +2,7 @@
 //! has no room for a change, a volume that is full.
 
 use anyhow::{Context, Result, ensure};
-use k8s_openapi::api::core::v1::{Node, Pod, ResourceQuota};
+use k8s_openapi::api::core::v1::{LimitRange, Node, Pod, ResourceQuota};
 use kube::ResourceExt;
 use kube::api::{Api, PostParams};
 use serde_json::json;
@@ -106,6 +106,16 @@ async fn the_only_instance_survives_a_tight_quota_and_a_full_volume() {
         let limit = |memory: &str| json!({"postgres": {"orders": {"resources": {"limits": {"memory": memory}}}}});
         shop.edit(limit("12Gi")).await;
         shop.until_condition(STALLED, "True", &["exceeded quota"]).await;
+        let ranges: Api<LimitRange> = shop.cluster.api(shop.namespace());
+        let most = json!({"type": "Container", "max": {"memory": "2Gi"}});
+        let range = json!({"metadata": {"name": "memory"}, "spec": {"limits": [most]}});
+        let range: LimitRange = serde_json::from_value(range).expect("a LimitRange");
+        ranges
+            .create(&PostParams::default(), &range)
+            .await
+            .expect("it can be made");
+        shop.edit(limit("2100Mi")).await;
+        shop.until_condition(STALLED, "True", &["maximum memory usage"]).await;
         assert_eq!(uid().await.expect("orders runs"), before, "it was given up");
         shop.edit(limit("2Gi")).await;
         eventually(TIMEOUT, "a change that fits is carried out", || async {

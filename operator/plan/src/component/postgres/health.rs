@@ -83,12 +83,18 @@ fn without_primary(
             format!("no primary: {name} does not start: its log tells why"),
         );
     }
+    // The only instance tells of its empty volume itself (`start.py`).
+    let instances = all
+        .len()
+        .max(pods.pods.len())
+        .max(1 + usize::from(shard.database.replicas));
     let stopped = all.filter(|member| member.state == "stopped").count();
-    if stopped > usize::from(shard.database.replicas) && shard.shop.has_sold && services_exist(seen) {
+    if stopped == instances && stopped > 1 && shard.shop.has_sold && services_exist(seen) {
         let (scope, namespace) = (shard.scope(), &shard.shop.namespace);
         let why = format!(
-            "no primary: every member is stopped. If all their volumes were lost, the data are gone; to start empty: \
-             kubectl delete -n {namespace} endpoints {scope}-sync, and create the shop again"
+            "no primary: every member is stopped, and may be recovering. Only if all their logs say \"waiting for leader to \
+             bootstrap\", the data are gone; to start empty: kubectl delete -n {namespace} endpoints {scope}-sync, and \
+             create the shop again"
         );
         return (State::Unavailable, why);
     }

@@ -200,7 +200,8 @@ def with_own_buffers(path):
     """The file is that of all members, and may be newer than this pod and the memory it has."""
     with open(path) as file:
         config = json.load(file)
-    config["postgresql"]["parameters"]["shared_buffers"] = os.environ["SHARED_BUFFERS"]
+    if "SHARED_BUFFERS" in os.environ:
+        config["postgresql"]["parameters"]["shared_buffers"] = os.environ["SHARED_BUFFERS"]
     with open(OWN_FILE, "w") as file:
         json.dump(config, file)
     return OWN_FILE

@@ -1,7 +1,6 @@
 use super::*;
 use crate::component::postgres::parameters::parameters;
-use crate::fixtures::{deployment, inputs, shop_of};
-use crate::validate::{ImmutableShape, Problem, validate};
+use crate::fixtures::shop_of;
 
 #[test]
 fn values_are_read_as_the_server_reads_them() {
