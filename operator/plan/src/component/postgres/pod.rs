@@ -101,6 +101,7 @@ fn environment(shard: &Shard<'_>) -> Vec<EnvVar> {
         env::plain("REST_PORT", ports.patroni.to_string()),
         env::plain("POOLERS", Upstream::Primary.pods(shard)),
         env::plain("POOLER_PORT", PGBOUNCER.to_string()),
+        env::plain("POOLER_FILES", pooler::CONFIG),
         env::plain("POOLER_USER", pooler::ADMIN),
         password("POOLER_PASSWORD", credentials::POOLER),
         env::field_ref("PATRONI_KUBERNETES_POD_IP", "status.podIP"),

@@ -4,7 +4,8 @@
 //! See docs/decisions/connection-pooling.md.
 
 use super::config::{MONITOR, OS_USER, POOLER_PORT};
-use super::{Shard, credentials, names};
+use super::settings::MOST_STANDBYS;
+use super::{Shard, credentials, names, shards};
 use crate::component::common_objects::{Backends, port};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready};
@@ -19,7 +20,7 @@ use k8s_openapi::api::core::v1::{Container, ExecAction, Lifecycle, LifecycleHand
 use shop_contract::port::{PGBOUNCER, POSTGRES};
 
 const FILE: &str = "pgbouncer.ini";
-const CONFIG: &str = "/etc/pgbouncer";
+pub const CONFIG: &str = "/etc/pgbouncer";
 const USERS: &str = "/run/pgbouncer";
 /// May pause clients, and sees no data.
 pub const ADMIN: &str = "pooler";
@@ -76,9 +77,13 @@ impl Upstream {
 pub fn objects(shard: &Shard<'_>, upstream: Upstream) -> Vec<Object> {
     let (owner, name) = (shard.pooler_owner(upstream), upstream.pooler(shard));
     let pooler = &shard.database.pooler;
+    let members = (0..=MOST_STANDBYS).filter(|_| upstream == Upstream::Primary);
+    let members: Vec<_> = members.map(|ordinal| member_file(shard, ordinal)).collect();
+    let mut files = vec![(FILE, config(shard, upstream))];
+    files.extend(members.iter().map(|(file, text)| (file.as_str(), text.clone())));
     let mut objects = vec![
         owner.account(&name),
-        owner.config_map(&name, &[(FILE, config(shard, upstream))]),
+        owner.config_map(&name, &files),
         owner.service(&name, Backends::Pods([].into()), vec![port(POOLER_PORT, PGBOUNCER)]),
     ];
     if upstream == Upstream::Primary {
@@ -133,6 +138,23 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
         "{}\n{}",
         section("databases", &databases),
         section("pgbouncer", &settings)
+    )
+}
+
+/// With which it connects to one member directly; a new primary has it read for a few seconds (`switchover.sh`). Also for
+/// members that may come: a changed file takes a minute to reach a pod.
+fn member_file(shard: &Shard<'_>, ordinal: u16) -> (String, String) {
+    let (shop, role) = (shard.shop, &shard.id.database);
+    let pod = crate::names::pod(&shard.scope(), u32::from(ordinal));
+    let host = host(
+        &shop.namespace,
+        &format!("{pod}.{}", names::pods(&shop.name, &shard.id)),
+    );
+    let port = shards::ports(&shard.id).postgres;
+    let databases = section("databases", &[(role, format!("host={host} port={port} dbname={role}"))]);
+    (
+        format!("member-{ordinal}.ini"),
+        format!("%include {CONFIG}/{FILE}\n{databases}"),
     )
 }
 

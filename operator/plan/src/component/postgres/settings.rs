@@ -15,6 +15,7 @@ use shop_api::spec;
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use std::collections::BTreeMap;
 
+pub const MOST_STANDBYS: u16 = 8;
 /// Server connections of one pooler beyond which Postgres only gets slower.
 const USEFUL_CONNECTIONS: u32 = 40;
 /// Idle clients cost PgBouncer about 2 KiB each.
@@ -102,7 +103,7 @@ fn shards_up_to(shop: &str, stateful_set: &str) -> Option<u16> {
 fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, problems: &mut Problems) -> Database {
     let field = format!("spec.postgres.{name}");
     let at = |part: &str| format!("{field}.{part}");
-    let replicas = problems.between(&at("replicas"), spec.replicas, size.replicas, (0, 8));
+    let replicas = problems.between(&at("replicas"), spec.replicas, size.replicas, (0, MOST_STANDBYS));
     if spec.synchronous == Some(true) && replicas == 0 {
         let rule = "needs replicas of at least 1: a commit waits for a standby";
         problems.add(at("synchronous"), true, rule);

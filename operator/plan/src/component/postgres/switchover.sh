@@ -30,10 +30,20 @@ until_writable() {
   done
 }
 
-# Sends a command to a pooler within so many seconds: SECONDS COMMAND ADDRESS
-# Fails when it cannot be reached; a pooler that was not paused is no failure. Logs in while Postgres gets ready.
+# What poolers are told. The Service takes a moment to lead here, so at first they connect to this pod itself.
+hold() { echo 'PAUSE;'; }
+resume() {
+  until_writable
+  [ $SECONDS -ge 2 ] || echo "SET conffile = '$POOLER_FILES/member-${POD_NAME##*-}.ini'; RELOAD;"
+  echo 'RESUME;'
+}
+# Also ends connections that the Service has led to a former primary.
+use_service() { echo "SET conffile = '$POOLER_FILES/pgbouncer.ini'; RELOAD; RECONNECT;"; }
+
+# Sends one of these to a pooler within so many seconds, and logs in meanwhile: SECONDS FUNCTION ADDRESS
+# Fails when it cannot be reached; a pooler that was not paused is no failure.
 tell() {
-  { [ "$2" != RESUME ] || until_writable; echo "$2;"; } |
+  "$2" |
     PGPASSWORD=$POOLER_PASSWORD PGCONNECT_TIMEOUT=2 timeout "$1" \
       psql --no-psqlrc --host "$3" --port "$POOLER_PORT" --username "$POOLER_USER" pgbouncer
   [ $? -le 1 ]
@@ -42,7 +52,7 @@ tell() {
 # A transaction that takes longer is cut off.
 pause() {
   for address in $(poolers); do
-    tell 1 PAUSE "$address" &
+    tell 1 hold "$address" &
   done
   wait
 }
@@ -86,9 +96,8 @@ case "$*" in
     rm -f $UNFINISHED
     # Neither delays the customers, nor waits for a pooler that cannot be reached.
     { sleep 1; until_writable; python3 "${0%/*}/start.py" "$3"; } &
-    # Until its node has the Service's new address, a pooler may connect to a former primary that runs as a standby.
-    { sleep 1; until_writable; sleep 3; tell_all RECONNECT; } &
-    tell_all RESUME
+    { sleep 1; until_writable; sleep 4; tell_all use_service; } &
+    tell_all resume
     wait
     ;;
   *)

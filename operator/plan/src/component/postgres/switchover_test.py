@@ -23,10 +23,11 @@ while [ $# -gt 1 ]; do
   case $1 in --host) host=$2 ;; esac
   shift
 done
-IFS=';' read -r command _
-[ "$command $host" != 'RESUME 10.0.0.2' ] || [ -e "$0.up" ] || { touch "$0.up"; exit 2; }
-[ "$command" != RESUME ] || [ -e "${0%psql}ready" ] || command="too early: $command"
-echo "$command $host" >> "$0.log"
+while read -r command; do
+  [ "$command $host" != 'RESUME; 10.0.0.2' ] || [ -e "$0.up" ] || { touch "$0.up"; exit 2; }
+  [ "$command" = 'PAUSE;' ] || [ -e "${0%psql}ready" ] || command="too early: $command"
+  echo "$command $host" >> "$0.log"
+done
 """
 PYTHON = '#!/bin/sh\necho "${1##*/} $2" >> "${0%python3}psql.log"\n'
 
@@ -64,9 +65,12 @@ class Member:
     def run(self, *arguments):
         """What the poolers were told."""
         with open(SCRIPT) as file:
-            script = file.read().replace("/data/", self.folder + "/data/").replace("sleep 3;", "")
+            script = file.read().replace("/data/", self.folder + "/data/").replace("sleep 4;", "")
+        # However slow the machine is.
+        script = script.replace("$SECONDS -ge 2", "$SECONDS -ge 60")
         port, path = str(self.port), self.folder + ":" + os.environ["PATH"]
         pooler = {"POOLERS": "poolers", "POOLER_PORT": "1", "POOLER_USER": "pooler", "POOLER_PASSWORD": "x"}
+        pooler["POOLER_FILES"] = "/files"
         environment = os.environ | pooler | {"PATH": path, "REST_PORT": port, "POD_NAME": "demo-orders-0-1"}
         command = ["bash", "-c", script, "switchover.sh", *arguments]
         subprocess.run(command, env=environment, check=True, stdout=subprocess.DEVNULL)
@@ -79,7 +83,7 @@ class Member:
 
 
 def each(command):
-    return [f"{command} 10.0.0.1", f"{command} 10.0.0.2"]
+    return [f"{command}; 10.0.0.1", f"{command}; 10.0.0.2"]
 
 
 class Switchover(unittest.TestCase):
@@ -106,7 +110,9 @@ class Switchover(unittest.TestCase):
 
     def test_every_pooler_hears_of_the_new_primary_once(self):
         told = Member([200]).run("on_role_change", "primary", "demo-orders-0")
-        self.assertEqual(told, [*each("RECONNECT"), *each("RESUME"), "start.py demo-orders-0"])
+        direct = each("SET conffile = '/files/member-1.ini'; RELOAD")
+        back = each("SET conffile = '/files/pgbouncer.ini'; RELOAD; RECONNECT")
+        self.assertEqual(told, [*each("RESUME"), *direct, direct[1], *back, "start.py demo-orders-0"])
 
     def test_whatever_started_is_whole(self):
         for role in ("primary", "replica"):
