@@ -22,6 +22,7 @@ mod names_the_tier;
 mod new_queues_begin;
 mod object_storage;
 mod observability;
+mod pooler_leaves_quietly;
 mod redis_heals;
 mod refused_pods;
 mod refuses_bad_specs;

@@ -191,12 +191,21 @@ const START: &str = r#"umask 077
 printf '"%s" "%s"\n' "$ROLE" "$PASSWORD" "$ADMIN" "$ADMIN_PASSWORD" "$MONITOR" "$MONITOR_PASSWORD" > "$USERS"
 exec /usr/sbin/pgbouncer "$0""#;
 
+/// First, Services need a moment to stop sending new clients here. SIGTERM would wait for clients that never leave. After
+/// SIGINT it refuses new transactions, which services send again, and ends with the last one, without a word to those who
+/// are just sending. So one is kept open until every client was refused, or has been idle so long that it tests first.
+const STOP: &str = r#"sleep 2
+PGPASSWORD=$PASSWORD timeout 8 psql --no-psqlrc --host /tmp --port "$0" --username "$ROLE" --set ON_ERROR_STOP=1 \
+  --command begin --command '\! kill -INT 1; sleep 2' || kill -INT 1
+sleep 5"#;
+
 fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
-    // SIGTERM would wait for clients that never leave; SIGINT ends every connection between two transactions. First,
-    // Services need a moment to stop sending new clients here.
-    let stop = "sleep 2; kill -INT 1; sleep 5";
     let stop = ExecAction {
-        command: Some(["/bin/sh", "-c", stop].map(str::to_owned).into()),
+        command: Some(
+            ["/bin/sh", "-c", STOP, &PGBOUNCER.to_string()]
+                .map(str::to_owned)
+                .into(),
+        ),
     };
     let password = |key: String| SecretRef::of(&shard.shop.name, key);
     Container {

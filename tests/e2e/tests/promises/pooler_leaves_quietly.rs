@@ -1,0 +1,53 @@
+//! A pooler that is stopped fails no request, however busy its connections are.
+
+use futures::future::join_all;
+use k8s_openapi::api::core::v1::Pod;
+use kube::api::{Api, DeleteParams};
+use shop_e2e::catalogue::PRODUCT;
+use shop_e2e::fixture::with_demo_shop;
+use shop_e2e::{SOON, TIMEOUT, eventually};
+use std::sync::atomic::{AtomicBool, Ordering};
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn a_pooler_that_stops_fails_no_request() {
+    with_demo_shop(|demo| async move {
+        let storefront = demo.storefront().await;
+        let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
+        let shard = eventually(SOON, "it buys", || customer.buy()).await.shard;
+        let poolers = &format!("app.kubernetes.io/name=orders-{shard}-pooler");
+        let (done, pods): (_, Api<Pod>) = (AtomicBool::new(false), demo.cluster.api(demo.namespace()));
+        let replace = async {
+            for name in demo.pod_names(poolers).await {
+                pods.delete(&name, &DeleteParams::default())
+                    .await
+                    .expect("it can be deleted");
+                eventually(TIMEOUT, "it has a successor and is gone", || async {
+                    let (ready, all) = (demo.ready_pods(poolers).await?.len(), demo.pod_names(poolers).await);
+                    anyhow::ensure!(ready == 2 && !all.contains(&name), "{ready} of {all:?} are ready");
+                    anyhow::Ok(())
+                })
+                .await;
+            }
+            done.store(true, Ordering::Relaxed);
+        };
+        // The gateway repeats no write that fails.
+        let write = |_| async {
+            let mut failed = Vec::new();
+            while !done.load(Ordering::Relaxed) {
+                failed.extend(
+                    customer
+                        .api
+                        .put_cart_line(PRODUCT, 1)
+                        .await
+                        .err()
+                        .map(|error| error.to_string()),
+                );
+            }
+            failed
+        };
+        let ((), failed) = tokio::join!(replace, join_all((0..4).map(write)));
+        assert_eq!(failed.concat(), Vec::<String>::new());
+    })
+    .await;
+}
