@@ -1713,15 +1713,23 @@ spec:
                         default: {}
                         description: |-
                           Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-                          names and values Postgres does not take, and buffers that do not fit into its memory. One that is taken out goes
+                          names and values Postgres does not take, buffers that do not fit into its memory, and texts such as `timezone`
+                          that only a start could check. One that is taken out goes
                           back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
                           the condition `Degraded` names any other that needs a restart.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a parameter that the operator sets itself (connections, replication,
-                            archiving, files)
+                            names a parameter that the operator sets itself; these are
+                            archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file,
+                            data_checksums, data_directory, default_transaction_read_only, hba_file,
+                            hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections,
+                            max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name,
+                            recovery_target, reserved_connections, restore_command, session_preload_libraries,
+                            shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit,
+                            synchronous_standby_names, unix_socket_directories, unix_socket_group,
+                            wal_level, wal_log_hints
                           rule: >-
                             self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
                             'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
@@ -1844,15 +1852,23 @@ spec:
                         default: {}
                         description: |-
                           Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-                          names and values Postgres does not take, and buffers that do not fit into its memory. One that is taken out goes
+                          names and values Postgres does not take, buffers that do not fit into its memory, and texts such as `timezone`
+                          that only a start could check. One that is taken out goes
                           back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
                           the condition `Degraded` names any other that needs a restart.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a parameter that the operator sets itself (connections, replication,
-                            archiving, files)
+                            names a parameter that the operator sets itself; these are
+                            archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file,
+                            data_checksums, data_directory, default_transaction_read_only, hba_file,
+                            hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections,
+                            max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name,
+                            recovery_target, reserved_connections, restore_command, session_preload_libraries,
+                            shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit,
+                            synchronous_standby_names, unix_socket_directories, unix_socket_group,
+                            wal_level, wal_log_hints
                           rule: >-
                             self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
                             'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
@@ -1981,15 +1997,23 @@ spec:
                         default: {}
                         description: |-
                           Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-                          names and values Postgres does not take, and buffers that do not fit into its memory. One that is taken out goes
+                          names and values Postgres does not take, buffers that do not fit into its memory, and texts such as `timezone`
+                          that only a start could check. One that is taken out goes
                           back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
                           the condition `Degraded` names any other that needs a restart.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a parameter that the operator sets itself (connections, replication,
-                            archiving, files)
+                            names a parameter that the operator sets itself; these are
+                            archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file,
+                            data_checksums, data_directory, default_transaction_read_only, hba_file,
+                            hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections,
+                            max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name,
+                            recovery_target, reserved_connections, restore_command, session_preload_libraries,
+                            shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit,
+                            synchronous_standby_names, unix_socket_directories, unix_socket_group,
+                            wal_level, wal_log_hints
                           rule: >-
                             self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
                             'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',

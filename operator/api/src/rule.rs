@@ -110,7 +110,10 @@ pub fn no_reserved_parameters() -> Rule {
     let list = RESERVED_PARAMETERS.map(|name| format!("'{name}'")).join(", ");
     rule(
         format!("self.all(name, !(name in [{list}]))"),
-        "names a parameter that the operator sets itself (connections, replication, archiving, files)",
+        format!(
+            "names a parameter that the operator sets itself; these are {}",
+            RESERVED_PARAMETERS.join(", ")
+        ),
     )
 }
 

@@ -1,7 +1,7 @@
 //! What the process remembers about each shop between two passes: what it applied, how tasks went, what the datastores
 //! said last. All of it can be lost at any moment and is then found out again; nothing here is the truth about anything.
 
-use crate::cache::{ObjectKey, ShopKey};
+use crate::cache::{Entry, ObjectKey, ShopKey};
 use crate::observe::refusals::Refusals;
 use crate::retry::Backoff;
 use shop_plan::Seen;
@@ -29,6 +29,8 @@ pub struct SecretValues {
 pub struct Shop {
     /// Fingerprint of what was applied and the version the object had then.
     pub applied: HashMap<ObjectKey, (u64, String)>,
+    /// The field that stays as it is for now, and the object as it was seen last.
+    pub stayed: HashMap<ObjectKey, (String, Entry)>,
     pub secrets: HashMap<String, SecretValues>,
     /// As it was read last: its ConfigMap may be deleted.
     pub accepted_spec: Option<AcceptedSpec>,
@@ -65,6 +67,7 @@ impl Default for Shop {
     fn default() -> Self {
         Self {
             applied: HashMap::new(),
+            stayed: HashMap::new(),
             secrets: HashMap::new(),
             accepted_spec: None,
             datastores: Seen::Unknown("not asked yet".to_owned()),

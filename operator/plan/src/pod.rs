@@ -234,6 +234,8 @@ pub fn last_line(log: &str) -> Option<String> {
 /// The first sentence, at most 160 characters: conditions are read on one line.
 fn short(message: &str) -> String {
     let line = message.lines().next().unwrap_or_default();
+    // The scheduler goes on to say that it cannot preempt either.
+    let line = line.split(" preemption:").next().unwrap_or_default();
     line.chars().take(160).collect()
 }
 

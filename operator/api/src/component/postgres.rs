@@ -43,7 +43,8 @@ pub struct Database {
     /// Of each instance. `shared_buffers` is a quarter of the memory.
     pub resources: Resources,
     /// Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-    /// names and values Postgres does not take, and buffers that do not fit into its memory. One that is taken out goes
+    /// names and values Postgres does not take, buffers that do not fit into its memory, and texts such as `timezone`
+    /// that only a start could check. One that is taken out goes
     /// back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
     /// the condition `Degraded` names any other that needs a restart.
     #[schemars(extend("maxProperties" = 64, "x-kubernetes-validations" = [rule::no_reserved_parameters(), rule::parameters_have_one_spelling()]))]

@@ -19,6 +19,8 @@ pub async fn apply(
     body: &Value,
     stays: Option<&str>,
 ) -> Result<Option<String>, ApplyError> {
+    let as_it_was = as_before_deletion(applier, body, stays);
+    let body = as_it_was.as_ref().unwrap_or(body);
     let applied = try_to_apply(applier, component, body, stays).await;
     let is_refused = |error: &ApplyError| error.class == Class::Invalid && error.kind == "StatefulSet";
     if stays.is_none() && applied.as_ref().is_err_and(is_refused) {
@@ -32,6 +34,22 @@ pub async fn apply(
         return try_to_apply(applier, component, &body, stays).await;
     }
     applied
+}
+
+/// Of an object that was deleted while a field of it stayed: with that field as it was. Notes it for as long as it exists.
+fn as_before_deletion(applier: &Applier<'_>, body: &Value, stays: Option<&str>) -> Option<Value> {
+    let (kind, name) = (index_of(body["kind"].as_str()?)?, body["metadata"]["name"].as_str()?);
+    let live = applier.context.cache.entry(applier.key, kind, name);
+    let (object, stayed) = ((kind, name.to_owned()), &mut applier.memory.lock().stayed);
+    match (live, stays) {
+        (Some(live), Some(field)) => stayed.insert(object, (field.to_owned(), live)),
+        (Some(_), None) => stayed.remove(&object),
+        (None, _) => {
+            let (field, last) = stayed.get(&object)?;
+            return Some(held::with_live(body, &last.value(), field));
+        }
+    };
+    None
 }
 
 fn is_below_limit_range(error: &ApplyError) -> bool {

@@ -33,21 +33,27 @@ pub enum Preflight {
 
 /// The pods to have, and what they have shown so far.
 pub(super) fn preflight(shop: &ValidatedShop, set: &PlannedSet, seen: &Observed) -> (Vec<Object>, Preflight) {
-    let staying = set.pods.iter().copied().filter(|pod| !pod::is_terminating(pod));
-    let mut tested: Vec<Option<&Pod>> = staying.map(Some).collect();
-    if tested.is_empty() {
-        tested.push(None);
-    }
-    let tests = tested.into_iter().map(|pod| test(shop, set, pod, seen));
+    // Also for a member that is away just now: its volume is where it was. Not where the node is lost.
+    let members = (0..set.replicas).map(|ordinal| names::pod(&set.rollout.stateful_set, ordinal));
+    let tests = members.filter_map(|member| {
+        let old = set.pods.iter().copied().find(|pod| pod::name(pod) == member);
+        (!old.is_some_and(pod::is_stranded)).then(|| test(shop, set, &member, old, seen))
+    });
     let (objects, outcomes): (Vec<Object>, Vec<Preflight>) = tests.unzip();
     (objects, outcomes.into_iter().max().unwrap_or(Preflight::Pending))
 }
 
-fn test(shop: &ValidatedShop, set: &PlannedSet, old: Option<&Pod>, seen: &Observed) -> (Object, Preflight) {
+fn test(
+    shop: &ValidatedShop,
+    set: &PlannedSet,
+    member: &str,
+    old: Option<&Pod>,
+    seen: &Observed,
+) -> (Object, Preflight) {
     let stateful_set = &set.rollout.stateful_set;
-    let spec = spec(set, old, seen);
+    let spec = spec(set, member, old, seen);
     // A pod cannot be changed, so another test has another name.
-    let name = names::preflight(stateful_set, &digest_of(&(old.map(pod::name), &spec)));
+    let name = names::preflight(stateful_set, &digest_of(&(member, &spec)));
     let mut pods = seen.pods.known().into_iter().flatten();
     let found = pods.find(|candidate| pod::name(candidate) == name);
     let meta = &set.template["metadata"];
@@ -94,7 +100,7 @@ fn user_defined(all: &Value) -> Map<String, Value> {
     users.map(|(key, value)| (key.clone(), value.clone())).collect()
 }
 
-fn spec(set: &PlannedSet, old: Option<&Pod>, seen: &Observed) -> Value {
+fn spec(set: &PlannedSet, member: &str, old: Option<&Pod>, seen: &Observed) -> Value {
     let template = &set.template["spec"];
     let container = &template["containers"][0];
     // By the node's name: its label `kubernetes.io/hostname` may say something else.
@@ -111,7 +117,7 @@ fn spec(set: &PlannedSet, old: Option<&Pod>, seen: &Observed) -> Value {
             PREFERRED: Vec::from_iter(preferred),
         }},
         // No container mounts it, so it is not touched; but the scheduler goes where it can be reached.
-        "volumes": Vec::from_iter(old.and_then(|old| claim(old, seen))),
+        "volumes": Vec::from_iter(claim(member, seen)),
         "containers": [{
             "name": CONTAINER,
             "image": container["image"],
@@ -133,8 +139,8 @@ fn spec(set: &PlannedSet, old: Option<&Pod>, seen: &Observed) -> Value {
 
 /// The volume of a pod. Not one that has yet to be made: it would be made where the test goes. Not one that somebody
 /// deletes: it goes only when no pod names it.
-fn claim(old: &Pod, seen: &Observed) -> Option<Value> {
-    let name = claim_of(pod::name(old));
+fn claim(member: &str, seen: &Observed) -> Option<Value> {
+    let name = claim_of(member);
     let is_it = |claim: &&PersistentVolumeClaim| claim.metadata.name.as_ref() == Some(&name);
     let claim = seen.claims.known()?.iter().find(is_it)?;
     let phase = claim.status.as_ref().and_then(|status| status.phase.as_deref());

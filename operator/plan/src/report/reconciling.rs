@@ -32,11 +32,15 @@ pub fn set_refused(refused: &Refused, conditions: &mut Conditions) {
     conditions.set(RECONCILING, "False", reason, "waits for an edit");
 }
 
-/// A pod that waiting does not help. One whose node is drained, or away for minutes, comes back with it.
+/// An object that the cluster refuses, or a pod that waiting does not help. One whose node is drained, or away for minutes, comes back with it.
 fn stall(facts: &Facts) -> Option<(&'static str, String)> {
     let problems = pod_problems(facts.seen, |pod| {
         !pod::waits_for_node(pod) && pod::lost_node(pod).is_none()
     });
+    if let Some(refusal) = facts.running.refusal {
+        let all: Vec<String> = std::iter::once(refusal.to_owned()).chain(problems).collect();
+        return Some(("ObjectRefused", all.join("; ")));
+    }
     if !problems.is_empty() {
         return Some(("PodCannotStart", problems.join("; ")));
     }

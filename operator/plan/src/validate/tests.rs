@@ -366,11 +366,18 @@ fn parameters_with_which_postgres_would_not_start_in_its_pod_are_refused() {
         ("{shared_buffers: 769MB}", "raise resources.limits.memory"),
         ("{shared_buffers: '131072'}", "which is 1Gi"),
         ("{huge_pages: 'on'}", "try or off"),
+        ("{timezone: Europe/Berlinn}", "only application_name"),
+        ("{search_path: foo}", "only application_name"),
+        ("{max_locks_per_transaction: '1000000'}", "which is 1Gi"),
+        ("{min_wal_size: 16MB}", "at least 32MB"),
+        ("{max_stack_depth: 16MB}", "at most 7MB"),
         ("{wrok_mem: 8MB}", "did you mean work_mem?"),
     ] {
         let found = problems(&of(parameters));
         assert!(found[0].contains(way_out), "{found:?}");
     }
-    let fits = deployment(&of("{shared_buffers: 768MB, huge_pages: try}"));
+    let fits = deployment(&of(
+        "{shared_buffers: 768MB, huge_pages: try, max_locks_per_transaction: '256'}",
+    ));
     assert_eq!(validate(&fits, &inputs(), &ImmutableShape::default()).err(), None);
 }

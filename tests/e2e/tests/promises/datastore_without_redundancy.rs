@@ -3,7 +3,7 @@
 
 use anyhow::ensure;
 use k8s_openapi::api::apps::v1::StatefulSet;
-use kube::api::{Api, Patch, PatchParams};
+use kube::api::{Api, DeleteParams, Patch, PatchParams};
 use serde_json::json;
 use shop_e2e::fixture::minutes;
 use shop_e2e::waiting::not_yet;
@@ -37,6 +37,7 @@ async fn the_only_pod_is_not_given_up_for_a_bad_image() {
                 anyhow::Ok(())
             })
             .await;
+            comes_back_as_it_was(&shop).await;
             shop.edit(json!({"postgres": {"image": null}})).await;
             shop.settles().await;
             let after = the_pod(&shop).await.expect("orders runs");
@@ -51,6 +52,24 @@ async fn the_only_pod_is_not_given_up_for_a_bad_image() {
             eventually(SOON, "the shop serves again", || customer.api.orders()).await;
         })
         .await;
+}
+
+/// A StatefulSet that is deleted while the bad image waits; its pod runs on.
+async fn comes_back_as_it_was(shop: &Shop) {
+    let sets: Api<StatefulSet> = shop.cluster.api(shop.namespace());
+    let name = format!("{}-orders-0", shop.name);
+    let before = sets.get(&name).await.expect("it exists");
+    sets.delete(&name, &DeleteParams::orphan())
+        .await
+        .expect("it can be deleted");
+    let after = eventually(SOON, "the StatefulSet is made again", || async {
+        let now = sets.get(&name).await?;
+        ensure!(now.metadata.uid != before.metadata.uid, "still the old one");
+        anyhow::Ok(now)
+    })
+    .await;
+    let [before, after] = [before, after].map(|set| set.spec.and_then(|spec| spec.template.spec));
+    assert_eq!(after, before);
 }
 
 /// As `kubectl rollout restart` does.

@@ -1,6 +1,5 @@
 //! The section `spec.postgres`, validated: what the user wrote over what the audience asks for.
 
-use super::parameters::SHARED_BUFFERS;
 use super::shards::ShardId;
 use super::size::{Size, sizes};
 use super::{names, pg_settings};
@@ -109,7 +108,13 @@ fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, pr
         problems.add(at("synchronous"), true, rule);
     }
     let (resources, memory) = compute::resources(context, &at("resources"), &spec.resources, size.compute, problems);
-    check_parameters(&at("parameters"), spec, memory, problems);
+    let connections = size.max_connections;
+    check_parameters(
+        &at("parameters"),
+        spec,
+        pg_settings::Pod { memory, connections },
+        problems,
+    );
     let volume = |index| {
         let shard = ShardId {
             database: name.into(),
@@ -136,7 +141,7 @@ fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, pr
     }
 }
 
-fn check_parameters(field: &str, spec: &spec::Database, memory: Bytes, problems: &mut Problems) {
+fn check_parameters(field: &str, spec: &spec::Database, pod: pg_settings::Pod, problems: &mut Problems) {
     for (parameter, value) in &spec.parameters {
         if !is_parameter(parameter) {
             let rule =
@@ -148,27 +153,10 @@ fn check_parameters(field: &str, spec: &spec::Database, memory: Bytes, problems:
             problems.add(field, parameter, rule);
         } else if let Some(rule) = pg_settings::value_problem(parameter, value) {
             problems.add(format!("{field}.{parameter}"), value, rule);
-        } else if let Some(rule) = memory_problem(parameter, value, memory) {
+        } else if let Some(rule) = pg_settings::pod_problem(parameter, value, pod) {
             problems.add(format!("{field}.{parameter}"), value, rule);
         }
     }
-}
-
-/// What Postgres takes, and with which it does not start in its pod or is killed there.
-fn memory_problem(parameter: &str, value: &str, memory: Bytes) -> Option<String> {
-    if parameter == "huge_pages" {
-        let is_optional = ["try", "off", "false", "no", "0"]
-            .iter()
-            .any(|word| word.eq_ignore_ascii_case(value));
-        return (!is_optional).then(|| "must be try or off: the pods request no huge pages".into());
-    }
-    let is_allocated = [SHARED_BUFFERS, "wal_buffers", "min_dynamic_shared_memory"].contains(&parameter);
-    let bytes = pg_settings::bytes(parameter, value).filter(|_| is_allocated)?;
-    (bytes > memory.0 as f64 * 0.75).then(|| {
-        format!(
-            "must be at most three quarters of an instance's memory, which is {memory}: raise resources.limits.memory"
-        )
-    })
 }
 
 /// Postgres takes any mix of cases for the same parameter; here it has one name, so that a reserved one is recognised.

@@ -112,11 +112,22 @@ fn each_goes_where_its_pod_can_run_and_requests_only_what_is_new() {
 }
 
 #[test]
-fn without_any_pod_there_is_one_that_no_service_finds() {
+fn without_any_pod_there_are_tests_that_no_service_finds() {
     let tests = tests(&json!([]), &json!([]));
-    assert_eq!(tests.len(), 1);
+    assert_eq!(tests.len(), 2);
     let meta = &tests[0]["metadata"];
     assert_eq!(meta["labels"]["team"], "shop");
     assert_eq!(meta["labels"][names::COMPONENT], "preflight");
     assert_eq!(meta["annotations"], json!({}));
+}
+
+/// Or a selector that excludes its node would pass, and it would come back with that.
+#[test]
+fn a_member_that_is_away_is_tested_where_its_volume_is() {
+    let claims = json!([{"metadata": {"name": "data-demo-payments-0-0"}, "status": {"phase": "Bound"}}]);
+    let stops = json!({"metadata": {"name": "demo-payments-0-0", "deletionTimestamp": "2025-11-24T16:00:00Z"}});
+    for pods in [json!([]), json!([stops])] {
+        let volume = &tests(&pods, &claims)[0]["spec"]["volumes"][0];
+        assert_eq!(volume["persistentVolumeClaim"]["claimName"], "data-demo-payments-0-0");
+    }
 }

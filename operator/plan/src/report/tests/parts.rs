@@ -118,7 +118,9 @@ fn what_could_not_be_applied_is_told_before_the_pods_that_miss_it() {
             refused: None,
             running: Some(running),
         };
-        report(&ready_shop(), outcome, &seen, inputs().now).message
+        let status = report(&ready_shop(), outcome, &seen, inputs().now);
+        assert_eq!(status.condition("Stalled").expect("it is set").reason, "ObjectRefused");
+        status.message
     };
     assert_eq!(told(true), "serving; Secret demo-secrets: write it back");
     let sells_nothing = told(false);

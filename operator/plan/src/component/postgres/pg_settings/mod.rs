@@ -3,8 +3,11 @@
 //! So a value has to be one that both of them accept.
 
 mod number;
+mod pod;
 #[cfg(test)]
 mod tests;
+
+pub use pod::{Pod, pod_problem};
 
 const TABLE: &str = include_str!("table.txt");
 
@@ -44,12 +47,6 @@ pub fn value_problem(name: &str, value: &str) -> Option<String> {
         }
         _ => None,
     }
-}
-
-/// The value of a parameter that is an amount of memory.
-pub fn bytes(name: &str, value: &str) -> Option<f64> {
-    let unit = columns(name)?.split('|').nth(1)?;
-    Some(number::parse(value, true, unit)? / number::parse("1B", false, unit)?)
 }
 
 /// Type, unit, minimum, maximum and words of a parameter.
