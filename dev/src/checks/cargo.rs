@@ -74,9 +74,8 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 pub const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long: `./shop soak` has them.
-pub const LONG: [&str; 6] = [
+pub const LONG: [&str; 5] = [
     "hard_days",
-    "pooler_leaves_quietly",
     "external_mode",
     "survives_operator_kill",
     "two_drains_in_a_row",

@@ -22,12 +22,12 @@ pub struct Act {
     run: fn(&mut Admin<'_>) -> Result<String>,
 }
 
-/// What is announced: others can take over before anything stops. Several databases can follow one another.
+/// What is announced: others can take over before anything stops. Several databases can follow one another, on busy cores.
 const fn planned(name: &'static str, run: fn(&mut Admin<'_>) -> Result<String>) -> Act {
     Act {
         name,
         is_planned: true,
-        longest_pause: Duration::from_secs(20),
+        longest_pause: Duration::from_secs(5),
         run,
     }
 }
@@ -36,7 +36,7 @@ const fn planned(name: &'static str, run: fn(&mut Admin<'_>) -> Result<String>) 
 const fn loss(name: &'static str, run: fn(&mut Admin<'_>) -> Result<String>) -> Act {
     Act {
         is_planned: false,
-        longest_pause: Duration::from_secs(30),
+        longest_pause: Duration::from_secs(25),
         ..planned(name, run)
     }
 }
