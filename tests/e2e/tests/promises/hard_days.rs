@@ -2,13 +2,14 @@
 //! has no room for a change, a volume that is full.
 
 use anyhow::{Context, Result, ensure};
+use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{LimitRange, Node, Pod, ResourceQuota};
 use kube::ResourceExt;
 use kube::api::{Api, PostParams};
 use serde_json::json;
 use shop_api::condition::{DEGRADED, READY, STALLED};
 use shop_e2e::fixture::{alone, with_tiny_shop};
-use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault, pod, postgres, throughout};
+use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, fault, pod, postgres, throughout};
 use std::time::Duration;
 
 const ORDERS: &str = "app.kubernetes.io/component=postgres,app.kubernetes.io/name=orders-0";
@@ -49,6 +50,9 @@ async fn a_stale_volume_neither_leads_nor_stays_behind() {
             let rows = postgres::rows_of_order(&shop, 0, order.id).await;
             assert_eq!(rows.expect("the shard answers"), 1, "the newest order is lost");
 
+            comes_back_without_a_standby(&shop, &customer).await;
+            shop.edit(json!({"postgres": {"orders": {"replicas": 1}}})).await;
+            shop.settles().await;
             fault::while_cordoned(&shop.cluster, || async {
                 for member in [SECOND, FIRST] {
                     fault::lose_volume(&shop.cluster, shop.namespace(), member).await;
@@ -61,14 +65,44 @@ async fn a_stale_volume_neither_leads_nor_stays_behind() {
         .await;
 }
 
-/// Deletes the shop and creates it with a standby, while the node with the newest data takes no pod for a while.
-async fn make_again_without(shop: &Shop, node: &str) {
+/// Although only the second volume has the newest order.
+async fn comes_back_without_a_standby(shop: &Shop, customer: &Customer) {
+    shop.settles().await;
+    let outage = fault::take_down(&shop.cluster, shop.namespace(), &[FIRST.to_owned()]).await;
+    let order = eventually(TIMEOUT, "an order is placed in the second", || async {
+        let primary = shop.pod_names(&format!("{ORDERS},role=primary")).await;
+        ensure!(primary.contains(&SECOND.to_owned()), "{primary:?} leads");
+        anyhow::Ok(customer.at(&shop.gateway().await?).buy().await?)
+    })
+    .await;
     shop.delete().await.expect("it is not protected");
+    let sets: Api<StatefulSet> = shop.cluster.api(shop.namespace());
+    eventually(SOON, "nothing makes its pods again", || async {
+        ensure!(sets.get_opt("tiny-orders-0").await?.is_none(), "the StatefulSet exists");
+        anyhow::Ok(())
+    })
+    .await;
+    outage.end().await;
+    is_gone(shop).await;
+    let smaller = Shop::tiny(&shop.cluster, shop.namespace(), json!({"services": null}));
+    smaller.comes_up().await;
+    only_pod(shop).await.expect("it was scaled down");
+    let rows = postgres::rows_of_order(shop, 0, order.id).await;
+    assert_eq!(rows.expect("the shard answers"), 1, "the newest order is lost");
+}
+
+async fn is_gone(shop: &Shop) {
     eventually(TIMEOUT, "its pods are gone", || async {
         ensure!(shop.pods("").await?.is_empty(), "some are left");
         anyhow::Ok(())
     })
     .await;
+}
+
+/// Deletes the shop and creates it with a standby, while the node with the newest data takes no pod for a while.
+async fn make_again_without(shop: &Shop, node: &str) {
+    shop.delete().await.expect("it is not protected");
+    is_gone(shop).await;
     let nodes: Api<Node> = Api::all(shop.cluster.client.clone());
     nodes.cordon(node).await.expect("the node can be cordoned");
     shop.create().await;

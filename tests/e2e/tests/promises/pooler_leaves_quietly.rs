@@ -1,6 +1,5 @@
-//! A pooler that is stopped fails no request, however busy its connections are.
+//! A pooler that is stopped fails no request, although services use a connection again without testing it.
 
-use futures::future::join_all;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{Api, DeleteParams};
 use shop_e2e::catalogue::PRODUCT;
@@ -32,7 +31,7 @@ async fn a_pooler_that_stops_fails_no_request() {
             done.store(true, Ordering::Relaxed);
         };
         // The gateway repeats no write that fails.
-        let write = |_| async {
+        let write = async {
             let mut failed = Vec::new();
             while !done.load(Ordering::Relaxed) {
                 failed.extend(
@@ -43,11 +42,13 @@ async fn a_pooler_that_stops_fails_no_request() {
                         .err()
                         .map(|error| error.to_string()),
                 );
+                // So the connection is idle when its pooler ends, and is used again soon after.
+                tokio::time::sleep(std::time::Duration::from_millis(400)).await;
             }
             failed
         };
-        let ((), failed) = tokio::join!(replace, join_all((0..4).map(write)));
-        assert_eq!(failed.concat(), Vec::<String>::new());
+        let ((), failed) = tokio::join!(replace, write);
+        assert_eq!(failed, Vec::<String>::new());
     })
     .await;
 }

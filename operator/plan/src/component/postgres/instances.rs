@@ -3,8 +3,10 @@
 //! time to somebody below, and whoever is above it goes.
 //! See docs/decisions/scale-down.md.
 
+use super::settings::MOST_STANDBYS;
 use super::view::{Member, Patroni, View};
 use super::{Shard, config, tasks};
+use crate::component::Volume;
 use crate::component::workload_status::{WorkloadStatus, existing_replicas};
 use crate::names;
 use crate::observed::Observed;
@@ -28,11 +30,24 @@ pub fn instances(shard: &Shard<'_>, seen: &Observed) -> Instances {
             waiting: Some(format!("{}: scale-down is waiting: {why}", shard.words())),
             switchover: None,
         }),
+        // Made again over the volumes of a larger shop, any of which may have the newest data.
+        None if !shard.shop.has_sold => Instances {
+            count: wanted.max(kept_volumes(shard, seen)),
+            ..Instances::default()
+        },
         Some(_) | None => Instances {
             count: wanted,
             ..Instances::default()
         },
     }
+}
+
+/// How many instances it takes for each volume to have its pod.
+fn kept_volumes(shard: &Shard<'_>, seen: &Observed) -> u32 {
+    let has_volume = |ordinal: &u32| Volume::of(seen, &names::pod(&shard.scope(), *ordinal)).is_some();
+    (0..=u32::from(MOST_STANDBYS))
+        .rfind(has_volume)
+        .map_or(0, |last| last + 1)
 }
 
 /// `Err` says why nobody may go.

@@ -344,6 +344,24 @@ fn fewer_standbys_never_take_the_primary() {
     );
 }
 
+#[test]
+fn a_shop_made_again_with_fewer_standbys_begins_with_all_its_volumes() {
+    let size = serde_json::json!({"storage": "1Gi"});
+    let claim = serde_json::json!([{
+        "metadata": {"name": "data-demo-orders-0-1"},
+        "spec": {"resources": {"requests": size}},
+        "status": {"phase": "Bound", "capacity": size},
+    }]);
+    let seen = Observed {
+        claims: Seen::Known(serde_json::from_value(claim).unwrap()),
+        ..empty_world()
+    };
+    let mut shop = tiny_shop();
+    assert_eq!(shrunk(&shop, &seen).0, 2);
+    shop.has_sold = true;
+    assert_eq!(shrunk(&shop, &seen).0, 1, "it has given that volume up itself");
+}
+
 /// Patroni switches over to a synchronous standby only, and that may be one that is to go itself: it goes first.
 #[test]
 fn standbys_above_the_primary_go_before_the_switchover() {
