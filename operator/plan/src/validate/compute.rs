@@ -10,6 +10,9 @@ use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use shop_api::spec;
 use std::collections::BTreeMap;
 
+/// With less, no container starts.
+const LEAST_MEMORY: Bytes = Bytes(16 << 20);
+
 /// The container's resources, and the memory it may count on.
 pub fn resources(
     context: &Context,
@@ -28,6 +31,10 @@ pub fn resources(
     let cpu_limit = problems.millicores(&at("limits.cpu"), written.limits.cpu.as_ref());
     let memory = problems.bytes(&at("requests.memory"), written.requests.memory.as_ref());
     let memory_limit = problems.bytes(&at("limits.memory"), written.limits.memory.as_ref());
+    if let Some(limit) = memory_limit.filter(|limit| *limit < LEAST_MEMORY) {
+        let rule = format!("must be at least {LEAST_MEMORY}; a number without a unit counts bytes");
+        problems.add(at("limits.memory"), limit, rule);
+    }
     if let (Some(request), Some(limit)) = (memory, memory_limit)
         && request > limit
     {

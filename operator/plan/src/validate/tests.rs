@@ -381,3 +381,9 @@ fn parameters_with_which_postgres_would_not_start_in_its_pod_are_refused() {
     ));
     assert_eq!(validate(&fits, &inputs(), &ImmutableShape::default()).err(), None);
 }
+
+#[test]
+fn a_memory_limit_without_its_unit_is_refused() {
+    let found = problems("redis: {resources: {limits: {memory: '128'}}}");
+    assert!(found[0].ends_with("a number without a unit counts bytes"), "{found:?}");
+}
