@@ -7,7 +7,7 @@ use k8s_openapi::api::core::v1::{LimitRange, Node, Pod, ResourceQuota};
 use kube::ResourceExt;
 use kube::api::{Api, PostParams};
 use serde_json::json;
-use shop_api::condition::{DEGRADED, READY, STALLED};
+use shop_api::condition::{DEGRADED, READY, REDUNDANT, STALLED};
 use shop_e2e::fixture::{alone, with_tiny_shop};
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, fault, pod, postgres, throughout};
 use std::time::Duration;
@@ -49,25 +49,44 @@ async fn a_stale_volume_neither_leads_nor_stays_behind() {
             .await;
             let rows = postgres::rows_of_order(&shop, 0, order.id).await;
             assert_eq!(rows.expect("the shard answers"), 1, "the newest order is lost");
+        })
+        .await;
+}
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn a_smaller_shop_finds_the_newest_data_and_tells_of_their_loss() {
+    let with_standby = json!({"services": null, "postgres": {"orders": {"replicas": 1}}});
+    alone()
+        .with_tiny_shop("smaller", with_standby, |shop| async move {
+            shop.comes_up().await;
+            let storefront = shop.storefront().await;
+            let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
             comes_back_without_a_standby(&shop, &customer).await;
+
             shop.edit(json!({"postgres": {"orders": {"replicas": 1}}})).await;
-            shop.settles().await;
+            has_synchronous_standby(&shop).await;
             fault::while_cordoned(&shop.cluster, || async {
                 for member in [SECOND, FIRST] {
                     fault::lose_volume(&shop.cluster, shop.namespace(), member).await;
                 }
             })
             .await;
-            shop.until_condition(DEGRADED, "True", &["the data are gone", "data are lost"])
-                .await;
+            let lost = ["the data are gone", "data are lost"];
+            shop.until_condition(DEGRADED, "True", &lost).await;
         })
         .await;
 }
 
+/// Then only the other parts of a tiny shop keep it from being redundant.
+async fn has_synchronous_standby(shop: &Shop) {
+    shop.settles().await;
+    shop.until_condition(REDUNDANT, "False", &["SingleInstance"]).await;
+}
+
 /// Although only the second volume has the newest order.
 async fn comes_back_without_a_standby(shop: &Shop, customer: &Customer) {
-    shop.settles().await;
+    has_synchronous_standby(shop).await;
     let outage = fault::take_down(&shop.cluster, shop.namespace(), &[FIRST.to_owned()]).await;
     let order = eventually(TIMEOUT, "an order is placed in the second", || async {
         let primary = shop.pod_names(&format!("{ORDERS},role=primary")).await;
