@@ -105,7 +105,7 @@ async fn comes_back_without_a_standby(shop: &Shop, customer: &Customer) {
     is_gone(shop).await;
     let smaller = Shop::tiny(&shop.cluster, shop.namespace(), json!({"services": null}));
     smaller.comes_up().await;
-    only_pod(shop).await.expect("it was scaled down");
+    eventually(SOON, "it is scaled down", || only_pod(shop)).await;
     let rows = postgres::rows_of_order(shop, 0, order.id).await;
     assert_eq!(rows.expect("the shard answers"), 1, "the newest order is lost");
 }
