@@ -128,7 +128,7 @@ pub struct ShopDeploymentSpec {
 
 impl ShopDeploymentSpec {
     /// Those of all datastores.
-    pub fn volumes_mut(&mut self) -> impl Iterator<Item = &mut Storage> {
+    fn volumes_mut(&mut self) -> impl Iterator<Item = &mut Storage> {
         let own_store = self.storage.as_mut().map(|store| &mut store.volume);
         let volumes = [
             &mut self.postgres.catalog.storage,

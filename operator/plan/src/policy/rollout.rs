@@ -4,9 +4,9 @@
 //!
 //! The rules: a template goes live when it is its StatefulSet's turn and a preflight has passed. Then pods restart one
 //! at a time: replicas first, then a switchover, then the former primary; only while everything else in the component
-//! is known to be well, and no member of another datastore is away. After a replaced pod fails to come up, nothing more is touched, nor any other database of its
-//! engine. What cannot run as it is waits neither for its turn nor for others to be well, nor for a maintenance window;
-//! a pod that only waits for its node does.
+//! is known to be well, and no member of another datastore is away. After a replaced pod fails to come up, nothing more
+//! is touched, nor any other database of its engine. What cannot run as it is waits neither for its turn nor for others
+//! to be well, nor for a maintenance window; a pod that only waits for its node does.
 //! See docs/decisions/rolling-restarts.md.
 
 use super::planned_set::{PlannedSet, Role};

@@ -32,7 +32,8 @@ pub fn set_refused(refused: &Refused, conditions: &mut Conditions) {
     conditions.set(RECONCILING, "False", reason, "waits for an edit");
 }
 
-/// An object that the cluster refuses, or a pod that waiting does not help. One whose node is drained, or away for minutes, comes back with it.
+/// An object that the cluster refuses, or a pod that waiting does not help. One whose node is drained, or away for
+/// minutes, comes back with it.
 fn stall(facts: &Facts) -> Option<(&'static str, String)> {
     let problems = pod_problems(facts.seen, |pod| {
         !pod::waits_for_node(pod) && pod::lost_node(pod).is_none()

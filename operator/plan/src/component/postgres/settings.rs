@@ -112,7 +112,7 @@ fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, pr
     check_parameters(
         &at("parameters"),
         spec,
-        pg_settings::Pod { memory, connections },
+        pg_settings::Limits { memory, connections },
         problems,
     );
     let volume = |index| {
@@ -141,7 +141,7 @@ fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, pr
     }
 }
 
-fn check_parameters(field: &str, spec: &spec::Database, pod: pg_settings::Pod, problems: &mut Problems) {
+fn check_parameters(field: &str, spec: &spec::Database, limits: pg_settings::Limits, problems: &mut Problems) {
     for (parameter, value) in &spec.parameters {
         if !is_parameter(parameter) {
             let rule =
@@ -153,7 +153,7 @@ fn check_parameters(field: &str, spec: &spec::Database, pod: pg_settings::Pod, p
             problems.add(field, parameter, rule);
         } else if let Some(rule) = pg_settings::value_problem(parameter, value) {
             problems.add(format!("{field}.{parameter}"), value, rule);
-        } else if let Some(rule) = pg_settings::pod_problem(parameter, value, pod) {
+        } else if let Some(rule) = pg_settings::limit_problem(parameter, value, limits) {
             problems.add(format!("{field}.{parameter}"), value, rule);
         }
     }

@@ -2,12 +2,12 @@
 //! else would tell: Patroni drops what it does not understand, and what it lets through may keep the server from starting.
 //! So a value has to be one that both of them accept.
 
+mod limits;
 mod number;
-mod pod;
 #[cfg(test)]
 mod tests;
 
-pub use pod::{Pod, pod_problem};
+pub use limits::{Limits, limit_problem};
 
 const TABLE: &str = include_str!("table.txt");
 

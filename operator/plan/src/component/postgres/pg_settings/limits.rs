@@ -15,19 +15,19 @@ const LOCK: f64 = 512.0;
 const MIB: f64 = 1_048_576.0;
 
 #[derive(Clone, Copy)]
-pub struct Pod {
+pub struct Limits {
     pub memory: Bytes,
     pub connections: u32,
 }
 
-pub fn pod_problem(name: &str, value: &str, pod: Pod) -> Option<String> {
+pub fn limit_problem(name: &str, value: &str, limits: Limits) -> Option<String> {
     let mut columns = columns(name)?.split('|');
     let (kind, unit) = (columns.next()?, columns.next()?);
     let number = || number::parse(value, true, unit);
     let bytes = || Some(number()? / number::parse("1B", false, unit)?);
     let is_among = |words: &[&str]| words.iter().any(|word| word.eq_ignore_ascii_case(value));
-    let is_too_much = |bytes: f64| bytes > pod.memory.0 as f64 * 0.75;
-    let memory = pod.memory;
+    let is_too_much = |bytes: f64| bytes > limits.memory.0 as f64 * 0.75;
+    let memory = limits.memory;
     let rule = match name {
         _ if kind == "string" && !FREE_TEXT.contains(&name) => &format!(
             "is a text that cannot be checked beforehand, and a wrong one stops the database; of those only {} can be set",
@@ -36,7 +36,7 @@ pub fn pod_problem(name: &str, value: &str, pod: Pod) -> Option<String> {
         _ if BUFFERS.contains(&name) && is_too_much(bytes()?) => &format!(
             "must be at most three quarters of an instance's memory, which is {memory}: raise resources.limits.memory"
         ),
-        _ if LOCKS.contains(&name) && is_too_much(number()? * LOCK * f64::from(pod.connections)) => {
+        _ if LOCKS.contains(&name) && is_too_much(number()? * LOCK * f64::from(limits.connections)) => {
             &format!("needs more than an instance's memory, which is {memory}: raise resources.limits.memory")
         }
         "huge_pages" if !is_among(&["try", "off", "false", "no", "0"]) => {
