@@ -93,6 +93,10 @@ pub fn node(pod: &Pod) -> Option<&str> {
 pub fn is_terminating(pod: &Pod) -> bool {
     pod.metadata.deletion_timestamp.is_some()
 }
+/// Of a pod that is terminating: when its containers are killed at the latest.
+pub fn grace_ends_at(pod: &Pod) -> Option<jiff::Timestamp> {
+    Some(pod.metadata.deletion_timestamp.as_ref()?.0)
+}
 
 /// It has ended and another was made in its place: Kubernetes leaves an evicted pod of a Deployment lying about. A pod of a
 /// StatefulSet keeps its name, so it has no successor while it is there.

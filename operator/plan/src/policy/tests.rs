@@ -15,6 +15,7 @@ use crate::task::Task;
 use crate::{check, plan_with, pod};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -416,6 +417,18 @@ fn a_shop_has_one_restart_at_a_time_whatever_the_engine() {
     world.pod("demo-cache-0-1").metadata.creation_timestamp = serde_json::from_value(json!(long_ago.to_string())).ok();
     world.run();
     assert_eq!(world.log.len(), 8, "nor one that takes long");
+
+    world.toys[0].image = "newest".into();
+    for (seconds_ago, steps) in [(0, 9), (11, 12)] {
+        let end = fixtures::inputs().now - jiff::SignedDuration::from_secs(seconds_ago);
+        world.pod("demo-cache-0-1").metadata.deletion_timestamp = Some(Time(end));
+        world.run();
+        assert_eq!(
+            world.log.len(),
+            steps,
+            "one that stops is, until its grace period is over"
+        );
+    }
 }
 
 #[test]
