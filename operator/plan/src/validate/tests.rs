@@ -371,6 +371,8 @@ fn parameters_with_which_postgres_would_not_start_in_its_pod_are_refused() {
         ("{max_locks_per_transaction: '1000000'}", "which is 1Gi"),
         ("{min_wal_size: 16MB}", "at least 32MB"),
         ("{max_stack_depth: 16MB}", "at most 7MB"),
+        ("{wal_buffers: 700MB}", "more than a tenth"),
+        ("{max_worker_processes: '262143'}", "at most 256"),
         ("{wrok_mem: 8MB}", "did you mean work_mem?"),
     ] {
         let found = problems(&of(parameters));

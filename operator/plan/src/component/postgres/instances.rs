@@ -11,6 +11,7 @@ use crate::component::workload_status::{WorkloadStatus, existing_replicas};
 use crate::names;
 use crate::observed::Observed;
 use crate::pod;
+use crate::policy::template;
 use crate::task::Task;
 use k8s_openapi::api::core::v1::Pod;
 
@@ -25,16 +26,16 @@ pub struct Instances {
 pub fn instances(shard: &Shard<'_>, seen: &Observed) -> Instances {
     let wanted = 1 + u32::from(shard.database.replicas);
     match existing_replicas(seen, &shard.scope()) {
+        // Made again over the volumes of a larger shop, any of which may have the newest data.
+        former if !shard.shop.has_sold && template::live(seen, &shard.scope()).is_none() => Instances {
+            count: wanted.max(kept_volumes(shard, seen)).max(former.unwrap_or_default()),
+            ..Instances::default()
+        },
         Some(present) if present > wanted => shrink(shard, seen, present, wanted).unwrap_or_else(|why| Instances {
             count: present,
             waiting: Some(format!("{}: scale-down is waiting: {why}", shard.words())),
             switchover: None,
         }),
-        // Made again over the volumes of a larger shop, any of which may have the newest data.
-        None if !shard.shop.has_sold => Instances {
-            count: wanted.max(kept_volumes(shard, seen)),
-            ..Instances::default()
-        },
         Some(_) | None => Instances {
             count: wanted,
             ..Instances::default()

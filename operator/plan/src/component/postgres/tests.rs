@@ -352,12 +352,19 @@ fn a_shop_made_again_with_fewer_standbys_begins_with_all_its_volumes() {
         "spec": {"resources": {"requests": size}},
         "status": {"phase": "Bound", "capacity": size},
     }]);
-    let seen = Observed {
+    let mut seen = Observed {
         claims: Seen::Known(serde_json::from_value(claim).unwrap()),
         ..empty_world()
     };
     let mut shop = tiny_shop();
     assert_eq!(shrunk(&shop, &seen).0, 2);
+    seen.pods = Seen::Known(vec![crate::fixtures::pod(
+        "demo",
+        "postgres",
+        "orders-0",
+        "demo-orders-0-0",
+    )]);
+    assert_eq!(shrunk(&shop, &seen).0, 2, "also while a former pod is still there");
     shop.has_sold = true;
     assert_eq!(shrunk(&shop, &seen).0, 1, "it has given that volume up itself");
 }

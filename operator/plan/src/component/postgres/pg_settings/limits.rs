@@ -6,8 +6,14 @@ use crate::shop::Bytes;
 
 /// Any text will do for these. Others name time zones, locales, files or schemas.
 const FREE_TEXT: [&str; 3] = ["application_name", "log_line_prefix", "syslog_ident"];
-/// Allocated once.
-const BUFFERS: [&str; 3] = ["shared_buffers", "wal_buffers", "min_dynamic_shared_memory"];
+/// Allocated once, beside `shared_buffers`.
+const BUFFERS: [&str; 2] = ["wal_buffers", "min_dynamic_shared_memory"];
+/// Each takes a place among the processes, and its share of the tables of locks.
+const PROCESSES: [&str; 3] = [
+    "max_worker_processes",
+    "autovacuum_max_workers",
+    "max_prepared_transactions",
+];
 /// Each is a place in a table of locks for every connection.
 const LOCKS: [&str; 2] = ["max_locks_per_transaction", "max_pred_locks_per_transaction"];
 /// Bytes of such a place, rounded up (`postgres -C shared_memory_size`).
@@ -26,19 +32,24 @@ pub fn limit_problem(name: &str, value: &str, limits: Limits) -> Option<String> 
     let number = || number::parse(value, true, unit);
     let bytes = || Some(number()? / number::parse("1B", false, unit)?);
     let is_among = |words: &[&str]| words.iter().any(|word| word.eq_ignore_ascii_case(value));
-    let is_too_much = |bytes: f64| bytes > limits.memory.0 as f64 * 0.75;
+    let exceeds = |bytes: f64, share: f64| bytes > limits.memory.0 as f64 * share;
     let memory = limits.memory;
     let rule = match name {
         _ if kind == "string" && !FREE_TEXT.contains(&name) => &format!(
             "is a text that cannot be checked beforehand, and a wrong one stops the database; of those only {} can be set",
             FREE_TEXT.join(", ")
         ),
-        _ if BUFFERS.contains(&name) && is_too_much(bytes()?) => &format!(
+        "shared_buffers" if exceeds(bytes()?, 0.75) => &format!(
             "must be at most three quarters of an instance's memory, which is {memory}: raise resources.limits.memory"
         ),
-        _ if LOCKS.contains(&name) && is_too_much(number()? * LOCK * f64::from(limits.connections)) => {
-            &format!("needs more than an instance's memory, which is {memory}: raise resources.limits.memory")
+        _ if BUFFERS.contains(&name) && exceeds(bytes()?, 0.1)
+            || LOCKS.contains(&name) && exceeds(number()? * LOCK * f64::from(limits.connections), 0.1) =>
+        {
+            &format!(
+                "needs more than a tenth of an instance's memory, which is {memory}: raise resources.limits.memory"
+            )
         }
+        _ if PROCESSES.contains(&name) && number()? > 256.0 => "must be at most 256",
         "huge_pages" if !is_among(&["try", "off", "false", "no", "0"]) => {
             "must be try or off: the pods request no huge pages"
         }
