@@ -19,6 +19,15 @@ metadata:
     {{- include "shop-operator.labels" . | nindent 4 }}
 rules:
   {{- .Files.Get "files/rules.yaml" | nindent 2 }}
+  {{- if not $scoped }}
+  # To learn that the node of a local volume was deleted.
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $scoped | ternary "RoleBinding" "ClusterRoleBinding" }}

@@ -2,6 +2,7 @@
 //! said last. All of it can be lost at any moment and is then found out again; nothing here is the truth about anything.
 
 use crate::cache::{Entry, ObjectKey, ShopKey};
+use crate::observe::orphans::Orphans;
 use crate::observe::refusals::Refusals;
 use crate::retry::Backoff;
 use shop_plan::Seen;
@@ -29,8 +30,8 @@ pub struct SecretValues {
 pub struct Shop {
     /// Fingerprint of what was applied and the version the object had then.
     pub applied: HashMap<ObjectKey, (u64, String)>,
-    /// The field that stays as it is for now, and the object as it was seen last.
-    pub stayed: HashMap<ObjectKey, (String, Entry)>,
+    /// Objects of which a field stays as it is for now, as they were seen last.
+    pub stayed: HashMap<ObjectKey, Entry>,
     pub secrets: HashMap<String, SecretValues>,
     /// As it was read last: its ConfigMap may be deleted.
     pub accepted_spec: Option<AcceptedSpec>,
@@ -40,6 +41,7 @@ pub struct Shop {
     /// Pods came or went since the datastores were asked.
     pub pods_changed: bool,
     pub refusals: Refusals,
+    pub orphans: Orphans,
     pub synthetic_order: Option<SyntheticOrder>,
     pub synthetic_order_at: Option<Instant>,
     pub done: BTreeMap<String, TaskOutcome>,
@@ -75,6 +77,7 @@ impl Default for Shop {
             reading_datastores: false,
             pods_changed: true,
             refusals: Refusals::default(),
+            orphans: Orphans::default(),
             synthetic_order: None,
             synthetic_order_at: None,
             done: BTreeMap::new(),

@@ -8,7 +8,9 @@ use crate::health::{Health, State};
 use crate::names;
 use crate::object::{Body, ComponentId, Object, Plan, Waiting, Wave};
 use crate::observed::{Observed, Seen};
-use crate::policy::{autoscale, former_pods, migrate_from_single_process, rollout, synthetic_order, template, volumes};
+use crate::policy::{
+    autoscale, former_pods, migrate_from_single_process, orphaned_volume, rollout, synthetic_order, template, volumes,
+};
 use crate::shop::{Release, ValidatedShop};
 use crate::task::Task;
 use serde_json::{Value, json};
@@ -40,6 +42,8 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         part.objects.iter_mut().for_each(|object| add_metadata(object, shop));
         if let Some(health) = health.get_mut(&id) {
             volumes::plan(&id, &mut part, health, shop.suspend, seen);
+            part.tasks
+                .extend(orphaned_volume::replace(&part.rollouts, health, seen));
             former_pods::wait_for(&id, &mut part, health, seen);
         }
         autoscale::release_replicas(&mut part.objects);

@@ -58,12 +58,14 @@ pub fn empty_world() -> Observed {
         deployments: Seen::Known(vec![]),
         pods: Seen::Known(vec![]),
         claims: Seen::Known(vec![]),
+        orphaned_claims: BTreeMap::new(),
         secrets: Seen::Known(BTreeMap::new()),
         shard_map: Seen::Absent,
         accepted_spec: Seen::Absent,
         others: vec![],
         datastores: Seen::Known(BTreeMap::new()),
         synthetic_order: Seen::Absent,
+        held_before: Default::default(),
         done: BTreeMap::new(),
     }
 }

@@ -7,7 +7,7 @@ use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use serde::{Deserialize, Serialize};
 use shop_api::ShopDeployment;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -34,6 +34,8 @@ pub struct Observed {
     pub deployments: Seen<Vec<Deployment>>,
     pub pods: Seen<Vec<Pod>>,
     pub claims: Seen<Vec<PersistentVolumeClaim>>,
+    /// Claims, by uid, of local volumes whose node is known to be deleted while another is free, with the name it had.
+    pub orphaned_claims: BTreeMap<String, String>,
     /// Generated secrets that exist: name → keys (values are never read into a plan, only their digests).
     pub secrets: Seen<BTreeMap<String, BTreeMap<String, String>>>,
     /// The shard map as it is published now. One that somebody spoilt counts as absent: only this operator writes it. One
@@ -48,6 +50,8 @@ pub struct Observed {
     pub datastores: Seen<BTreeMap<String, Seen<View>>>,
     /// The last synthetic order of each shard of `orders`.
     pub synthetic_order: Seen<SyntheticOrder>,
+    /// Workloads whose template stayed as it was when they were seen last; the controller still has it.
+    pub held_before: BTreeSet<String>,
     /// Results of tasks that ran: task key → outcome, kept by the controller in memory.
     pub done: BTreeMap<String, TaskOutcome>,
 }

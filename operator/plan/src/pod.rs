@@ -134,6 +134,10 @@ fn condition<'a>(pod: &'a Pod, kind: &str) -> Option<(&'a str, &'a str)> {
     Some((&found.status, found.message.as_deref().unwrap_or_default()))
 }
 
+pub fn is_unschedulable(pod: &Pod) -> bool {
+    condition(pod, "PodScheduled").is_some_and(|(status, _)| status == "False")
+}
+
 /// Whether it cannot be scheduled, and may be once a node is back.
 pub fn waits_for_node(pod: &Pod) -> bool {
     let is_away = |message: &str| AWAY.iter().any(|words| message.contains(*words));

@@ -47,6 +47,7 @@ const STANDBYS: &str = "app.kubernetes.io/component=postgres,role=replica";
 pub const ALL: &[Act] = &[
     planned("drain", node::drain),
     planned("cordon", node::cordon),
+    planned("replace-node", node::replace),
     loss("reboot", node::reboot),
     planned("postgres-image", |admin| edit::mistype_image(admin, "postgres")),
     planned("redis-image", |admin| edit::mistype_image(admin, "redis")),

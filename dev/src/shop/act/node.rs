@@ -1,6 +1,6 @@
 //! Nodes that are taken out of service, announced or not. The `Admin` has them take pods again.
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 
 use super::Admin;
 use crate::cluster::Cluster;
@@ -11,14 +11,40 @@ use crate::verbs::node::kill;
 /// With nothing but kubectl, and in bounded time.
 pub fn drain(admin: &mut Admin<'_>) -> Result<String> {
     let node = any(admin, 0)?.name();
-    admin.kube.run(&[
-        "drain",
-        &node,
-        "--ignore-daemonsets",
-        "--delete-emptydir-data",
-        "--timeout=300s",
-    ])?;
+    empty(admin, &node)?;
     Ok(format!("drain of {node}"))
+}
+
+fn empty(admin: &Admin<'_>, node: &str) -> Result<String> {
+    let all = ["--ignore-daemonsets", "--delete-emptydir-data", "--timeout=300s"];
+    admin.kube.run(&[&["drain", node][..], &all].concat())
+}
+
+/// A node is drained and deleted with its volumes. A datastore with a node to spare gets new ones; the others wait for
+/// the next node, which here is the same again.
+pub fn replace(admin: &mut Admin<'_>) -> Result<String> {
+    admin.wait_until_settled()?;
+    let node = any(admin, 1)?;
+    let (name, cluster) = (node.name(), Cluster::new(admin.place, admin.nodes)?);
+    let engines = if admin.nodes > 3 {
+        "postgres,redis,rabbitmq"
+    } else {
+        "postgres"
+    };
+    let members = format!("app.kubernetes.io/component in ({engines}),statefulset.kubernetes.io/pod-name");
+    let before = admin.pods(&members)?;
+    let moving = before.iter().filter(|pod| pod["spec"]["nodeName"] == name).count();
+    empty(admin, &name)?;
+    kill(admin.place, &cluster, node)?;
+    let replaced = admin.kube.run(&["delete", "node", &name]).and_then(|_| {
+        admin.until("its members run elsewhere", || {
+            let ready = admin.ready(&members)?;
+            ensure!(ready == before.len(), "{ready} of {} are ready", before.len());
+            Ok(())
+        })
+    });
+    cluster.start_node(node)?;
+    replaced.map(|()| format!("deletion of {name} with {moving} volumes to replace"))
 }
 
 /// A pod that goes meanwhile comes back elsewhere, or waits for its volume until the node takes pods again.

@@ -23,6 +23,10 @@ pub async fn apply(
     let body = as_it_was.as_ref().unwrap_or(body);
     let applied = try_to_apply(applier, component, body, stays).await;
     let is_refused = |error: &ApplyError| error.class == Class::Invalid && error.kind == "StatefulSet";
+    if as_it_was.is_some() && applied.as_ref().is_err_and(|error| error.class == Class::Invalid) {
+        // The cluster no longer takes it as it was. The next pass makes it as planned.
+        as_before_deletion(applier, body, None);
+    }
     if stays.is_none() && applied.as_ref().is_err_and(is_refused) {
         // Perhaps only for its new claims: a quota may have no room for the trial. The rest need not wait for that.
         try_to_apply(applier, component, body, Some(replace::CLAIMS)).await?;
@@ -36,18 +40,15 @@ pub async fn apply(
     applied
 }
 
-/// Of an object that was deleted while a field of it stayed: with that field as it was. Notes it for as long as it exists.
+/// Of an object that was deleted while a field of it stayed: with that field as it was. Notes it for as long as it stays.
 fn as_before_deletion(applier: &Applier<'_>, body: &Value, stays: Option<&str>) -> Option<Value> {
     let (kind, name) = (index_of(body["kind"].as_str()?)?, body["metadata"]["name"].as_str()?);
     let live = applier.context.cache.entry(applier.key, kind, name);
     let (object, stayed) = ((kind, name.to_owned()), &mut applier.memory.lock().stayed);
     match (live, stays) {
-        (Some(live), Some(field)) => stayed.insert(object, (field.to_owned(), live)),
-        (Some(_), None) => stayed.remove(&object),
-        (None, _) => {
-            let (field, last) = stayed.get(&object)?;
-            return Some(held::with_live(body, &last.value(), field));
-        }
+        (Some(live), Some(_)) => stayed.insert(object, live),
+        (None, Some(field)) => return Some(held::with_live(body, &stayed.get(&object)?.value(), field)),
+        (_, None) => stayed.remove(&object),
     };
     None
 }

@@ -1,5 +1,5 @@
 //! What we made and no longer want. Deletes only what this very shop controls, only kinds we make, only when the watches
-//! are complete, and nothing of a component the plan says to keep. Claims are never deleted.
+//! are complete, and nothing of a component the plan says to keep. Claims are never pruned.
 
 use super::{Applier, ApplyError, object, refused};
 use crate::cache::{Entry, ObjectKey};
@@ -74,6 +74,7 @@ pub async fn prune(applier: &Applier<'_>, plan: &Plan) -> (Vec<String>, Vec<Appl
         };
         match object::api(applier, kind).delete(&name, &params).await {
             Ok(_) => {
+                applier.memory.lock().stayed.remove(&(kind, name.clone()));
                 applier
                     .context
                     .metrics

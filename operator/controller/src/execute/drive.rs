@@ -5,8 +5,9 @@
 use super::synthetic_order::{self, Wanted};
 use crate::cache::ShopKey;
 use crate::context::Context;
+use crate::events::{self, EventText};
 use crate::memory::Shared;
-use crate::observe::secrets;
+use crate::observe::{orphans, secrets};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::Api;
 use kube::api::{DeleteParams, Patch, PatchParams, Preconditions};
@@ -31,6 +32,7 @@ pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task,
         }
         Task::RestartPod { pod, uid, reason } => restart(context, key, pod, uid, reason).await,
         Task::GrowVolume { claim, from, to, .. } => grow(context, key, claim, from, to).await,
+        Task::ReplaceVolume { claim, uid, node, .. } => replace(context, key, claim, uid, node).await,
         Task::PlaceSyntheticOrder {
             gateway,
             synthetic_key,
@@ -68,23 +70,51 @@ async fn grow(context: &Context, key: &ShopKey, claim: &str, from: &str, to: &st
     }
 }
 
-/// Only this very pod: its successor of the same name has another uid.
+/// Its StatefulSet makes another.
+async fn replace(context: &Context, key: &ShopKey, claim: &str, uid: &str, node: &str) -> Outcome {
+    let api: Api<PersistentVolumeClaim> = Api::namespaced(context.client.clone(), &key.namespace);
+    let is_back = orphans::node_exists(&context.client, node).await;
+    if is_back.map_err(|error| error.to_string())? {
+        return Ok("its node is back".into());
+    }
+    if !was_there(api.delete(claim, &only(uid)).await)? {
+        return Ok("already gone".into());
+    }
+    let note = format!("volume {claim} went with node {node}; its member gets a new one and the data of the others");
+    tracing::warn!(shop = %key, claim, node, "volume is replaced");
+    if let Some(shop) = context.cache.shop(key) {
+        let text = EventText {
+            warning: true,
+            action: "Reconcile",
+            reason: "VolumeReplaced",
+            note: &note,
+        };
+        events::publish(context, &shop, text).await;
+    }
+    Ok(note)
+}
+
 async fn restart(context: &Context, key: &ShopKey, pod: &str, uid: &str, reason: &str) -> Outcome {
     let api: Api<Pod> = Api::namespaced(context.client.clone(), &key.namespace);
-    let preconditions = Preconditions {
+    if !was_there(api.delete(pod, &only(uid)).await)? {
+        return Ok("already gone".into());
+    }
+    tracing::info!(shop = %key, pod, reason, "pod restarts");
+    Ok(format!("restarted: {reason}"))
+}
+
+/// Only this very object: its successor of the same name has another uid.
+fn only(uid: &str) -> DeleteParams {
+    DeleteParams::default().preconditions(Preconditions {
         uid: Some(uid.to_owned()),
         resource_version: None,
-    };
-    let params = DeleteParams {
-        preconditions: Some(preconditions),
-        ..DeleteParams::default()
-    };
-    match api.delete(pod, &params).await {
-        Ok(_) => {
-            tracing::info!(shop = %key, pod, reason, "pod restarts");
-            Ok(format!("restarted: {reason}"))
-        }
-        Err(kube::Error::Api(status)) if status.is_not_found() || status.is_conflict() => Ok("already gone".into()),
+    })
+}
+
+fn was_there<T>(deleted: kube::Result<T>) -> Result<bool, String> {
+    match deleted {
+        Ok(_) => Ok(true),
+        Err(kube::Error::Api(status)) if status.is_not_found() || status.is_conflict() => Ok(false),
         Err(error) => Err(error.to_string()),
     }
 }

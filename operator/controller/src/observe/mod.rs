@@ -2,11 +2,12 @@
 //! after an edit waits for nobody; the datastores are asked in the background by [`datastores`].
 
 pub mod datastores;
+pub mod orphans;
 pub mod refusals;
 pub mod secrets;
 
-use crate::cache::{Cache, ShopKey};
-use crate::kinds::index_of;
+use crate::cache::{Cache, ObjectKey, ShopKey};
+use crate::kinds::{index_of, kind_at};
 use crate::memory::Shared;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{ConfigMap, Pod};
@@ -31,11 +32,13 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
         memory.pods = fingerprint;
         memory.pods_changed = true;
     }
+    let is_workload = |(kind, _): &&ObjectKey| kind_at(*kind).kind != "ConfigMap";
     Observed {
         stateful_sets,
         deployments: cache.list(key, "Deployment"),
         pods,
         claims: cache.list(key, "PersistentVolumeClaim"),
+        orphaned_claims: memory.orphans.certain(),
         secrets: secrets::observe(cache, key, &memory),
         shard_map: shard_map_of(
             config_map(cache, key, &names::shard_map(&key.name)),
@@ -51,6 +54,12 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
             || Seen::Unknown("this process has not tried yet".to_owned()),
             Seen::Known,
         ),
+        held_before: memory
+            .stayed
+            .keys()
+            .filter(is_workload)
+            .map(|(_, name)| name.clone())
+            .collect(),
         done: memory.done.clone(),
     }
 }

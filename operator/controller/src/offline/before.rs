@@ -32,12 +32,14 @@ pub fn nothing() -> Observed {
         deployments: Seen::Unknown(offline()),
         pods: Seen::Known(Vec::new()),
         claims: Seen::Known(Vec::new()),
+        orphaned_claims: BTreeMap::new(),
         secrets: Seen::Known(BTreeMap::new()),
         shard_map: Seen::Absent,
         accepted_spec: Seen::Absent,
         others: Vec::new(),
         datastores: Seen::Known(BTreeMap::new()),
         synthetic_order: Seen::Absent,
+        held_before: Default::default(),
         done: BTreeMap::new(),
     }
 }

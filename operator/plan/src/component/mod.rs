@@ -18,7 +18,7 @@ pub mod storage;
 mod tests;
 mod volume;
 mod workload;
-mod workload_status;
+pub(crate) mod workload_status;
 
 use crate::contract::{Component, Engine};
 use crate::names;

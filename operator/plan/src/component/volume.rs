@@ -12,6 +12,7 @@ const LARGEST_COUNTED: u64 = 100 << 30;
 
 pub struct Volume<'a> {
     pub claim: &'a str,
+    pub uid: &'a str,
     /// As it is written in the claim.
     pub request: &'a str,
     pub requested: Bytes,
@@ -42,6 +43,7 @@ impl<'a> Volume<'a> {
         let is_bound = status.phase.as_deref() == Some("Bound");
         is_bound.then_some(Self {
             claim: claim.metadata.name.as_deref()?,
+            uid: claim.metadata.uid.as_deref().unwrap_or_default(),
             request,
             requested: quantity::bytes(request).ok()?,
             class_name: spec.storage_class_name.as_deref().unwrap_or_default(),

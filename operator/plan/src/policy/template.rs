@@ -66,7 +66,7 @@ fn lacks_image(workload: &Object, seen: &Observed) -> bool {
     pods.known().is_some_and(|pods| pod::all_lack_image(pods))
 }
 
-/// What cannot be looked at may be there.
+/// What cannot be looked at may be there, and what was deleted comes back as it was.
 fn stays(workload: &Object, planned: &Value, seen: &Observed) -> bool {
     let (unknown, live) = if workload.kind() == "Deployment" {
         let unknown = matches!(seen.deployments, Seen::Unknown(_));
@@ -75,7 +75,8 @@ fn stays(workload: &Object, planned: &Value, seen: &Observed) -> bool {
         let unknown = matches!(seen.stateful_sets, Seen::Unknown(_));
         (unknown, live(seen, workload.name()))
     };
-    unknown || live.is_some_and(|live| !is_live(live, digest(planned)))
+    let comes_back = || seen.held_before.contains(workload.name());
+    unknown || live.map_or_else(comes_back, |live| !is_live(live, digest(planned)))
 }
 
 fn live_of_deployment<'a>(seen: &'a Observed, name: &str) -> Option<&'a PodTemplateSpec> {

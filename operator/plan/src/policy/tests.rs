@@ -650,3 +650,59 @@ fn suspension_scales_to_zero_and_keeps_the_rest() {
     assert_eq!(plan.held_field(&plan.objects[0]), Some("/spec/template"));
     assert!(plan.tasks.is_empty());
 }
+
+#[test]
+fn a_volume_that_went_with_its_node_is_replaced_while_the_others_have_the_data() {
+    // Of each member: ready, orphaned, orphaned and running, starting, or ready with a deleted claim.
+    let replaced = |members: &str, state: State, change: fn(&mut Observed)| {
+        let replicas = u32::try_from(members.len()).expect("a few");
+        let (mut world, mut claims) = (World::settled(replicas), Vec::new());
+        for (ordinal, member) in members.chars().enumerate() {
+            let pod = format!("demo-orders-0-{ordinal}");
+            let deleted = (member == 'd').then_some("2025-11-24T16:00:00Z");
+            claims.push(json!({
+                "metadata": {"name": format!("data-{pod}"), "uid": pod, "deletionTimestamp": deleted},
+                "spec": {"resources": {"requests": {"storage": "1Gi"}}},
+                "status": {"phase": "Bound", "capacity": {"storage": "1Gi"}},
+            }));
+            match member {
+                'o' => world.unschedule(&pod, "no node has its volume"),
+                's' | 'O' => world.pause(&pod),
+                _ => {}
+            }
+            if "oO".contains(member) {
+                world.seen.orphaned_claims.insert(pod, "node3".into());
+            }
+        }
+        world.seen.claims = Seen::Known(serde_json::from_value(json!(claims)).expect("claims"));
+        change(&mut world.seen);
+        let rollouts = [rollout("demo-orders-0", replicas, true, &world.seen)];
+        let tasks = super::orphaned_volume::replace(&rollouts, &Health::new(state, "", 1, replicas), &world.seen);
+        Vec::from_iter(tasks.iter().map(Task::key))
+    };
+    for members in ["ro", "ror", "roorrr"] {
+        let one = ["replace_volume data-demo-orders-0-1"];
+        assert_eq!(replaced(members, State::Degraded, |_| ()), one, "{members}");
+    }
+    for members in ["o", "roo", "rors", "do", "rO", "rs"] {
+        assert!(replaced(members, State::Degraded, |_| ()).is_empty(), "{members}");
+    }
+    let without_pod = |seen: &mut Observed| {
+        let others = seen.pods.known().into_iter().flatten().skip(1);
+        seen.pods = Seen::Known(others.cloned().collect());
+    };
+    assert!(replaced("ror", State::Degraded, without_pod).is_empty());
+    assert!(replaced("ro", State::Unavailable, |_| ()).is_empty());
+    assert!(replaced("ro", State::Degraded, |seen| seen.orphaned_claims.clear()).is_empty());
+    assert!(replaced("ro", State::Degraded, |seen| datastores(seen).clear()).is_empty());
+}
+
+#[test]
+fn a_stateful_set_that_is_deleted_while_its_change_waits_does_not_get_it() {
+    let mut world = World::settled(2);
+    world.want("absent");
+    world.live.clear();
+    assert_eq!(world.plan().held, []);
+    world.seen.held_before.insert("demo-orders-0".into());
+    assert_eq!(world.plan().held[0].field, "/spec/template");
+}

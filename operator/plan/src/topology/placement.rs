@@ -1,9 +1,11 @@
 //! Where pods go: apart from their like, and to the nodes the user wishes. Out: the rest of a pod's spec.
 //! See docs/decisions/scheduling.md.
 
+use crate::observed::Observed;
+use crate::pod;
 use k8s_openapi::api::core::v1::{
-    Affinity, PodAffinityTerm, PodAntiAffinity, PodSpec, PodTemplateSpec, Toleration, TopologySpreadConstraint,
-    WeightedPodAffinityTerm,
+    Affinity, Node, NodeSelectorRequirement, Pod, PodAffinityTerm, PodAntiAffinity, PodSpec, PodTemplateSpec, Taint,
+    Toleration, TopologySpreadConstraint, WeightedPodAffinityTerm,
 };
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, LabelSelectorRequirement};
 use shop_api::spec::Pods;
@@ -13,6 +15,8 @@ const HOST: &str = "kubernetes.io/hostname";
 const ZONE: &str = "topology.kubernetes.io/zone";
 /// Tells the pods of one version of a Deployment from those it replaces.
 const VERSION: &str = "pod-template-hash";
+/// So many members of a datastore have a node each.
+const KEPT_APART: u32 = 3;
 /// The ordinal of a StatefulSet's pod.
 const ORDINAL: &str = "apps.kubernetes.io/pod-index";
 /// How long a pod that can start anywhere waits for its lost node. Kubernetes' own five minutes are an outage for whatever
@@ -46,7 +50,7 @@ pub fn stateful(selector: &BTreeMap<String, String>) -> PodSpec {
     let first = LabelSelectorRequirement {
         key: ORDINAL.into(),
         operator: "In".into(),
-        values: Some(["0", "1", "2"].map(str::to_owned).into()),
+        values: Some((0..KEPT_APART).map(|ordinal| ordinal.to_string()).collect()),
     };
     let first = LabelSelector {
         match_expressions: Some(vec![first]),
@@ -57,6 +61,56 @@ pub fn stateful(selector: &BTreeMap<String, String>) -> PodSpec {
         affinity: Some(anti_affinity(selector)),
         ..PodSpec::default()
     }
+}
+
+/// The nodes on which a new volume of this member would tie it to one of those it is to be kept apart from.
+pub fn taken_nodes(member: &Pod, seen: &Observed) -> Vec<String> {
+    let kept_apart = |pod| pod::ordinal(pod::name(pod)).filter(|(_, ordinal)| *ordinal < KEPT_APART);
+    let members = kept_apart(member)
+        .into_iter()
+        .flat_map(|(set, _)| pod::of_stateful_set(seen, set));
+    let members = members.filter(|pod| kept_apart(pod).is_some());
+    members.filter_map(pod::node).map(str::to_owned).collect()
+}
+
+/// By its labels and taints, which also tell that it is cordoned or not ready. Whether it has room is not known.
+pub fn admits(node: &Node, pod: &Pod) -> bool {
+    let Some(spec) = &pod.spec else { return false };
+    let label = |key: &str| node.metadata.labels.as_ref()?.get(key);
+    let holds = |rule: &NodeSelectorRequirement| {
+        let is_among = label(&rule.key).is_some_and(|value| rule.values.iter().flatten().any(|one| one == value));
+        match rule.operator.as_str() {
+            "In" => is_among,
+            "NotIn" => !is_among,
+            "Exists" => label(&rule.key).is_some(),
+            "DoesNotExist" => label(&rule.key).is_none(),
+            _ => false,
+        }
+    };
+    let affinity = spec
+        .affinity
+        .as_ref()
+        .and_then(|affinity| affinity.node_affinity.as_ref());
+    let required = affinity.and_then(|affinity| affinity.required_during_scheduling_ignored_during_execution.as_ref());
+    let has_affinity = required.is_none_or(|required| {
+        let mut terms = required.node_selector_terms.iter();
+        terms.any(|term| term.match_fields.is_none() && term.match_expressions.iter().flatten().all(holds))
+    });
+    let is_tolerated = |taint: &Taint| {
+        spec.tolerations.iter().flatten().any(|toleration| {
+            toleration.key.as_ref().is_none_or(|key| *key == taint.key)
+                && toleration.effect.as_ref().is_none_or(|effect| *effect == taint.effect)
+                && (toleration.operator.as_deref() == Some("Exists") || toleration.value == taint.value)
+        })
+    };
+    let mut taints = node.spec.iter().flat_map(|spec| spec.taints.iter().flatten());
+    has_affinity
+        && spec
+            .node_selector
+            .iter()
+            .flatten()
+            .all(|(key, value)| label(key) == Some(value))
+        && taints.all(|taint| taint.effect == "PreferNoSchedule" || is_tolerated(taint))
 }
 
 /// Evenly over nodes.
@@ -129,5 +183,53 @@ pub fn add(template: &mut PodTemplateSpec, wished: &Pods) {
 fn extend(map: &mut Option<BTreeMap<String, String>>, more: &BTreeMap<String, String>) {
     if !more.is_empty() {
         map.get_or_insert_default().extend(more.clone());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fixtures;
+    use crate::observed::Seen;
+    use serde_json::{Value, from_value, json};
+
+    #[test]
+    fn the_first_three_members_take_a_node_each() {
+        let on_own_node = |ordinal: u32| {
+            let mut pod = fixtures::pod("demo", "cache", "cache", &format!("demo-cache-{ordinal}"));
+            pod.spec.get_or_insert_default().node_name = (ordinal != 1).then(|| format!("node{ordinal}"));
+            pod
+        };
+        let seen = Observed {
+            pods: Seen::Known((0..4).map(on_own_node).collect()),
+            ..fixtures::empty_world()
+        };
+        assert_eq!(taken_nodes(&on_own_node(1), &seen), ["node0", "node2"]);
+        assert!(taken_nodes(&on_own_node(3), &seen).is_empty());
+    }
+
+    #[test]
+    fn a_node_admits_by_labels_and_taints() {
+        let admitted = |taints: &Value, mut spec: Value| {
+            spec["containers"] = json!([]);
+            let node = json!({"metadata": {"labels": {"pool": "data"}}, "spec": {"taints": taints}});
+            let pod = json!({"metadata": {}, "spec": spec});
+            admits(&from_value(node).expect("a node"), &from_value(pod).expect("a pod"))
+        };
+        let (none, taint) = (
+            json!([]),
+            json!([{"key": "pool", "value": "data", "effect": "NoSchedule"}]),
+        );
+        assert!(admitted(&none, json!({})) && !admitted(&taint, json!({})));
+        for (pool, fits) in [("data", true), ("web", false)] {
+            assert_eq!(admitted(&none, json!({"nodeSelector": {"pool": pool}})), fits);
+            assert_eq!(
+                admitted(&taint, json!({"tolerations": [{"key": "pool", "value": pool}]})),
+                fits
+            );
+            let terms = json!([{"matchExpressions": [{"key": "pool", "operator": "In", "values": [pool]}]}]);
+            let required = json!({"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}});
+            assert_eq!(admitted(&none, json!({"affinity": {"nodeAffinity": required}})), fits);
+        }
     }
 }
