@@ -83,7 +83,7 @@ enum Verb {
     /// Measure the running shop; ./shop bench -- --help lists the parts
     Bench(load::ShopLoadArgs),
     /// Measure what observability costs, with one shop that has it and one that has not
-    Overhead(load::ShopLoadArgs),
+    Overhead(overhead::Overhead),
     /// Send generated requests to every operation of the running shop and check the answers against its OpenAPI documents
     Fuzz(fuzz::Fuzz),
     /// Inject a fault into one node: cut, heal, freeze, thaw, kill, start
@@ -124,7 +124,7 @@ fn run(cli: &Cli) -> anyhow::Result<()> {
         Verb::Load(passed) => load::run(&place, "load", passed),
         Verb::Audit(passed) => load::run(&place, "audit", passed),
         Verb::Bench(passed) => load::run(&place, "bench", passed),
-        Verb::Overhead(passed) => overhead::run(&place, passed),
+        Verb::Overhead(flags) => overhead::run(&place, flags),
         Verb::Fuzz(flags) => fuzz::run(&place, flags),
         Verb::Node(args) => node::run(&place, &args.fault),
         Verb::Completion { shell } => {

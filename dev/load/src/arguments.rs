@@ -70,8 +70,8 @@ pub struct Overhead {
     /// The same of the shop with observability.
     #[arg(long, value_delimiter = ',')]
     pub on: Vec<String>,
-    /// How long each turn lasts.
-    #[arg(long = "for", value_parser = duration, default_value = "5s")]
+    /// How long each pair lasts.
+    #[arg(long = "for", value_parser = duration, default_value = "10s")]
     pub lasting: Duration,
     /// Customers and connections.
     #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u32).range(1..=500))]

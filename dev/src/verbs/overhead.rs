@@ -13,7 +13,16 @@ use crate::{choice, owner, user};
 
 const NAMESPACE: &str = "shop-overhead";
 
-pub fn run(place: &Place, passed: &ShopLoadArgs) -> Result<()> {
+#[derive(clap::Args, Debug)]
+pub struct Overhead {
+    /// Trace as a small shop does, every checkout, instead of a tenth as a large one does
+    #[arg(long)]
+    trace_all: bool,
+    #[command(flatten)]
+    passed: ShopLoadArgs,
+}
+
+pub fn run(place: &Place, Overhead { trace_all, passed }: &Overhead) -> Result<()> {
     if passed.asks_for_help() {
         return load::run(place, "overhead", passed);
     }
@@ -21,7 +30,11 @@ pub fn run(place: &Place, passed: &ShopLoadArgs) -> Result<()> {
     let (kube, program) = (Cluster::kube(place)?, load::program(place)?);
     screen_line!("Two shops start in the namespace {NAMESPACE}; this takes about ten minutes in all.");
     let namespace = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}});
-    kube.apply(&[namespace, shop("none"), shop("embedded")])?;
+    let mut observed = shop("embedded");
+    if !trace_all {
+        observed["spec"]["observability"]["traces"] = json!({"checkoutSamplePercent": 10, "samplePercent": 0.1});
+    }
+    kube.apply(&[namespace, shop("none"), observed])?;
     let compare = || {
         let (off, on) = (prepare(place, &kube, "none")?, prepare(place, &kube, "embedded")?);
         let mut command = user::command(program);

@@ -1,9 +1,10 @@
-//! `shop-load overhead`: what `spec.observability` costs. Two shops that differ in nothing else take turns at the same
-//! load, through their gateways. CPU is that of all their pods, collector and stores included.
+//! `shop-load overhead`: what `spec.observability` costs. Customers ask two shops that differ in nothing else in turn,
+//! request by request, so that both have the same load and the same machine at every moment. CPU is that of all their pods.
 
 use super::pairs::Comparison;
 use super::processes;
-use super::reads::{Wanted, as_fast_as_answered};
+use super::raw::Connection;
+use super::reads::Wanted;
 use super::report::median;
 use crate::arguments::Overhead;
 use crate::client::connect;
@@ -12,6 +13,8 @@ use crate::load::products;
 use crate::target;
 use anyhow::{Context, Result, ensure};
 use futures::future::try_join_all;
+use rand::SeedableRng;
+use rand::rngs::StdRng;
 use shop_client::Client;
 use shop_client::payment_token::PAYS;
 use std::collections::BTreeMap;
@@ -22,15 +25,22 @@ const PAIRS: usize = 10;
 const GOAL_PERCENT: f64 = 5.0;
 /// After the last request, for mails and analytics, and for the last spans to be stored.
 const SETTLE: Duration = Duration::from_secs(2);
+/// How the names of the processes of collector and stores begin. Much of their work is the same under any load.
+const STORES: [&str; 4] = ["shop-operator", "victoria-", "vmalert", "alertmanager"];
 
 pub async fn run(flags: &Overhead) -> Result<bool> {
     let shops = [
         Shop::open(&flags.off, flags).await?,
         Shop::open(&flags.on, flags).await?,
     ];
-    println!("Medians of {PAIRS} alternating pairs; in brackets the 98 % confidence interval of what is added.");
+    println!("Medians of {PAIRS} pairs; in brackets the 98 % confidence interval of what is added.");
     for (name, request) in [("cached read", Request::Read), ("checkout", Request::Checkout)] {
-        print(name, &take_turns(&shops, request).await?);
+        let mut pairs = Vec::new();
+        for _ in 0..=PAIRS {
+            pairs.push(pair(&shops, request, flags.lasting).await?);
+        }
+        // The first fills caches and opens connections.
+        print(name, &pairs[1..]);
     }
     Ok(true)
 }
@@ -42,38 +52,86 @@ enum Request {
 }
 
 /// Milliseconds for a request.
-struct Turn {
+struct Cost {
     p50: f64,
     /// By process.
     cpu: BTreeMap<String, f64>,
 }
 
-async fn take_turns([off, on]: &[Shop<'_>; 2], request: Request) -> Result<Vec<(Turn, Turn)>> {
-    let mut pairs = Vec::new();
-    for pair in 0..=PAIRS {
-        pairs.push(if pair % 2 == 0 {
-            (off.turn(request).await?, on.turn(request).await?)
-        } else {
-            let on = on.turn(request).await?;
-            (off.turn(request).await?, on)
-        });
+impl Cost {
+    fn without_stores(&self) -> f64 {
+        let is_store = |name: &str| STORES.iter().any(|store| name.starts_with(store));
+        self.cpu
+            .iter()
+            .filter(|(name, _)| !is_store(name))
+            .map(|(_, cpu)| cpu)
+            .sum()
     }
-    // The first fills caches and opens connections.
-    Ok(pairs.split_off(1))
 }
 
-fn print(request: &str, turns: &[(Turn, Turn)]) {
-    let pairs =
-        |figure: &dyn Fn(&Turn) -> f64| -> Vec<_> { turns.iter().map(|(off, on)| (figure(off), figure(on))).collect() };
-    for (name, pairs) in [
-        ("p50", pairs(&|turn| turn.p50)),
-        ("CPU", pairs(&|turn| turn.cpu.values().sum())),
-    ] {
-        let name = format!("{request}, {name} ms");
-        println!("{}", Comparison::new(name, &pairs, GOAL_PERCENT));
+/// Off and on.
+async fn pair(shops: &[Shop<'_>; 2], request: Request, lasting: Duration) -> Result<[Cost; 2]> {
+    let before = shops.each_ref().map(|shop| processes::cpu_in(shop.pods));
+    ensure!(!before[0].is_empty(), "the shop's pods do not run on this machine");
+    let customers = (0..shops[0].customers.len()).map(|number| visit(shops, number, request, lasting));
+    let times = try_join_all(customers).await?;
+    tokio::time::sleep(SETTLE).await;
+    Ok([0, 1].map(|shop| {
+        let millis = Vec::from_iter(times.iter().flat_map(|times| &times[shop]).copied());
+        Cost {
+            p50: median(&millis),
+            cpu: processes::per(&before[shop], &processes::cpu_in(shops[shop].pods), millis.len() as f64),
+        }
+    }))
+}
+
+/// Milliseconds for each request of one customer, off and on.
+async fn visit(shops: &[Shop<'_>; 2], number: usize, request: Request, lasting: Duration) -> Result<[Vec<f64>; 2]> {
+    let mut visits = Vec::new();
+    for shop in shops {
+        let client = shop.customers[number].client(&shop.client).await?;
+        visits.push((client, Connection::open(&shop.gateway).await?, None));
     }
-    for process in turns[0].1.cpu.keys() {
-        let used = pairs(&|turn| turn.cpu.get(process).copied().unwrap_or_default());
+    let (begun, mut millis) = (Instant::now(), [Vec::new(), Vec::new()]);
+    let mut random = StdRng::seed_from_u64(rand::random());
+    while begun.elapsed() < lasting {
+        for shop in if rand::random() { [0, 1] } else { [1, 0] } {
+            let ((client, connection, last_order), wanted) = (&mut visits[shop], &shops[shop].wanted);
+            let since = Instant::now();
+            match request {
+                Request::Read => {
+                    let status = connection.get(&wanted.path(&mut random)).await?;
+                    ensure!(status == 200, "a read was answered with {status}");
+                }
+                Request::Checkout => {
+                    let product = wanted.products[rand::random_range(0..wanted.products.len())];
+                    *last_order = Some(client.buy(product, PAYS).await?.id);
+                }
+            }
+            millis[shop].push(since.elapsed().as_secs_f64() * 1_000.0);
+        }
+    }
+    for (client, _, last_order) in visits {
+        if let Some(order) = last_order {
+            client.wait_for_order(order, Duration::from_secs(120)).await?;
+        }
+    }
+    Ok(millis)
+}
+
+fn print(request: &str, costs: &[[Cost; 2]]) {
+    let pairs =
+        |figure: &dyn Fn(&Cost) -> f64| -> Vec<_> { costs.iter().map(|[off, on]| (figure(off), figure(on))).collect() };
+    println!("{request}, ms");
+    for (name, pairs) in [
+        ("p50", pairs(&|cost| cost.p50)),
+        ("CPU", pairs(&Cost::without_stores)),
+        ("CPU with the stores", pairs(&|cost| cost.cpu.values().sum())),
+    ] {
+        println!("{}", Comparison::new(name.to_owned(), &pairs, GOAL_PERCENT));
+    }
+    for process in costs[0][1].cpu.keys() {
+        let used = pairs(&|cost| cost.cpu.get(process).copied().unwrap_or_default());
         let (off, on): (Vec<f64>, Vec<f64>) = used.into_iter().unzip();
         if median(&on) > 0.0 {
             println!("  {process:<20}off {:>8.4}  on {:>8.4}", median(&off), median(&on));
@@ -82,7 +140,6 @@ fn print(request: &str, turns: &[(Turn, Turn)]) {
 }
 
 struct Shop<'a> {
-    flags: &'a Overhead,
     gateway: String,
     pods: &'a [String],
     client: Client,
@@ -91,53 +148,16 @@ struct Shop<'a> {
 }
 
 impl<'a> Shop<'a> {
-    async fn open(gateway_and_pods: &'a [String], flags: &'a Overhead) -> Result<Self> {
+    async fn open(gateway_and_pods: &'a [String], flags: &Overhead) -> Result<Self> {
         let (gateway, pods) = gateway_and_pods.split_first().context("no shop: use ./shop overhead")?;
         let gateway = target::url(gateway)?;
         let client = connect(&gateway)?;
         Ok(Self {
-            flags,
             gateway,
             pods,
             customers: register(&client, None, flags.users).await?,
             wanted: Wanted::of(&products(&client).await?),
             client,
         })
-    }
-
-    async fn turn(&self, request: Request) -> Result<Turn> {
-        let before = processes::cpu_in(self.pods);
-        ensure!(!before.is_empty(), "the shop's pods do not run on this machine");
-        let (p50, count) = match request {
-            Request::Read => self.read().await?,
-            Request::Checkout => self.buy().await?,
-        };
-        tokio::time::sleep(SETTLE).await;
-        let cpu = processes::per(&before, &processes::cpu_in(self.pods), count);
-        Ok(Turn { p50, cpu })
-    }
-
-    async fn read(&self) -> Result<(f64, f64)> {
-        let read = as_fast_as_answered(&self.gateway, &self.wanted, self.flags.users, self.flags.lasting).await?;
-        ensure!(read.failed == 0, "{} reads were not answered with 200", read.failed);
-        Ok((read.ms(0.5), read.times.len() as f64))
-    }
-
-    async fn buy(&self) -> Result<(f64, f64)> {
-        let (begun, products) = (Instant::now(), &self.wanted.products);
-        let buyers = self.customers.iter().map(async |customer| {
-            let (client, mut millis) = (customer.client(&self.client).await?, Vec::new());
-            loop {
-                let (product, since) = (products[rand::random_range(0..products.len())], Instant::now());
-                let order = client.buy(product, PAYS).await?;
-                millis.push(since.elapsed().as_secs_f64() * 1_000.0);
-                if begun.elapsed() >= self.flags.lasting {
-                    client.wait_for_order(order.id, Duration::from_secs(120)).await?;
-                    return anyhow::Ok(millis);
-                }
-            }
-        });
-        let millis = try_join_all(buyers).await?.concat();
-        Ok((median(&millis), millis.len() as f64))
     }
 }

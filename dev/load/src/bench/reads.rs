@@ -32,7 +32,7 @@ impl Wanted {
         })
     }
 
-    fn path(&self, random: &mut StdRng) -> String {
+    pub fn path(&self, random: &mut StdRng) -> String {
         format!("{PRODUCTS}/{}", self.products[self.zipf.rank(random.random())])
     }
 }
