@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 
 /// Seconds whose bytes may be used at once: a peak or an outage is kept whole.
-const BURST: f64 = 3600.0;
+const BURST_SECONDS: f64 = 3600.0;
 
 pub struct RateLimit {
     bytes_per_second: f64,
@@ -23,7 +23,7 @@ impl RateLimit {
     /// `now` is when they were written, so that a backlog counts as it would have then.
     pub fn admits(&mut self, bytes: usize, now: Timestamp) -> bool {
         let passed = now.duration_since(self.at).as_secs_f64().max(0.0);
-        self.left = (self.left + passed * self.bytes_per_second).min(BURST * self.bytes_per_second);
+        self.left = (self.left + passed * self.bytes_per_second).min(BURST_SECONDS * self.bytes_per_second);
         self.at = self.at.max(now);
         let fits = bytes as f64 <= self.left;
         if fits {

@@ -10,11 +10,11 @@ use std::collections::hash_map::Entry;
 use std::time::{Duration, Instant};
 
 /// A shop tells at most so many different things before old ones may be told again.
-const REMEMBERED: usize = 200;
+const MAX_REMEMBERED: usize = 200;
 /// After this long the same happened again. Kubernetes forgets an event after an hour.
-const AGAIN: Duration = Duration::from_secs(600);
+const REPEAT_AFTER: Duration = Duration::from_secs(600);
 /// The API server takes notes of up to 1024 bytes.
-const NOTE: usize = 1000;
+const MAX_NOTE_BYTES: usize = 1000;
 
 pub struct EventText<'a> {
     pub warning: bool,
@@ -26,12 +26,12 @@ pub struct EventText<'a> {
 pub async fn tell(context: &Context, shop: &ShopDeployment, memory: &Shared, text: EventText<'_>) {
     {
         let mut memory = memory.lock();
-        if memory.events.len() >= REMEMBERED {
+        if memory.events.len() >= MAX_REMEMBERED {
             memory.events.clear();
         }
         let told = memory.events.entry((text.reason.to_owned(), text.note.to_owned()));
         match told {
-            Entry::Occupied(told) if told.get().elapsed() < AGAIN => return,
+            Entry::Occupied(told) if told.get().elapsed() < REPEAT_AFTER => return,
             told => told.insert_entry(Instant::now()),
         };
     }
@@ -52,7 +52,7 @@ pub async fn publish(context: &Context, shop: &ShopDeployment, text: EventText<'
                 .chars()
                 .scan(0, |bytes, c| {
                     *bytes += c.len_utf8();
-                    (*bytes <= NOTE).then_some(c)
+                    (*bytes <= MAX_NOTE_BYTES).then_some(c)
                 })
                 .collect(),
         ),

@@ -12,14 +12,14 @@ use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
 
 /// A holder that has not renewed for this long is gone.
-const DURATION: Duration = Duration::from_secs(30);
+const LEASE_DURATION: Duration = Duration::from_secs(30);
 const RENEW_EVERY: Duration = Duration::from_secs(10);
 /// A holder that could not renew for this long stops, well before another may start.
 const GIVE_UP_AFTER: Duration = Duration::from_secs(22);
 /// Who stands by looks this often.
 const LOOK_EVERY: Duration = Duration::from_secs(4);
 const RETRY_EVERY: Duration = Duration::from_secs(2);
-const REQUEST: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, PartialEq, Eq)]
 enum Decision {
@@ -48,7 +48,7 @@ fn decide(lease: Option<&Lease>, me: &str, observed: Option<&ObservedRenewal>, n
     }
     let duration = spec
         .lease_duration_seconds
-        .map_or(DURATION, |seconds| Duration::from_secs(seconds.max(1) as u64));
+        .map_or(LEASE_DURATION, |seconds| Duration::from_secs(seconds.max(1) as u64));
     match observed {
         Some(seen) if seen.renewed == spec.renew_time && now >= seen.at + duration => Decision::Take,
         _ => Decision::Wait,
@@ -206,7 +206,7 @@ fn claimed(mut lease: Lease, me: &str) -> Lease {
     let same = before.holder_identity.as_deref() == Some(me);
     lease.spec = Some(LeaseSpec {
         holder_identity: Some(me.to_owned()),
-        lease_duration_seconds: Some(DURATION.as_secs() as i32),
+        lease_duration_seconds: Some(LEASE_DURATION.as_secs() as i32),
         acquire_time: if same { before.acquire_time } else { Some(now.clone()) },
         renew_time: Some(now),
         lease_transitions: Some(before.lease_transitions.unwrap_or(0) + i32::from(!same)),
@@ -216,8 +216,8 @@ fn claimed(mut lease: Lease, me: &str) -> Lease {
 }
 
 async fn within<T>(request: impl Future<Output = kube::Result<T>>) -> anyhow::Result<T> {
-    let answer = tokio::time::timeout(REQUEST, request).await;
-    Ok(answer.with_context(|| format!("the API server did not answer within {} s", REQUEST.as_secs()))??)
+    let answer = tokio::time::timeout(REQUEST_TIMEOUT, request).await;
+    Ok(answer.with_context(|| format!("the API server did not answer within {} s", REQUEST_TIMEOUT.as_secs()))??)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 //! said last. All of it can be lost at any moment and is then found out again; nothing here is the truth about anything.
 
 use crate::cache::{Entry, ObjectKey, ShopKey};
-use crate::observe::orphans::Orphans;
+use crate::observe::deleted_nodes::DeletedNodes;
 use crate::observe::refusals::Refusals;
 use crate::retry::Backoff;
 use shop_plan::Seen;
@@ -41,7 +41,7 @@ pub struct Shop {
     /// Pods came or went since the datastores were asked.
     pub pods_changed: bool,
     pub refusals: Refusals,
-    pub orphans: Orphans,
+    pub deleted_nodes: DeletedNodes,
     pub synthetic_order: Option<SyntheticOrder>,
     pub synthetic_order_at: Option<Instant>,
     pub done: BTreeMap<String, TaskOutcome>,
@@ -77,7 +77,7 @@ impl Default for Shop {
             reading_datastores: false,
             pods_changed: true,
             refusals: Refusals::default(),
-            orphans: Orphans::default(),
+            deleted_nodes: DeletedNodes::default(),
             synthetic_order: None,
             synthetic_order_at: None,
             done: BTreeMap::new(),

@@ -24,7 +24,7 @@ use std::time::{Duration, Instant};
 /// The uid under which nothing but the end of a shop is remembered.
 const NO_SHOP: &str = "";
 /// A Patroni whose pod was removed by force still runs for a while; longer than its leader record lives.
-const LINGERS: Duration = Duration::from_secs(30);
+const LINGERS_FOR: Duration = Duration::from_secs(30);
 
 /// Removes what is left, and looks once more after a Patroni that outlived its pod has ended.
 pub async fn sweep(context: &Context, key: &ShopKey) -> Option<Duration> {
@@ -59,7 +59,7 @@ pub async fn sweep(context: &Context, key: &ShopKey) -> Option<Duration> {
 
 /// When to look again; past that, nothing is remembered of the shop.
 fn rest(memory: &Memory, key: &ShopKey, since: Duration) -> Option<Duration> {
-    let left = LINGERS.checked_sub(since);
+    let left = LINGERS_FOR.checked_sub(since);
     if left.is_none() {
         memory.forget(key);
     }
@@ -167,9 +167,9 @@ mod tests {
     fn a_straggler_is_waited_for_and_then_the_shop_is_forgotten() {
         let memory = Memory::default();
         memory.of(&demo(), NO_SHOP).lock().pods = "some".into();
-        assert_eq!(rest(&memory, &demo(), Duration::ZERO), Some(LINGERS));
+        assert_eq!(rest(&memory, &demo(), Duration::ZERO), Some(LINGERS_FOR));
         assert_eq!(memory.of(&demo(), NO_SHOP).lock().pods, "some");
-        assert_eq!(rest(&memory, &demo(), LINGERS + Duration::from_millis(1)), None);
+        assert_eq!(rest(&memory, &demo(), LINGERS_FOR + Duration::from_millis(1)), None);
         assert_eq!(memory.of(&demo(), NO_SHOP).lock().pods, "");
     }
 }

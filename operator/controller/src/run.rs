@@ -26,14 +26,14 @@ use tower::util::MapRequestLayer;
 /// Shops worked on at once.
 const WORKERS: usize = 4;
 /// Tasks running at once, over all shops.
-const BACKGROUND: usize = 16;
+const PARALLEL_TASKS: usize = 16;
 /// Work in flight may end within this time after SIGTERM; the pod's grace period is longer.
 const GRACE: Duration = Duration::from_secs(15);
 /// A pass that panicked is tried again after this.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
-const FIRST_LISTS: Duration = Duration::from_secs(120);
+const FIRST_LISTS_TIMEOUT: Duration = Duration::from_secs(120);
 /// One request of a synthetic order.
-const REQUEST: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub async fn run(settings: Settings, listen: Option<SocketAddr>) -> anyhow::Result<()> {
     let metrics = Metrics::new()?;
@@ -52,9 +52,9 @@ pub async fn run(settings: Settings, listen: Option<SocketAddr>) -> anyhow::Resu
         http: reqwest::Client::builder()
             .pool_max_idle_per_host(1)
             .no_proxy()
-            .timeout(REQUEST)
+            .timeout(REQUEST_TIMEOUT)
             .build()?,
-        background: Arc::new(Semaphore::new(BACKGROUND)),
+        background: Arc::new(Semaphore::new(PARALLEL_TASKS)),
         tasks: TaskTracker::new(),
         stop: CancellationToken::new(),
         settings,
@@ -165,7 +165,7 @@ async fn reconcile_catching_panic(context: &Shared, key: &ShopKey) -> Option<Dur
 
 /// Until all kinds are listed; a kind that cannot be (missing rights, say) holds it up for a while and is named.
 async fn first_lists(context: &Shared) {
-    let deadline = Instant::now() + FIRST_LISTS;
+    let deadline = Instant::now() + FIRST_LISTS_TIMEOUT;
     while !context.cache.complete() && Instant::now() < deadline {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }

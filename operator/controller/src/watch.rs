@@ -19,9 +19,9 @@ use std::time::Duration;
 
 /// Pages keep the first lists from filling the memory. Not streaming lists: `kube` asks for those at any version, which an
 /// API server may answer from a stale cache, and what a list lacks counts as gone.
-const PAGE: u32 = 50;
+const PAGE_SIZE: u32 = 50;
 /// A burst of changes to children becomes one pass.
-const BURST: Duration = Duration::from_millis(400);
+const DEBOUNCE: Duration = Duration::from_millis(400);
 
 /// Starts all watches.
 pub fn start(context: &Shared) {
@@ -76,7 +76,7 @@ where
 {
     let config = watcher::Config::default()
         .labels(names::MANAGED_SELECTOR)
-        .page_size(PAGE);
+        .page_size(PAGE_SIZE);
     let stream = watcher(api::<K>(context, &kind_at(kind).resource()), config).default_backoff();
     let mut stream = std::pin::pin!(stream);
     let mut listing: HashSet<(ShopKey, String)> = HashSet::new();
@@ -109,7 +109,7 @@ where
 
 fn wake(context: &Context, shops: impl IntoIterator<Item = ShopKey>) {
     for shop in shops {
-        context.queue.wake_in(shop, BURST);
+        context.queue.wake_in(shop, DEBOUNCE);
     }
 }
 
@@ -135,7 +135,7 @@ impl From<PartialObjectMeta<DynamicObject>> for DynamicChild {
 /// The shops. An edit is worked on at once.
 async fn watch_shops(context: &Context) {
     let resource = ApiResource::erase::<ShopDeployment>(&());
-    let config = watcher::Config::default().page_size(PAGE);
+    let config = watcher::Config::default().page_size(PAGE_SIZE);
     let stream = watcher(api::<DynamicObject>(context, &resource), config).default_backoff();
     let mut stream = std::pin::pin!(stream);
     let mut listing: HashSet<ShopKey> = HashSet::new();

@@ -9,7 +9,7 @@ use crate::names;
 use crate::object::{Body, ComponentId, Object, Plan, Waiting, Wave};
 use crate::observed::{Observed, Seen};
 use crate::policy::{
-    autoscale, former_pods, migrate_from_single_process, orphaned_volume, rollout, synthetic_order, template, volumes,
+    autoscale, former_pods, lost_volume, migrate_from_single_process, rollout, synthetic_order, template, volumes,
 };
 use crate::shop::{Release, ValidatedShop};
 use crate::task::Task;
@@ -42,8 +42,7 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         part.objects.iter_mut().for_each(|object| add_metadata(object, shop));
         if let Some(health) = health.get_mut(&id) {
             volumes::plan(&id, &mut part, health, shop.suspend, seen);
-            part.tasks
-                .extend(orphaned_volume::replace(&part.rollouts, health, seen));
+            part.tasks.extend(lost_volume::replace(&part.rollouts, health, seen));
             former_pods::wait_for(&id, &mut part, health, seen);
         }
         autoscale::release_replicas(&mut part.objects);

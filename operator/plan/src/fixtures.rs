@@ -58,7 +58,7 @@ pub fn empty_world() -> Observed {
         deployments: Seen::Known(vec![]),
         pods: Seen::Known(vec![]),
         claims: Seen::Known(vec![]),
-        orphaned_claims: BTreeMap::new(),
+        claims_without_node: BTreeMap::new(),
         secrets: Seen::Known(BTreeMap::new()),
         shard_map: Seen::Absent,
         accepted_spec: Seen::Absent,

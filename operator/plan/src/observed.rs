@@ -35,7 +35,7 @@ pub struct Observed {
     pub pods: Seen<Vec<Pod>>,
     pub claims: Seen<Vec<PersistentVolumeClaim>>,
     /// Claims, by uid, of local volumes whose node is known to be deleted while another is free, with the name it had.
-    pub orphaned_claims: BTreeMap<String, String>,
+    pub claims_without_node: BTreeMap<String, String>,
     /// Generated secrets that exist: name → keys (values are never read into a plan, only their digests).
     pub secrets: Seen<BTreeMap<String, BTreeMap<String, String>>>,
     /// The shard map as it is published now. One that somebody spoilt counts as absent: only this operator writes it. One

@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::fmt;
 
 /// Characters shown of an answer that is no problem document.
-const SHOWN: usize = 200;
+const SHOWN_LENGTH: usize = 200;
 
 #[derive(Debug)]
 pub struct Error {
@@ -39,7 +39,7 @@ impl Error {
                 path,
                 status: Some(status),
                 problem: serde_json::from_str(&body).ok(),
-                text: body.chars().take(SHOWN).collect(),
+                text: body.chars().take(SHOWN_LENGTH).collect(),
             },
             Err(error) => Self::no_answer(method, path, &error),
         }

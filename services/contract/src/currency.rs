@@ -29,12 +29,12 @@ const DECIMALS: [(&str, usize); 25] = [
     ("XOF", 0),
 ];
 /// Of all others.
-const USUAL: usize = 2;
+const USUAL_DECIMALS: usize = 2;
 
 /// For example `12.90 EUR` or `500 JPY`.
 pub fn format(minor: i64, currency: &str) -> String {
     let known = DECIMALS.iter().find(|(code, _)| *code == currency);
-    let decimals = known.map_or(USUAL, |(_, decimals)| *decimals);
+    let decimals = known.map_or(USUAL_DECIMALS, |(_, decimals)| *decimals);
     let sign = if minor < 0 { "-" } else { "" };
     let digits = format!("{:0width$}", minor.unsigned_abs(), width = decimals + 1);
     let (units, rest) = digits.split_at(digits.len() - decimals);

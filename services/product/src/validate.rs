@@ -6,15 +6,15 @@ use shop_contract::problem::FieldError;
 use std::collections::BTreeMap;
 
 // The most of each, in characters.
-const NAME: usize = 200;
-const DESCRIPTION: usize = 5_000;
-const BRAND: usize = 80;
-const SLUG: usize = 60;
-const ATTRIBUTE_KEY: usize = 40;
-const ATTRIBUTE_VALUE: usize = 100;
-const ATTRIBUTES: usize = 30;
+const MAX_NAME_LENGTH: usize = 200;
+const MAX_DESCRIPTION_LENGTH: usize = 5_000;
+const MAX_BRAND_LENGTH: usize = 80;
+const MAX_SLUG_LENGTH: usize = 60;
+const MAX_ATTRIBUTE_KEY_LENGTH: usize = 40;
+const MAX_ATTRIBUTE_VALUE_LENGTH: usize = 100;
+const MAX_ATTRIBUTES: usize = 30;
 /// In minor units.
-const PRICE: i64 = 100_000_000;
+const MAX_PRICE: i64 = 100_000_000;
 const IMAGE_BYTES: u64 = 10 * 1024 * 1024;
 const IMAGE_TYPES: [&str; 4] = ["image/jpeg", "image/png", "image/webp", "image/avif"];
 
@@ -23,8 +23,8 @@ struct Problems(Vec<FieldError>);
 
 pub fn new_product(new: &NewProduct) -> Vec<FieldError> {
     let mut problems = Problems::default();
-    problems.line("/name", &new.name, NAME);
-    problems.text("/description", &new.description, DESCRIPTION);
+    problems.line("/name", &new.name, MAX_NAME_LENGTH);
+    problems.text("/description", &new.description, MAX_DESCRIPTION_LENGTH);
     problems.optional(new.category.as_deref(), new.brand.as_deref());
     problems.attributes(&new.attributes);
     problems.price(new.price_minor, &new.currency);
@@ -46,10 +46,10 @@ pub fn product_change(change: &ProductChange) -> Vec<FieldError> {
         problems.add("", "must say what to change".to_owned());
     }
     if let Some(name) = name {
-        problems.line("/name", name, NAME);
+        problems.line("/name", name, MAX_NAME_LENGTH);
     }
     if let Some(description) = description {
-        problems.text("/description", description, DESCRIPTION);
+        problems.text("/description", description, MAX_DESCRIPTION_LENGTH);
     }
     problems.optional(category.as_deref(), brand.as_deref());
     if let Some(attributes) = attributes {
@@ -66,7 +66,7 @@ pub fn new_price(price: &NewPrice) -> Vec<FieldError> {
 
 pub fn new_category(new: &NewCategory) -> Vec<FieldError> {
     let mut problems = Problems::default();
-    problems.line("/name", &new.name, BRAND);
+    problems.line("/name", &new.name, MAX_BRAND_LENGTH);
     if let Some(parent) = &new.parent {
         problems.slug("/parent", parent);
     }
@@ -92,13 +92,13 @@ pub fn is_slug(text: &str) -> bool {
                 .bytes()
                 .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())
     };
-    text.len() <= SLUG && text.split('-').all(word)
+    text.len() <= MAX_SLUG_LENGTH && text.split('-').all(word)
 }
 
 /// Letters, digits and underscores, as the keys of attributes are.
 pub fn is_attribute_key(text: &str) -> bool {
     let plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'_';
-    (1..=ATTRIBUTE_KEY).contains(&text.len())
+    (1..=MAX_ATTRIBUTE_KEY_LENGTH).contains(&text.len())
         && text.starts_with(|first: char| first.is_ascii_lowercase())
         && text.bytes().all(plain)
 }
@@ -131,7 +131,7 @@ impl Problems {
         if !is_slug(text) {
             self.add(
                 pointer,
-                format!("must be at most {SLUG} lower-case letters, digits and hyphens"),
+                format!("must be at most {MAX_SLUG_LENGTH} lower-case letters, digits and hyphens"),
             );
         }
     }
@@ -141,29 +141,30 @@ impl Problems {
             self.slug("/category", category);
         }
         if let Some(brand) = brand {
-            self.line("/brand", brand, BRAND);
+            self.line("/brand", brand, MAX_BRAND_LENGTH);
         }
     }
 
     fn attributes(&mut self, attributes: &BTreeMap<String, String>) {
-        if attributes.len() > ATTRIBUTES {
-            self.add("/attributes", format!("must be at most {ATTRIBUTES}"));
+        if attributes.len() > MAX_ATTRIBUTES {
+            self.add("/attributes", format!("must be at most {MAX_ATTRIBUTES}"));
         }
-        for (key, value) in attributes.iter().take(ATTRIBUTES) {
+        for (key, value) in attributes.iter().take(MAX_ATTRIBUTES) {
             let pointer = format!("/attributes/{}", key.replace('~', "~0").replace('/', "~1"));
             if !is_attribute_key(key) {
-                let detail =
-                    format!("the key must be at most {ATTRIBUTE_KEY} of a-z, 0-9 and _, beginning with a letter");
+                let detail = format!(
+                    "the key must be at most {MAX_ATTRIBUTE_KEY_LENGTH} of a-z, 0-9 and _, beginning with a letter"
+                );
                 self.add(&pointer, detail);
             } else {
-                self.line(&pointer, value, ATTRIBUTE_VALUE);
+                self.line(&pointer, value, MAX_ATTRIBUTE_VALUE_LENGTH);
             }
         }
     }
 
     fn price(&mut self, price_minor: i64, currency: &str) {
-        if !(0..=PRICE).contains(&price_minor) {
-            self.add("/price_minor", format!("must be between 0 and {PRICE}"));
+        if !(0..=MAX_PRICE).contains(&price_minor) {
+            self.add("/price_minor", format!("must be between 0 and {MAX_PRICE}"));
         }
         if currency.len() != 3 || !currency.bytes().all(|byte| byte.is_ascii_uppercase()) {
             self.add("/currency", "must be three upper-case letters, such as EUR".to_owned());

@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 const MAX_AGE: Duration = Duration::from_secs(30);
 /// More than the longest answer, because some may be left out of it.
-const CACHED: i64 = 150;
+const CACHED_PRODUCTS: i64 = 150;
 
 /// Products with the units sold, most first.
 type Ranking = Arc<Vec<(Uuid, i64)>>;
@@ -48,7 +48,7 @@ impl BestSellers {
         let Ok(_refreshing) = self.refreshing.try_lock() else {
             return old;
         };
-        let ranking = match sales::best_sellers(&self.pool, CACHED).await {
+        let ranking = match sales::best_sellers(&self.pool, CACHED_PRODUCTS).await {
             Ok(ranking) => Arc::new(ranking),
             Err(error) => {
                 tracing::warn!("the best sellers are not refreshed: {error}");

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 /// Of a larger order only so many products are paired: they say little about each other, and there are n² pairs.
-const PAIRED: usize = 20;
+const MAX_PAIRED: usize = 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PurchaseCounts {
@@ -33,7 +33,7 @@ impl PurchaseCounts {
             let last = self.recent.entry((order.user_id, *product)).or_insert(placed_at);
             *last = placed_at.max(*last);
         }
-        let paired: Vec<Uuid> = products.into_iter().take(PAIRED).collect();
+        let paired: Vec<Uuid> = products.into_iter().take(MAX_PAIRED).collect();
         for product in &paired {
             for other in paired.iter().filter(|other| *other != product) {
                 *self.pairs.entry((*product, *other)).or_default() += 1;

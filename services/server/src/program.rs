@@ -21,9 +21,9 @@ use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 /// For the workers to finish what they hold.
-const DRAIN: Duration = Duration::from_secs(20);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a process that starts tries to reach a database whose tables it needs.
-const MIGRATE: Duration = Duration::from_secs(300);
+const MIGRATE_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The services of a shop: user, product, order, inventory, payment, recommendation and reconciliation. Settings come from
 /// SHOP_… variables.
@@ -136,7 +136,7 @@ async fn start(
 
 async fn serve(service: &Service) -> anyhow::Result<()> {
     let (own, (api, tables)) = settings(|env| (service.api)(env).zip((service.tables)(env)))?;
-    let Some(process) = start(service.name, own, tables(Instant::now() + MIGRATE)).await? else {
+    let Some(process) = start(service.name, own, tables(Instant::now() + MIGRATE_TIMEOUT)).await? else {
         return Ok(());
     };
     let router = api(process.metrics.registry().clone(), process.stop.clone()).await?;
@@ -146,7 +146,7 @@ async fn serve(service: &Service) -> anyhow::Result<()> {
 async fn serve_all() -> anyhow::Result<()> {
     let (own, (schemas, (apis, workers))) =
         settings(|env| Schemas::read(env).zip(Apis::read(env).zip(Workers::read(env))))?;
-    let Some(process) = start("all", own, schemas.migrate(Instant::now() + MIGRATE)).await? else {
+    let Some(process) = start("all", own, schemas.migrate(Instant::now() + MIGRATE_TIMEOUT)).await? else {
         return Ok(());
     };
     let router = apis.start(process.metrics.registry(), &process.stop).await?;
@@ -158,24 +158,24 @@ async fn serve_all() -> anyhow::Result<()> {
         ended
     });
     process.serve(router).await?;
-    tokio::time::timeout(DRAIN, working).await??
+    tokio::time::timeout(DRAIN_TIMEOUT, working).await??
 }
 
 async fn work(service: Option<&Service>) -> anyhow::Result<()> {
     let Some(service) = service else {
         let (own, (schemas, workers)) = settings(|env| Schemas::read(env).zip(Workers::read(env)))?;
-        let Some(process) = start("all", own, schemas.migrate(Instant::now() + MIGRATE)).await? else {
+        let Some(process) = start("all", own, schemas.migrate(Instant::now() + MIGRATE_TIMEOUT)).await? else {
             return Ok(());
         };
         let work = workers.run(process.metrics.registry(), &process.stop);
-        return process.work(work, DRAIN).await;
+        return process.work(work, DRAIN_TIMEOUT).await;
     };
     let (own, (workers, tables)) = settings(|env| (service.workers)(env).zip((service.tables)(env)))?;
-    let Some(process) = start(service.name, own, tables(Instant::now() + MIGRATE)).await? else {
+    let Some(process) = start(service.name, own, tables(Instant::now() + MIGRATE_TIMEOUT)).await? else {
         return Ok(());
     };
     let work = workers(process.metrics.registry().clone(), process.stop.clone());
-    process.work(work, DRAIN).await
+    process.work(work, DRAIN_TIMEOUT).await
 }
 
 async fn migrate(service: Option<&Service>, deadline: Instant) -> anyhow::Result<()> {

@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 /// Characters (NIST SP 800-63B: at least 8, long ones welcome); Argon2 reads all of them.
 const PASSWORD: (usize, usize) = (8, 128);
-const NAME: usize = 100;
+const MAX_NAME_LENGTH: usize = 100;
 
 /// A registration whose fields are right.
 pub struct Registration {
@@ -23,7 +23,7 @@ impl Registration {
         let email = Email::parse(&body.email)
             .map_err(|error| errors.push(FieldError::new("/email", error)))
             .ok();
-        let name = text("/name", &body.name, NAME, &mut errors);
+        let name = text("/name", &body.name, MAX_NAME_LENGTH, &mut errors);
         errors.extend(password("/password", &body.password));
         if body.id.is_some() && !synthetic {
             errors.push(FieldError::new("/id", "is chosen by the shop"));
@@ -43,7 +43,7 @@ impl Registration {
 /// A name as it is written, trimmed.
 pub fn name(given: &str) -> Result<String, Vec<FieldError>> {
     let mut errors = Vec::new();
-    let name = text("/name", given, NAME, &mut errors);
+    let name = text("/name", given, MAX_NAME_LENGTH, &mut errors);
     if errors.is_empty() { Ok(name) } else { Err(errors) }
 }
 

@@ -8,11 +8,11 @@ use rand::Rng;
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
-const ID: usize = 16;
-const SECRET: usize = 32;
-const LENGTH: usize = 2 * ID + 2 * SECRET;
+const ID_BYTES: usize = 16;
+const SECRET_BYTES: usize = 32;
+const LENGTH: usize = 2 * ID_BYTES + 2 * SECRET_BYTES;
 
-type Secret = [u8; SECRET];
+type Secret = [u8; SECRET_BYTES];
 
 /// A token's parts. Not `Debug`: it would show them.
 #[derive(Clone, PartialEq, Eq)]
@@ -66,9 +66,9 @@ impl RefreshToken {
     pub fn parse(text: &str) -> Option<Self> {
         let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
         let bytes: &[u8; LENGTH] = bytes.as_slice().try_into().ok()?;
-        let (user, rest) = bytes.split_first_chunk::<ID>()?;
-        let (session, rest) = rest.split_first_chunk::<ID>()?;
-        let (family, own) = rest.split_first_chunk::<SECRET>()?;
+        let (user, rest) = bytes.split_first_chunk::<ID_BYTES>()?;
+        let (session, rest) = rest.split_first_chunk::<ID_BYTES>()?;
+        let (family, own) = rest.split_first_chunk::<SECRET_BYTES>()?;
         Some(Self {
             user: Uuid::from_bytes(*user),
             session: Uuid::from_bytes(*session),
@@ -79,7 +79,7 @@ impl RefreshToken {
 }
 
 fn random() -> Secret {
-    let mut secret = [0; SECRET];
+    let mut secret = [0; SECRET_BYTES];
     rand::rng().fill_bytes(&mut secret);
     secret
 }

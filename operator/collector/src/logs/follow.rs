@@ -17,11 +17,11 @@ use tokio::sync::{Semaphore, mpsc};
 use tokio::time::{Instant, sleep, timeout};
 
 /// For a node to answer, and to go on with a backlog.
-const ANSWER: Duration = Duration::from_secs(20);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(20);
 /// A quiet container cannot be told from a lost connection, so the stream is opened again.
-const SILENCE: Duration = Duration::from_secs(600);
+const MAX_SILENCE: Duration = Duration::from_secs(600);
 /// For the last lines of a run that has ended.
-const LAST_LINES: Duration = Duration::from_secs(5);
+const LAST_LINES_TIMEOUT: Duration = Duration::from_secs(5);
 const MIN_PAUSE: Duration = Duration::from_secs(1);
 const MAX_PAUSE: Duration = Duration::from_secs(30);
 
@@ -91,7 +91,7 @@ impl Follower {
         };
         loop {
             let next = match log {
-                Log::Previous | Log::Backlog => timeout(ANSWER, reader.next()).await??,
+                Log::Previous | Log::Backlog => timeout(ANSWER_TIMEOUT, reader.next()).await??,
                 Log::Live => tokio::select! {
                     biased;
                     next = reader.next() => next?,
@@ -129,14 +129,14 @@ impl Follower {
                 .insert(CONNECTION, HeaderValue::from_static("close"));
         }
         Ok(Box::pin(
-            timeout(ANSWER, self.context.kube.request_stream(request)).await??,
+            timeout(ANSWER_TIMEOUT, self.context.kube.request_stream(request)).await??,
         ))
     }
 
     /// A stream from a node that has lost its power does not end.
     async fn give_up(&self, run: &Run) {
-        let _ = timeout(SILENCE, self.changed(run)).await;
-        sleep(LAST_LINES).await;
+        let _ = timeout(MAX_SILENCE, self.changed(run)).await;
+        sleep(LAST_LINES_TIMEOUT).await;
     }
 
     async fn changed(&self, run: &Run) {

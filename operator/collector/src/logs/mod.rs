@@ -26,14 +26,14 @@ use tokio::time::{Instant, sleep, timeout_at};
 /// Older lines are left on the nodes. Less than the shortest retention of the store.
 const LOOK_BACK: SignedDuration = SignedDuration::from_hours(23);
 /// A store that was killed may have lost any batch of this time, also one before those that it has kept.
-const UNFLUSHED: SignedDuration = SignedDuration::from_secs(15);
+const UNFLUSHED_WINDOW: SignedDuration = SignedDuration::from_secs(15);
 /// Longer than the store needs to find what it has just taken.
-const RETRY: Duration = Duration::from_secs(3);
+const RETRY_DELAY: Duration = Duration::from_secs(3);
 const BATCH_TIME: Duration = Duration::from_secs(1);
 const BATCH_BYTES: usize = 256 << 10;
 const QUEUED_LINES: usize = 256;
 /// Containers whose backlog is read at once: a connection at full speed needs a large buffer.
-const BACKLOGS: usize = 4;
+const PARALLEL_BACKLOGS: usize = 4;
 
 /// Pod and container.
 type Source = (String, String);
@@ -41,7 +41,7 @@ type Source = (String, String);
 pub async fn collect(context: Arc<Context>, url: String) {
     let mut flushed = Timestamp::MAX;
     loop {
-        sleep(RETRY).await;
+        sleep(RETRY_DELAY).await;
         let Err(failure) = copy(&context, &url, &mut flushed).await;
         let problem = format!(
             "the log store at {url} takes no logs and traces ({failure}): look at its pod, and raise \
@@ -62,7 +62,7 @@ async fn copy(context: &Arc<Context>, url: &str, flushed: &mut Timestamp) -> Res
             // Also when it is empty: a store that was killed has lost its last seconds, so that must not go unnoticed.
             let (batch, count) = next_batch(&mut lines).await;
             insert(batch).await?;
-            *flushed = Timestamp::now() - UNFLUSHED;
+            *flushed = Timestamp::now() - UNFLUSHED_WINDOW;
             context.counters.count(LOG, store::NAME, count, 0);
             context.board.report("logs", Grace::OWN, None);
         }
@@ -107,7 +107,7 @@ async fn follow_all(
     mut positions: BTreeMap<Source, Timestamp>,
     lines: mpsc::Sender<Vec<u8>>,
 ) -> Infallible {
-    let backlogs = Arc::new(Semaphore::new(BACKLOGS));
+    let backlogs = Arc::new(Semaphore::new(PARALLEL_BACKLOGS));
     let mut pods = context.pods.subscribe();
     let (mut followers, mut followed) = (JoinSet::new(), BTreeSet::new());
     loop {

@@ -21,7 +21,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 /// How long a reading serves: scrapes that have waited for it share it, and no scraper can keep the datastores busy.
-const FRESH: Duration = Duration::from_secs(1);
+const FRESH_FOR: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
 pub struct Scrapes {
@@ -51,7 +51,7 @@ pub struct Counters(std::sync::Mutex<BTreeMap<[&'static str; 3], usize>>);
 pub async fn scrape(context: &Context) -> impl IntoResponse + use<> {
     context.scrapes.has_happened.store(true, Ordering::Relaxed);
     let mut reader = context.scrapes.reader.lock().await;
-    let (read_at, page) = match reader.last.take().filter(|(read_at, _)| read_at.elapsed() < FRESH) {
+    let (read_at, page) = match reader.last.take().filter(|(read_at, _)| read_at.elapsed() < FRESH_FOR) {
         Some(last) => last,
         None => {
             let page = reader.read(context).await;

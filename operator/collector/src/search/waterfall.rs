@@ -5,7 +5,7 @@ use crate::record::{MESSAGE, Record};
 use std::collections::BTreeSet;
 
 /// Characters for the whole time of a trace.
-const BAR: i64 = 30;
+const BAR_WIDTH: i64 = 30;
 /// Attributes that are worth their room.
 const NOTES: [&str; 2] = ["shard", "status_message"];
 
@@ -33,9 +33,9 @@ fn trace(spans: &[&Record]) -> String {
     let mut text = printable(&format!("trace {id}  {began:.3}  {}", time(total)));
     text += &format!("{:width$}  {:>9} {:>9}\n", "", "start", "duration");
     for (name, span) in rows {
-        let from = (offset(span) * BAR / total).min(BAR - 1);
-        let to = ((offset(span) + duration(span)) * BAR / total).max(from + 1);
-        let bar = String::from_iter((0..BAR).map(|at| if (from..to).contains(&at) { '█' } else { '·' }));
+        let from = (offset(span) * BAR_WIDTH / total).min(BAR_WIDTH - 1);
+        let to = ((offset(span) + duration(span)) * BAR_WIDTH / total).max(from + 1);
+        let bar = String::from_iter((0..BAR_WIDTH).map(|at| if (from..to).contains(&at) { '█' } else { '·' }));
         let failed = if span.get("status") == "error" { "ERROR " } else { "" };
         let (start, duration, notes) = (time(offset(span)), time(duration(span)), pairs(span, NOTES));
         text += &printable(&format!(

@@ -37,8 +37,8 @@ const MAX_REQUEST_BYTES: usize = 1 << 20;
 /// Requests that are read at once.
 static READING: Semaphore = Semaphore::const_new(16);
 /// Without spans, an empty export tells whether the endpoint works.
-const PROBE: Duration = Duration::from_secs(30);
-const RETRY: Duration = Duration::from_secs(3);
+const PROBE_INTERVAL: Duration = Duration::from_secs(30);
+const RETRY_DELAY: Duration = Duration::from_secs(3);
 
 pub struct Queues {
     store: Queue,
@@ -117,7 +117,7 @@ async fn store_all(context: Arc<Context>, url: String) {
     loop {
         let result = store::insert(&context.http, &url, &convert::STREAM, batch.0.clone()).await;
         if settle(&context, store::NAME, batch.1, &result).await {
-            batch = context.spans.store.pop(PROBE).await;
+            batch = context.spans.store.pop(PROBE_INTERVAL).await;
         }
     }
 }
@@ -129,7 +129,11 @@ async fn forward_all(context: Arc<Context>, mut forwarder: Forwarder) {
         let problem = result.as_ref().err().map(|failure| forwarder.problem(failure));
         context.board.report(forward::NAME, Grace::EXTERNAL, problem);
         if settle(&context, forward::NAME, batch.1, &result).await {
-            batch = context.spans.otlp.pop(if result.is_ok() { PROBE } else { RETRY }).await;
+            batch = context
+                .spans
+                .otlp
+                .pop(if result.is_ok() { PROBE_INTERVAL } else { RETRY_DELAY })
+                .await;
         }
     }
 }
@@ -141,7 +145,7 @@ async fn settle(context: &Context, destination: &'static str, spans: usize, resu
         // OTLP allows a retry after no other status.
         Err(Failure::Status(status)) if !matches!(status.as_u16(), 429 | 502..=504) => (0, spans),
         Err(_) => {
-            sleep(RETRY).await;
+            sleep(RETRY_DELAY).await;
             return false;
         }
     };

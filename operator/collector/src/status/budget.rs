@@ -10,7 +10,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 const METRIC: &str = "shop:error_budget_left:ratio";
-const REFRESH: Duration = Duration::from_secs(60);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(60);
 
 pub async fn watch(context: Arc<Context>, base: String) {
     let (namespace, shop) = (&context.config.namespace, &context.config.shop);
@@ -30,7 +30,7 @@ pub async fn watch(context: Arc<Context>, base: String) {
         let result = context.http.get(&url).await.and_then(|answer| percentages(&answer));
         let problem = result.as_ref().err();
         let problem = problem.map(|failure| format!("{what} {base} answers no query ({failure}): {way_out}"));
-        let pause = if result.is_ok() { REFRESH } else { INTERVAL };
+        let pause = if result.is_ok() { REFRESH_INTERVAL } else { INTERVAL };
         if context.board.report("budgets", grace, problem) || result.is_ok() {
             context.board.set_budgets(result.unwrap_or_default());
         }

@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep, timeout};
 const API: &str = "monitoring.coreos.com/v1";
 const KINDS: [&str; 2] = ["PodMonitor", "PrometheusRule"];
 /// For Prometheus to find a new pod.
-const DISCOVERY: Duration = Duration::from_secs(300);
+const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(300);
 
 pub async fn watch(context: Arc<Context>) {
     let started = Instant::now();
@@ -51,7 +51,7 @@ pub fn problem(kinds: &[String], waited: Duration) -> Option<String> {
             missing.join(" and ")
         ));
     }
-    (waited >= DISCOVERY).then(|| {
+    (waited >= DISCOVERY_TIMEOUT).then(|| {
         format!(
             "{what}: set the chart's values podMonitor.enabled, serviceMonitor.enabled, alerts.enabled and \
              dashboards.enabled, with the labels that your Prometheus selects"

@@ -22,7 +22,7 @@ use shop_api::ShopDeployment;
 use shop_plan::object::{Body, ComponentId, Object, Plan, Wave};
 
 /// Requests in flight for one shop.
-const PARALLEL: usize = 8;
+const PARALLEL_REQUESTS: usize = 8;
 const WAVES: [Wave; 4] = [Wave::Prerequisites, Wave::Network, Wave::Data, Wave::Work];
 
 /// Whether trying again can help.
@@ -102,7 +102,7 @@ async fn apply(applier: &Applier<'_>, plan: &Plan) -> Applied {
         for object in plan.objects.iter().filter(|object| object.wave == wave) {
             of_wave.push(apply_one(applier, plan, object));
         }
-        let mut results = stream::iter(of_wave).buffer_unordered(PARALLEL);
+        let mut results = stream::iter(of_wave).buffer_unordered(PARALLEL_REQUESTS);
         while let Some(result) = results.next().await {
             match result {
                 Ok(Some(written)) => applied.written.push(written),

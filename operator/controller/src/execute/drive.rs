@@ -7,7 +7,7 @@ use crate::cache::ShopKey;
 use crate::context::Context;
 use crate::events::{self, EventText};
 use crate::memory::Shared;
-use crate::observe::{orphans, secrets};
+use crate::observe::{deleted_nodes, secrets};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::Api;
 use kube::api::{DeleteParams, Patch, PatchParams, Preconditions};
@@ -73,7 +73,7 @@ async fn grow(context: &Context, key: &ShopKey, claim: &str, from: &str, to: &st
 /// Its StatefulSet makes another.
 async fn replace(context: &Context, key: &ShopKey, claim: &str, uid: &str, node: &str) -> Outcome {
     let api: Api<PersistentVolumeClaim> = Api::namespaced(context.client.clone(), &key.namespace);
-    let is_back = orphans::node_exists(&context.client, node).await;
+    let is_back = deleted_nodes::node_exists(&context.client, node).await;
     if is_back.map_err(|error| error.to_string())? {
         return Ok("its node is back".into());
     }

@@ -19,11 +19,11 @@ use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 /// A first failure after successes is checked once more before anybody is told.
-const SECOND_LOOK: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// From placing an order to its being paid and confirmed.
 const CONFIRMED_WITHIN: Duration = Duration::from_secs(20);
 /// Shards that are tested side by side: 256 have to fit into the time of one task.
-const AT_ONCE: usize = 8;
+const PARALLEL_SHARDS: usize = 8;
 
 /// What the task says.
 pub struct Wanted<'a> {
@@ -52,7 +52,7 @@ pub async fn place(
     let mut result = order_in_each(&shop, map, &wanted).await;
     let succeeded_before = memory.lock().synthetic_order.as_ref().is_none_or(|last| last.succeeded);
     if result.is_err() && succeeded_before {
-        tokio::time::sleep(SECOND_LOOK).await;
+        tokio::time::sleep(RETRY_DELAY).await;
         result = order_in_each(&shop, map, &wanted).await;
     }
     let (namespace, name) = (key.namespace.as_str(), key.name.as_str());
@@ -88,7 +88,7 @@ pub async fn place(
 async fn order_in_each(shop: &Client, map: &ShardMap, wanted: &Wanted<'_>) -> Result<String, Failure> {
     let order = |shard: u16| order_in(shop, map, &wanted.key, shard);
     let orders: Vec<_> = wanted.shards.iter().copied().map(order).collect();
-    let told: Vec<String> = stream::iter(orders).buffered(AT_ONCE).try_collect().await?;
+    let told: Vec<String> = stream::iter(orders).buffered(PARALLEL_SHARDS).try_collect().await?;
     Ok(told.last().cloned().unwrap_or_default())
 }
 

@@ -24,7 +24,7 @@ const DEADLINE: Duration = Duration::from_secs(10);
 /// Asks now, unless it is being done already or the last answers are fresh enough. Wakes the shop when something differs.
 pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: &Observed, healthy: bool) {
     refusals::refresh(context, key, memory, seen);
-    super::orphans::refresh(context, key, memory, seen);
+    super::deleted_nodes::refresh(context, key, memory, seen);
     let interval = if healthy { HEALTHY_INTERVAL } else { UNHEALTHY_INTERVAL };
     {
         let mut memory = memory.lock();

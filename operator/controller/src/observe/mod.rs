@@ -2,7 +2,7 @@
 //! after an edit waits for nobody; the datastores are asked in the background by [`datastores`].
 
 pub mod datastores;
-pub mod orphans;
+pub mod deleted_nodes;
 pub mod refusals;
 pub mod secrets;
 
@@ -38,7 +38,7 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
         deployments: cache.list(key, "Deployment"),
         pods,
         claims: cache.list(key, "PersistentVolumeClaim"),
-        orphaned_claims: memory.orphans.certain(),
+        claims_without_node: memory.deleted_nodes.certain(),
         secrets: secrets::observe(cache, key, &memory),
         shard_map: shard_map_of(
             config_map(cache, key, &names::shard_map(&key.name)),

@@ -32,7 +32,7 @@ pub fn nothing() -> Observed {
         deployments: Seen::Unknown(offline()),
         pods: Seen::Known(Vec::new()),
         claims: Seen::Known(Vec::new()),
-        orphaned_claims: BTreeMap::new(),
+        claims_without_node: BTreeMap::new(),
         secrets: Seen::Known(BTreeMap::new()),
         shard_map: Seen::Absent,
         accepted_spec: Seen::Absent,

@@ -30,7 +30,7 @@ use std::time::Duration;
 /// The database a superuser logs in to before any other exists.
 const FIRST_DATABASE: &str = "postgres";
 /// For a primary to tell its free space. Patroni's answer counts with and without it.
-const FREE_SPACE: Duration = Duration::from_secs(3);
+const FREE_SPACE_TIMEOUT: Duration = Duration::from_secs(3);
 
 pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Result<View, Error> {
     let mut view = patroni::read_cluster(&cluster.members).await?;
@@ -43,7 +43,7 @@ pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Resul
         && let Ok(password) = secrets(&cluster.superuser_password)
     {
         let primary = superuser(&cluster.host, password);
-        let told = tokio::time::timeout(FREE_SPACE, free_space(&primary)).await;
+        let told = tokio::time::timeout(FREE_SPACE_TIMEOUT, free_space(&primary)).await;
         view.free_space = told.ok().and_then(Result::ok);
     }
     Ok(view)

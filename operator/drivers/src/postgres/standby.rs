@@ -10,7 +10,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 /// A standby may still be reading what it received before, and a long query holds that up for 30 s.
-const STANDS_STILL: Duration = Duration::from_secs(60);
+const STUCK_AFTER: Duration = Duration::from_secs(60);
 
 /// Lets Patroni clone it from the primary; an error when it can still catch up by itself.
 pub(super) async fn replace(primary: &Login, standby: &Patroni) -> Result<(), PostgresError> {
@@ -21,7 +21,7 @@ pub(super) async fn replace(primary: &Login, standby: &Patroni) -> Result<(), Po
     if position >= oldest_wal(primary).await? {
         return Err(can_catch_up());
     }
-    sleep(STANDS_STILL).await;
+    sleep(STUCK_AFTER).await;
     if patroni::read_position(standby).await? != position {
         return Err(can_catch_up());
     }

@@ -7,10 +7,10 @@ use serde_json::Value;
 use shop_plan::names::host_port;
 use std::time::Duration;
 
-const CONNECT: Duration = Duration::from_secs(3);
-const ANSWER: Duration = Duration::from_secs(8);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(8);
 /// Of an answer that is not a success, what is kept for the message.
-const BODY: usize = 200;
+const SHOWN_BODY_LENGTH: usize = 200;
 
 /// A write as data.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,8 +38,8 @@ impl<'a> Api<'a> {
         let base = Url::parse(&base).map_err(|error| unusable(error.to_string()))?;
         let client = Client::builder()
             .no_proxy()
-            .connect_timeout(CONNECT)
-            .timeout(ANSWER)
+            .connect_timeout(CONNECT_TIMEOUT)
+            .timeout(ANSWER_TIMEOUT)
             .build();
         Ok(Self {
             admin,
@@ -106,7 +106,7 @@ impl<'a> Api<'a> {
             .unwrap_or_default()
             .trim()
             .chars()
-            .take(BODY)
+            .take(SHOWN_BODY_LENGTH)
             .collect();
         let (host, action) = (self.admin.host.clone(), action.to_owned());
         Err(RabbitError::Refused {
@@ -123,7 +123,7 @@ impl<'a> Api<'a> {
             return RabbitError::Deadline {
                 host,
                 action,
-                seconds: ANSWER.as_secs(),
+                seconds: ANSWER_TIMEOUT.as_secs(),
             };
         }
         // The innermost cause: the outer ones only repeat the address.

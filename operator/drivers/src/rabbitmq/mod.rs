@@ -21,8 +21,8 @@ use std::time::Duration;
 use tokio::time::timeout;
 use topology::Step;
 
-const READ: Duration = Duration::from_secs(10);
-const ENSURE: Duration = Duration::from_secs(60);
+const READ_TIMEOUT: Duration = Duration::from_secs(10);
+const ENSURE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The management interface and who logs in there, an administrator.
 #[derive(Clone)]
@@ -74,7 +74,7 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
 /// What is there and what is missing, within 10 s.
 pub async fn read(admin: &Admin, wanted: &Wanted) -> Result<View, RabbitError> {
     let api = Api::new(admin)?;
-    let seen = within(READ, admin, "reading the topology", seen::read(&api, wanted)).await?;
+    let seen = within(READ_TIMEOUT, admin, "reading the topology", seen::read(&api, wanted)).await?;
     let steps = topology::steps(&seen, admin, wanted);
     Ok(View {
         missing: steps
@@ -93,7 +93,13 @@ pub async fn read(admin: &Admin, wanted: &Wanted) -> Result<View, RabbitError> {
 /// made when all nodes run, because they get their replicas then; until that the report's `waiting` says so.
 pub async fn ensure_topology(admin: &Admin, wanted: &Wanted) -> Result<Report, RabbitError> {
     let api = Api::new(admin)?;
-    within(ENSURE, admin, "making the topology", ensure(&api, admin, wanted)).await
+    within(
+        ENSURE_TIMEOUT,
+        admin,
+        "making the topology",
+        ensure(&api, admin, wanted),
+    )
+    .await
 }
 
 async fn ensure(api: &Api<'_>, admin: &Admin, wanted: &Wanted) -> Result<Report, RabbitError> {

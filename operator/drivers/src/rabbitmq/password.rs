@@ -6,12 +6,12 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest, Sha256, Sha512};
 
-const SALT: usize = 4;
+const SALT_BYTES: usize = 4;
 
 /// False also for an algorithm that is not known here: then the password is written, which is harmless.
 pub(super) fn matches(password: &str, hash: &str, algorithm: &str) -> bool {
     let Ok(bytes) = STANDARD.decode(hash) else { return false };
-    let Some((salt, digest)) = bytes.split_at_checked(SALT) else {
+    let Some((salt, digest)) = bytes.split_at_checked(SALT_BYTES) else {
         return false;
     };
     let salted = [salt, password.as_bytes()].concat();

@@ -7,9 +7,9 @@ use super::{Auth, RedisError, Server};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-const FAILOVER: Duration = Duration::from_secs(60);
+const FAILOVER_TIMEOUT: Duration = Duration::from_secs(60);
 /// Redis gives up a failover after five seconds; then it is asked again.
-const ASK_AGAIN: Duration = Duration::from_secs(8);
+const ASK_AGAIN_AFTER: Duration = Duration::from_secs(8);
 const PAUSE: Duration = Duration::from_millis(200);
 
 pub(super) async fn take(step: &Step, server: &Server, auth: &Auth) -> Result<(), RedisError> {
@@ -37,7 +37,7 @@ pub(super) async fn take(step: &Step, server: &Server, auth: &Auth) -> Result<()
 /// The graceful CLUSTER FAILOVER: the primary stops taking writes until the replica has them all. A replica of another
 /// primary copies this one first.
 pub(super) async fn fail_over(primary: &Server, replica: &Server, auth: &Auth) -> Result<(), RedisError> {
-    let end = Instant::now() + FAILOVER;
+    let end = Instant::now() + FAILOVER_TIMEOUT;
     let mut link = Link::open(replica, auth).await?;
     let report = link.report().await?;
     if report.own().is_some_and(holds_slots) {
@@ -56,7 +56,7 @@ pub(super) async fn fail_over(primary: &Server, replica: &Server, auth: &Auth) -
     let mut asked: Option<Instant> = None;
     let mut seen = String::from("nothing");
     while Instant::now() < end {
-        if asked.is_none_or(|at| at.elapsed() > ASK_AGAIN) {
+        if asked.is_none_or(|at| at.elapsed() > ASK_AGAIN_AFTER) {
             link.ask::<()>(&["CLUSTER", "FAILOVER"]).await?;
             asked = Some(Instant::now());
         }
@@ -80,7 +80,7 @@ pub(super) async fn fail_over(primary: &Server, replica: &Server, auth: &Auth) -
         sleep(PAUSE).await;
     }
     Err(RedisError::NotSettled {
-        seconds: FAILOVER.as_secs(),
+        seconds: FAILOVER_TIMEOUT.as_secs(),
         seen,
     })
 }
@@ -99,7 +99,7 @@ async fn follow(link: &mut Link<'_>, primary: &str, end: Instant) -> Result<(), 
         }
         if Instant::now() > end {
             return Err(RedisError::NotSettled {
-                seconds: FAILOVER.as_secs(),
+                seconds: FAILOVER_TIMEOUT.as_secs(),
                 seen: format!("it copies the data of {primary:.8}"),
             });
         }

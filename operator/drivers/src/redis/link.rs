@@ -11,8 +11,8 @@ use shop_plan::names::host_port;
 use std::time::Duration;
 use tokio::time::timeout;
 
-const CONNECT: Duration = Duration::from_secs(3);
-const ANSWER: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) struct Link<'a> {
     server: &'a Server,
@@ -34,14 +34,19 @@ impl<'a> Link<'a> {
             );
         let client = Client::open(info).map_err(named)?;
         let config = AsyncConnectionConfig::new()
-            .set_connection_timeout(Some(CONNECT))
-            .set_response_timeout(Some(ANSWER));
-        match timeout(CONNECT, client.get_multiplexed_async_connection_with_config(&config)).await {
+            .set_connection_timeout(Some(CONNECT_TIMEOUT))
+            .set_response_timeout(Some(ANSWER_TIMEOUT));
+        match timeout(
+            CONNECT_TIMEOUT,
+            client.get_multiplexed_async_connection_with_config(&config),
+        )
+        .await
+        {
             Ok(opened) => Ok(Self {
                 server,
                 connection: opened.map_err(named)?,
             }),
-            Err(_) => Err(late(server, action, CONNECT)),
+            Err(_) => Err(late(server, action, CONNECT_TIMEOUT)),
         }
     }
 
@@ -53,9 +58,9 @@ impl<'a> Link<'a> {
         });
         // The first two words say what is done without the arguments.
         let action = words[..words.len().min(2)].join(" ");
-        match timeout(ANSWER, command.query_async(&mut self.connection)).await {
+        match timeout(ANSWER_TIMEOUT, command.query_async(&mut self.connection)).await {
             Ok(answer) => answer.map_err(|error| named(self.server, &action, &error)),
-            Err(_) => Err(late(self.server, &action, ANSWER)),
+            Err(_) => Err(late(self.server, &action, ANSWER_TIMEOUT)),
         }
     }
 

@@ -29,7 +29,7 @@ const SETTLE: Duration = Duration::from_secs(60);
 const TIMEOUT: Duration = Duration::from_secs(15);
 const PAUSE: Duration = Duration::from_millis(250);
 /// A step may be refused because something changed meanwhile; so often in a row it is no coincidence.
-const REFUSALS: u32 = 8;
+const MAX_REFUSALS: u32 = 8;
 
 #[derive(Clone)]
 pub struct Auth {
@@ -111,7 +111,7 @@ pub async fn ensure(servers: &[Server], shape: Shape, auth: &Auth) -> Result<Rep
             };
             match act::take(step, server, auth).await {
                 Ok(()) => report.wrote_once(step.to_string()),
-                Err(error) if refusals >= REFUSALS => return Err(error),
+                Err(error) if refusals >= MAX_REFUSALS => return Err(error),
                 Err(error) => {
                     refusals += 1;
                     tracing::debug!(%step, %error, "redis refused a step; it is decided anew");

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use std::time::Duration;
 use tokio::time::timeout;
 
-const ANSWER: Duration = Duration::from_secs(8);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(8);
 
 pub(super) struct Api {
     endpoint: String,
@@ -80,7 +80,7 @@ impl Api {
             Ok::<_, String>(Answer { status, words })
         };
         let (endpoint, action) = (self.endpoint.clone(), action.to_owned());
-        match timeout(ANSWER, answer).await {
+        match timeout(ANSWER_TIMEOUT, answer).await {
             Ok(Ok(answer)) => Ok(answer),
             Ok(Err(cause)) => Err(StorageError::Unreachable {
                 endpoint,
@@ -90,7 +90,7 @@ impl Api {
             Err(_) => Err(StorageError::Deadline {
                 endpoint,
                 action,
-                seconds: ANSWER.as_secs(),
+                seconds: ANSWER_TIMEOUT.as_secs(),
             }),
         }
     }

@@ -8,7 +8,7 @@ use http::{HeaderValue, Request};
 use jiff::Timestamp;
 use sha2::{Digest, Sha256};
 
-const SIGNED: &str = "host;x-amz-content-sha256;x-amz-date";
+const SIGNED_HEADERS: &str = "host;x-amz-content-sha256;x-amz-date";
 
 /// The request's query must be encoded and in the order of its names. An access key with characters that no header can have
 /// is refused.
@@ -25,7 +25,7 @@ pub fn sign(
     let day = at.strftime("%Y%m%d").to_string();
     let body = digest(request.body());
     let canonical = format!(
-        "{method}\n{path}\n{query}\nhost:{host}\nx-amz-content-sha256:{body}\nx-amz-date:{time}\n\n{SIGNED}\n{body}"
+        "{method}\n{path}\n{query}\nhost:{host}\nx-amz-content-sha256:{body}\nx-amz-date:{time}\n\n{SIGNED_HEADERS}\n{body}"
     );
     let scope = [day.as_str(), region, "s3", "aws4_request"];
     let text = format!("AWS4-HMAC-SHA256\n{time}\n{}\n{}", scope.join("/"), digest(&canonical));
@@ -33,7 +33,7 @@ pub fn sign(
     let derived = scope.iter().fold(secret, |key, part| mac(&key, part));
     let signature = hex(&mac(&derived, &text));
     let authorization = format!(
-        "AWS4-HMAC-SHA256 Credential={}/{},SignedHeaders={SIGNED},Signature={signature}",
+        "AWS4-HMAC-SHA256 Credential={}/{},SignedHeaders={SIGNED_HEADERS},Signature={signature}",
         key.id,
         scope.join("/")
     );

@@ -4,7 +4,7 @@ use super::{Change, Explanation, Kept, Verb};
 use std::fmt::{Display, Formatter, Result};
 
 /// Names and fields told one by one; more are counted.
-const TOLD: usize = 6;
+const MAX_LISTED: usize = 6;
 
 impl Display for Explanation {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
@@ -34,7 +34,7 @@ impl Display for Change {
             Verb::Delete => '-',
         };
         writeln!(f, "{sign} {} {}", self.kind, told(&self.names))?;
-        for field in self.fields.iter().take(TOLD) {
+        for field in self.fields.iter().take(MAX_LISTED) {
             let note = if field.is_irreversible() {
                 " (cannot be undone)"
             } else {
@@ -42,8 +42,8 @@ impl Display for Change {
             };
             writeln!(f, "    {}: {} → {}{note}", field.label(), field.from, field.to)?;
         }
-        if self.fields.len() > TOLD {
-            writeln!(f, "    and {} more fields", self.fields.len() - TOLD)?;
+        if self.fields.len() > MAX_LISTED {
+            writeln!(f, "    and {} more fields", self.fields.len() - MAX_LISTED)?;
         }
         self.restarts
             .iter()
@@ -54,12 +54,12 @@ impl Display for Change {
 fn told(names: &[String]) -> String {
     let shown = names
         .iter()
-        .take(TOLD)
+        .take(MAX_LISTED)
         .map(String::as_str)
         .collect::<Vec<_>>()
         .join(", ");
-    if names.len() > TOLD {
-        format!("{shown} and {} more", names.len() - TOLD)
+    if names.len() > MAX_LISTED {
+        format!("{shown} and {} more", names.len() - MAX_LISTED)
     } else {
         shown
     }

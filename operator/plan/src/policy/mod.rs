@@ -2,9 +2,9 @@
 
 pub mod autoscale;
 pub mod former_pods;
+pub mod lost_volume;
 pub mod maintenance;
 pub mod migrate_from_single_process;
-pub mod orphaned_volume;
 mod planned_set;
 mod preflight;
 pub mod rollout;

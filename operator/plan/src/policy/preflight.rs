@@ -19,7 +19,7 @@ use shop_api::rule::RESERVED_LABEL_PREFIXES;
 /// The container that runs the test.
 const CONTAINER: &str = "preflight";
 /// Bytes in which every engine tells its version.
-const MEMORY: u64 = 256 << 20;
+const MEMORY_BYTES: u64 = 256 << 20;
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
 
@@ -165,7 +165,7 @@ fn resources(old: Option<&Pod>, container: &Value) -> Value {
     let cpu = more("requests", "cpu", |text| quantity::millicores(text).unwrap_or_default());
     let memory = |kind| more(kind, "memory", |text| quantity::bytes(text).unwrap_or_default().0);
     let mut limits = new["limits"].clone();
-    limits["memory"] = json!(Bytes(memory("limits").max(memory("requests")).max(MEMORY)).to_string());
+    limits["memory"] = json!(Bytes(memory("limits").max(memory("requests")).max(MEMORY_BYTES)).to_string());
     json!({"requests": {"cpu": format!("{cpu}m"), "memory": Bytes(memory("requests")).to_string()}, "limits": limits})
 }
 

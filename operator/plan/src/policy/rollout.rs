@@ -25,7 +25,7 @@ use k8s_openapi::api::core::v1::Pod;
 /// So long a member that is not ready holds up restarts in other datastores. A clone may take hours.
 const AWAY_AT_MOST: SignedDuration = SignedDuration::from_mins(5);
 /// So long after its grace period a pod that is still there is not stopping, but held, such as by a finalizer.
-const OVERDUE: SignedDuration = SignedDuration::from_secs(10);
+const OVERDUE_AFTER: SignedDuration = SignedDuration::from_secs(10);
 
 /// The next step of a component; at most one.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -60,7 +60,7 @@ pub fn member_away(seen: &Observed, now: Timestamp) -> Option<String> {
     });
     let pods = seen.pods.known()?;
     let is_late = |pod: &Pod| pod::ready_changed_at(pod).is_some_and(|since| now.duration_since(since) > AWAY_AT_MOST);
-    let is_held = |pod: &Pod| pod::grace_ends_at(pod).is_some_and(|end| now.duration_since(end) > OVERDUE);
+    let is_held = |pod: &Pod| pod::grace_ends_at(pod).is_some_and(|end| now.duration_since(end) > OVERDUE_AFTER);
     members.find_map(|member| {
         let state = match pods.iter().find(|pod| pod::name(pod) == member) {
             None if pod::refusal::all(seen, |_| true).next().is_some() => return None,

@@ -653,7 +653,7 @@ fn suspension_scales_to_zero_and_keeps_the_rest() {
 
 #[test]
 fn a_volume_that_went_with_its_node_is_replaced_while_the_others_have_the_data() {
-    // Of each member: ready, orphaned, orphaned and running, starting, or ready with a deleted claim.
+    // Of each member: ready, off its node, off its node and running, starting, or ready with a deleted claim.
     let replaced = |members: &str, state: State, change: fn(&mut Observed)| {
         let replicas = u32::try_from(members.len()).expect("a few");
         let (mut world, mut claims) = (World::settled(replicas), Vec::new());
@@ -671,13 +671,13 @@ fn a_volume_that_went_with_its_node_is_replaced_while_the_others_have_the_data()
                 _ => {}
             }
             if "oO".contains(member) {
-                world.seen.orphaned_claims.insert(pod, "node3".into());
+                world.seen.claims_without_node.insert(pod, "node3".into());
             }
         }
         world.seen.claims = Seen::Known(serde_json::from_value(json!(claims)).expect("claims"));
         change(&mut world.seen);
         let rollouts = [rollout("demo-orders-0", replicas, true, &world.seen)];
-        let tasks = super::orphaned_volume::replace(&rollouts, &Health::new(state, "", 1, replicas), &world.seen);
+        let tasks = super::lost_volume::replace(&rollouts, &Health::new(state, "", 1, replicas), &world.seen);
         Vec::from_iter(tasks.iter().map(Task::key))
     };
     for members in ["ro", "ror", "roorrr"] {
@@ -693,7 +693,7 @@ fn a_volume_that_went_with_its_node_is_replaced_while_the_others_have_the_data()
     };
     assert!(replaced("ror", State::Degraded, without_pod).is_empty());
     assert!(replaced("ro", State::Unavailable, |_| ()).is_empty());
-    assert!(replaced("ro", State::Degraded, |seen| seen.orphaned_claims.clear()).is_empty());
+    assert!(replaced("ro", State::Degraded, |seen| seen.claims_without_node.clear()).is_empty());
     assert!(replaced("ro", State::Degraded, |seen| datastores(seen).clear()).is_empty());
 }
 

@@ -21,7 +21,7 @@ use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
 use std::sync::Arc;
 
 /// Daily users of an audience that does not say.
-const USERS: u64 = 100_000;
+const DEFAULT_DAILY_USERS: u64 = 100_000;
 
 /// `Err`: nobody knows which one the shop was given last.
 pub fn release(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Result<Release, String> {
@@ -89,7 +89,11 @@ fn blocker(shop: &ShopDeployment, newest: &str, now: Timestamp, seen: &Observed)
 /// In the queue of all shops. Where there is a problem already, an upgrade may never end: those come last.
 fn place(shop: &ShopDeployment) -> (bool, u64, Option<String>, Option<String>) {
     let has_problem = shop.status.as_ref().is_some_and(|status| !is_well(status));
-    let users = shop.spec.audience.daily_active_users.map_or(USERS, |count| count.0);
+    let users = shop
+        .spec
+        .audience
+        .daily_active_users
+        .map_or(DEFAULT_DAILY_USERS, |count| count.0);
     let (namespace, name) = (shop.metadata.namespace.clone(), shop.metadata.name.clone());
     (has_problem, users, namespace, name)
 }

@@ -12,7 +12,7 @@ use shop_api::condition::{CHECKOUT_FAILS, Condition};
 use std::time::Duration;
 
 /// A synthetic order that is older says nothing of now. Three intervals, so that a slow one or two change nothing.
-const OLD: Duration = INTERVAL.saturating_mul(3);
+const STALE_AFTER: Duration = INTERVAL.saturating_mul(3);
 
 pub struct Facts<'a> {
     pub running: Running<'a>,
@@ -112,7 +112,7 @@ fn unknown(message: String) -> Ready {
 
 fn is_old(order: &SyntheticOrder, now: Timestamp) -> bool {
     let at: Option<Timestamp> = order.at.parse().ok();
-    at.is_some_and(|at| now.duration_since(at).unsigned_abs() > OLD)
+    at.is_some_and(|at| now.duration_since(at).unsigned_abs() > STALE_AFTER)
 }
 
 fn failure(facts: &Facts, order: &SyntheticOrder) -> String {

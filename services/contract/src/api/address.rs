@@ -5,10 +5,10 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 /// Characters of the longest name, line, place and postal code.
-const NAME: usize = 100;
-const LINE: usize = 200;
-const PLACE: usize = 100;
-const POSTAL_CODE: usize = 20;
+const MAX_NAME_LENGTH: usize = 100;
+const MAX_LINE_LENGTH: usize = 200;
+const MAX_PLACE_LENGTH: usize = 100;
+const MAX_POSTAL_CODE_LENGTH: usize = 20;
 
 /// Where something is sent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,12 +58,15 @@ impl PostalAddress {
         let mut errors = Vec::new();
         let mut line = |field: &str, given: &str, most| text(&format!("{at}/{field}"), given, most, &mut errors);
         let checked = Self {
-            recipient: line("recipient", &self.recipient, NAME),
-            line1: line("line1", &self.line1, LINE),
-            line2: self.line2.as_deref().map(|given| line("line2", given, LINE)),
-            city: line("city", &self.city, PLACE),
-            region: self.region.as_deref().map(|given| line("region", given, PLACE)),
-            postal_code: line("postal_code", &self.postal_code, POSTAL_CODE),
+            recipient: line("recipient", &self.recipient, MAX_NAME_LENGTH),
+            line1: line("line1", &self.line1, MAX_LINE_LENGTH),
+            line2: self.line2.as_deref().map(|given| line("line2", given, MAX_LINE_LENGTH)),
+            city: line("city", &self.city, MAX_PLACE_LENGTH),
+            region: self
+                .region
+                .as_deref()
+                .map(|given| line("region", given, MAX_PLACE_LENGTH)),
+            postal_code: line("postal_code", &self.postal_code, MAX_POSTAL_CODE_LENGTH),
             country: self.country.trim().to_ascii_uppercase(),
         };
         let letters = checked.country.bytes().all(|byte| byte.is_ascii_uppercase());

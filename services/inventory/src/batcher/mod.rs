@@ -14,7 +14,7 @@ use tokio::sync::{Mutex, mpsc, oneshot};
 use worker::Worker;
 
 /// Requests that may wait; further ones fail.
-const QUEUE: usize = 1024;
+const QUEUE_CAPACITY: usize = 1024;
 
 #[derive(Clone, Copy, Debug)]
 pub struct BatchSettings {
@@ -46,7 +46,7 @@ pub struct ReservationBatcher {
 impl ReservationBatcher {
     /// Must be called inside a runtime.
     pub fn start(pool: Pool, settings: BatchSettings, metrics: BatchMetrics) -> Self {
-        let (sender, receiver) = mpsc::channel(QUEUE);
+        let (sender, receiver) = mpsc::channel(QUEUE_CAPACITY);
         let queue = Arc::new(Mutex::new(receiver));
         for _ in 0..settings.workers {
             let worker = Worker {

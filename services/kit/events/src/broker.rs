@@ -11,13 +11,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-const CONNECT: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// For an answer to anything else, and for room to send it.
-const ANSWER: Duration = Duration::from_secs(10);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// A peer that says nothing for twice this long is lost.
 const HEARTBEAT_SECONDS: u16 = 10;
 /// Bytes. The client keeps room for 64 frames of each connection, which with the server's 128 KiB are 8 MiB.
-const FRAME: u32 = 16 * 1024;
+const FRAME_BYTES: u32 = 16 * 1024;
 
 #[derive(Debug, thiserror::Error)]
 #[error("rabbitmq {at}: {detail}")]
@@ -32,11 +32,11 @@ pub(crate) async fn answered<T>(answer: impl Future<Output = lapin::Result<T>>) 
     let late = |_| {
         Err(io::Error::new(
             io::ErrorKind::TimedOut,
-            format!("no answer within {} s", ANSWER.as_secs()),
+            format!("no answer within {} s", ANSWER_TIMEOUT.as_secs()),
         )
         .into())
     };
-    tokio::time::timeout(ANSWER, answer).await.unwrap_or_else(late)
+    tokio::time::timeout(ANSWER_TIMEOUT, answer).await.unwrap_or_else(late)
 }
 
 /// Where RabbitMQ is. Cloning shares the turn of the nodes.
@@ -58,7 +58,7 @@ impl Broker {
             vhost: vhost.to_owned(),
             user: user.to_owned(),
             password,
-            timeout: CONNECT,
+            timeout: CONNECT_TIMEOUT,
             turn: Arc::default(),
         }
     }
@@ -115,7 +115,7 @@ impl Broker {
             vhost: self.vhost.clone(),
             query: AMQPQueryString {
                 heartbeat: Some(HEARTBEAT_SECONDS),
-                frame_max: Some(FRAME),
+                frame_max: Some(FRAME_BYTES),
                 ..AMQPQueryString::default()
             },
         }

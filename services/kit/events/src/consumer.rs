@@ -24,7 +24,7 @@ const LONG_LINGER: Duration = Duration::from_millis(500);
 /// After this long a consumer subscribes again, however busy it is. RabbitMQ can believe that a consumer has messages
 /// which never reached it (rabbitmq-server issue 15473). It gives them out again only when their connection ends, and
 /// until then gives the consumer so many fewer at a time.
-const SUBSCRIPTION: Duration = Duration::from_secs(20);
+const RESUBSCRIBE_AFTER: Duration = Duration::from_secs(20);
 const BATCH: u16 = 64;
 
 type Next = lapin::Result<Delivery>;
@@ -188,7 +188,7 @@ impl<H: Handler> Consumer<H> {
 /// After a while, and as soon as a node can be reached: meanwhile the old subscription goes on.
 async fn subscribe_again(broker: Broker, queue: &'static str, prefetch: u16) -> Subscription {
     loop {
-        tokio::time::sleep(SUBSCRIPTION).await;
+        tokio::time::sleep(RESUBSCRIBE_AFTER).await;
         match Subscription::open(&broker, queue, prefetch).await {
             Ok(subscription) => return subscription,
             Err(error) => tracing::info!(queue, "goes on with its connection: {error}"),

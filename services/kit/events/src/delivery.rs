@@ -14,7 +14,7 @@ use std::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 /// Events of one batch that are handled alone at the same time.
-const PARALLEL: usize = 8;
+const PARALLEL_EVENTS: usize = 8;
 
 /// One queue and its handler.
 pub(crate) struct QueueHandler<H> {
@@ -98,7 +98,10 @@ impl<H: Handler> QueueHandler<H> {
             .iter()
             .map(|(in_flight, message)| self.try_one(publisher, in_flight, message, stop))
             .collect();
-        stream::iter(alone).buffer_unordered(PARALLEL).collect::<()>().await;
+        stream::iter(alone)
+            .buffer_unordered(PARALLEL_EVENTS)
+            .collect::<()>()
+            .await;
     }
 
     async fn try_one(&self, publisher: &Publisher, in_flight: &InFlight, message: &Message, stop: &CancellationToken) {

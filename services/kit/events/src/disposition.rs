@@ -17,7 +17,7 @@ const ATTEMPTS: u32 = 5;
 /// Times a message waits for its tier in the shortest delay; after them in the second.
 const SHORT_WAITS: u32 = 5;
 /// Before a message is requeued whose copy RabbitMQ did not take.
-const REQUEUE: Duration = Duration::from_secs(1);
+const REQUEUE_DELAY: Duration = Duration::from_secs(1);
 
 pub(crate) enum Disposition {
     Acknowledge,
@@ -134,7 +134,7 @@ impl<H: Handler> QueueHandler<H> {
         tracing::warn!(queue = self.queue.name, "cannot be delayed, requeued: {error}");
         tokio::select! {
             () = stop.cancelled() => {}
-            () = tokio::time::sleep(REQUEUE) => {}
+            () = tokio::time::sleep(REQUEUE_DELAY) => {}
         }
         in_flight.requeue().await
     }

@@ -8,11 +8,11 @@ use tokio::time::Instant;
 /// After work.
 pub(crate) const SHORT: Duration = Duration::from_millis(20);
 /// At most, while the outbox is busy. Each step of a saga may then take that much longer; no customer waits for it.
-const LONG: Duration = Duration::from_millis(250);
+const LONG_PAUSE: Duration = Duration::from_millis(250);
 /// Events in a second that make an outbox busy.
-const BUSY: f64 = 20.0;
+const BUSY_PER_SECOND: f64 = 20.0;
 /// Events that are to gather in a busy outbox.
-const GATHERED: f64 = 32.0;
+const TARGET_BATCH: f64 = 32.0;
 const SECOND: Duration = Duration::from_secs(1);
 
 pub(crate) struct Pace {
@@ -42,10 +42,10 @@ impl Pace {
     }
 
     pub fn pause(&self) -> Duration {
-        if self.rate < BUSY {
+        if self.rate < BUSY_PER_SECOND {
             return SHORT;
         }
-        Duration::from_secs_f64(GATHERED / self.rate).clamp(SHORT, LONG)
+        Duration::from_secs_f64(TARGET_BATCH / self.rate).clamp(SHORT, LONG_PAUSE)
     }
 }
 
@@ -59,7 +59,7 @@ mod tests {
         let mut pace = Pace::new(now);
         for (every, times, pause) in [
             (100, 40, SHORT),
-            (20, 150, LONG),
+            (20, 150, LONG_PAUSE),
             (100, 40, SHORT),
             (4, 800, Duration::from_millis(128)),
             (1, 2_100, Duration::from_millis(32)),

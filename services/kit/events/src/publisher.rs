@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Mutex;
 
-const CONFIRM: Duration = Duration::from_secs(10);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(crate) struct Publisher {
     connection: Arc<Connection>,
@@ -36,12 +36,12 @@ impl Publisher {
     pub async fn publish(&self, message: Publication<'_>) -> Result<(), BrokerError> {
         let at = message.exchange.to_owned();
         let failed = |detail: String| BrokerError { at: at.clone(), detail };
-        match tokio::time::timeout(CONFIRM, self.send(message)).await {
+        match tokio::time::timeout(CONFIRM_TIMEOUT, self.send(message)).await {
             Ok(Ok(Confirmation::Ack(None))) => Ok(()),
             Ok(Ok(Confirmation::Ack(Some(_)))) => Err(failed("no queue is bound for this message".to_owned())),
             Ok(Ok(Confirmation::Nack(_) | Confirmation::NotRequested)) => Err(failed("refused".to_owned())),
             Ok(Err(error)) => Err(failed(error.to_string())),
-            Err(_) => Err(failed(format!("no confirm within {} s", CONFIRM.as_secs()))),
+            Err(_) => Err(failed(format!("no confirm within {} s", CONFIRM_TIMEOUT.as_secs()))),
         }
     }
 

@@ -17,7 +17,7 @@ use tokio::time::Instant;
 use uuid::Uuid;
 
 /// For a confirm, when others of the batch came already.
-const STRAGGLERS: Duration = Duration::from_secs(5);
+const STRAGGLER_TIMEOUT: Duration = Duration::from_secs(5);
 /// Rows claimed at a time.
 pub(crate) const BATCH: usize = 256;
 
@@ -112,7 +112,7 @@ async fn confirms(
     loop {
         let until = match published.confirmed.is_empty() {
             true => deadline,
-            false => deadline.min(Instant::now() + STRAGGLERS),
+            false => deadline.min(Instant::now() + STRAGGLER_TIMEOUT),
         };
         let (index, answer) = match tokio::time::timeout_at(until, waiting.next()).await {
             Ok(Some(answered)) => answered,

@@ -18,7 +18,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 /// For all confirms of a batch.
-const CONFIRM: Duration = Duration::from_secs(10);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(10);
 /// Between two polls: the first after work, the last when idle. The first is what an order waits at each step of its
 /// saga; a busy outbox waits longer, see [`Pace`].
 const POLL: (Duration, Duration) = (SHORT, Duration::from_millis(500));
@@ -28,10 +28,10 @@ const COMMITS_WITHIN: Duration = Duration::from_millis(100);
 /// After a failure.
 const RETRY: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(5));
 /// Between two looks for shards that are new in the map.
-const NEW_SHARDS: Duration = Duration::from_secs(2);
-const METRICS: Duration = Duration::from_secs(15);
-/// In units of `METRICS`.
-const PURGE: u32 = 4;
+const SHARD_MAP_INTERVAL: Duration = Duration::from_secs(2);
+const METRICS_INTERVAL: Duration = Duration::from_secs(15);
+/// In units of `METRICS_INTERVAL`.
+const PURGE_EVERY: u32 = 4;
 
 /// Keeps one relay running for every shard of the map, until `stop`; then lets each finish its batch.
 pub async fn relay_all_shards(
@@ -42,7 +42,7 @@ pub async fn relay_all_shards(
     stop: CancellationToken,
 ) {
     let mut running: BTreeMap<u16, JoinHandle<()>> = BTreeMap::new();
-    let mut tick = tokio::time::interval(NEW_SHARDS);
+    let mut tick = tokio::time::interval(SHARD_MAP_INTERVAL);
     while !stop.is_cancelled() {
         running.retain(|_, task| !task.is_finished());
         for shard in shards.all() {
@@ -173,7 +173,7 @@ impl Relay {
         if !backlog::any_due(pool, &self.tables).await? {
             return Ok(0);
         }
-        let (published, refused) = relay_batch(pool, &self.tables, channel, CONFIRM).await?;
+        let (published, refused) = relay_batch(pool, &self.tables, channel, CONFIRM_TIMEOUT).await?;
         self.metrics.published.inc_by(published as u64);
         self.metrics.refused.inc_by(refused as u64);
         Ok(published + refused)
@@ -181,7 +181,7 @@ impl Relay {
 
     /// Metrics of the backlog, and every minute the removal of old rows.
     async fn measure_and_purge(&self, stop: &CancellationToken) {
-        let mut tick = tokio::time::interval(METRICS);
+        let mut tick = tokio::time::interval(METRICS_INTERVAL);
         for count in 0_u32.. {
             tokio::select! {
                 () = stop.cancelled() => return,
@@ -191,7 +191,7 @@ impl Relay {
             let done = async {
                 let backlog = backlog::backlog(&pool, &self.tables).await;
                 self.metrics.show(backlog.inspect_err(|_| self.metrics.hide_backlog())?);
-                match count % PURGE {
+                match count % PURGE_EVERY {
                     1 => backlog::purge(&pool, &self.tables).await,
                     _ => Ok(()),
                 }

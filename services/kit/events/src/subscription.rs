@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// For RabbitMQ's answer when a connection is closed.
-const CLOSE: Duration = Duration::from_secs(2);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 const TAG: &str = "shop";
 
 pub(crate) struct Subscription {
@@ -38,7 +38,7 @@ impl Subscription {
     /// Nothing new comes; what has arrived is still there, and its end after it.
     pub async fn cancel(&self) {
         let cancelled = self.channel.basic_cancel(TAG.into(), BasicCancelOptions::default());
-        let _ = tokio::time::timeout(CLOSE, cancelled).await;
+        let _ = tokio::time::timeout(CLOSE_TIMEOUT, cancelled).await;
     }
 
     /// RabbitMQ takes back what was not acknowledged.
@@ -48,7 +48,7 @@ impl Subscription {
 }
 
 async fn close(connection: &Connection) {
-    let _ = tokio::time::timeout(CLOSE, connection.close(200, "done".into())).await;
+    let _ = tokio::time::timeout(CLOSE_TIMEOUT, connection.close(200, "done".into())).await;
 }
 
 async fn subscribe(channel: &Channel, queue: &str, prefetch: u16) -> lapin::Result<Deliveries> {

@@ -16,7 +16,7 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// How long a pod waits for a shard that does not answer while another does: a failover takes less.
 pub(crate) const UNREACHABLE: Duration = Duration::from_secs(45);
 /// One attempt at what was left out; a change of the shard map is seen after it.
-const REST: Duration = Duration::from_secs(10);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Migrates one database. `table` keeps the versions of services apart that share a database.
 pub async fn migrate(
@@ -85,7 +85,7 @@ pub async fn migrate_remaining(
 ) {
     let rest = async {
         loop {
-            let left = match migrate_all(&settings, migrator, table, Instant::now() + REST).await {
+            let left = match migrate_all(&settings, migrator, table, Instant::now() + RETRY_TIMEOUT).await {
                 Ok(outcome) => [outcome.failed, outcome.unreachable].concat(),
                 Err(error) => vec![error.to_string()],
             };

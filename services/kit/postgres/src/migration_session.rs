@@ -11,11 +11,11 @@ use std::io;
 use std::time::Duration;
 
 /// To connect, and for short statements.
-const ANSWER: Duration = Duration::from_secs(15);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
 /// Between two looks whether the server still works on a migration.
 const CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// Looks without an answer after which the server is lost.
-const UNANSWERED: u32 = 4;
+const MAX_UNANSWERED: u32 = 4;
 
 /// Limits of ordinary statements lie at the role in this database, because PgBouncer passes on no session state. The
 /// lock is for two services that migrate one database: Postgres refuses to change a role twice at the same time.
@@ -37,15 +37,15 @@ pub(crate) async fn attempt(
     migrator: &Migrator,
     table: &str,
 ) -> Result<(), sqlx::Error> {
-    let mut connection = within(ANSWER, connect_options(primary, credentials).connect()).await?;
-    let (process, applied) = within(ANSWER, prepare(&mut connection, migrator, table)).await?;
+    let mut connection = within(ANSWER_TIMEOUT, connect_options(primary, credentials).connect()).await?;
+    let (process, applied) = within(ANSWER_TIMEOUT, prepare(&mut connection, migrator, table)).await?;
     if !applied {
         tokio::select! {
             done = migrator.run_direct(None, &mut connection, false) => done.map_err(migration_error)?,
             error = wait_until_lost(primary, credentials, process) => return Err(error),
         }
     }
-    within(ANSWER, limit(&mut connection, timeouts)).await?;
+    within(ANSWER_TIMEOUT, limit(&mut connection, timeouts)).await?;
     connection.close().await
 }
 
@@ -80,13 +80,13 @@ async fn wait_until_lost(primary: &Address, credentials: &Credentials, process: 
     let mut unanswered = 0;
     loop {
         tokio::time::sleep(CHECK_INTERVAL).await;
-        match within(ANSWER, is_working(primary, credentials, process)).await {
+        match within(ANSWER_TIMEOUT, is_working(primary, credentials, process)).await {
             // One that is full or starting answers, too.
             Ok(true) | Err(sqlx::Error::Database(_)) => unanswered = 0,
             Ok(false) => return io::Error::new(io::ErrorKind::ConnectionReset, "the session is gone").into(),
             Err(error) => {
                 unanswered += 1;
-                if unanswered == UNANSWERED {
+                if unanswered == MAX_UNANSWERED {
                     return error;
                 }
             }

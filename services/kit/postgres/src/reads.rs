@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 /// For a connection to the replica, because the primary can be asked instead.
-const ACQUIRE: Duration = Duration::from_secs(1);
+const ACQUIRE_TIMEOUT: Duration = Duration::from_secs(1);
 /// A replica that did not answer is not used for this long.
 const COOLDOWN: Duration = Duration::from_secs(5);
 /// A server without an answer for this long is lost: it should have ended the statement itself by then.
@@ -33,7 +33,7 @@ impl Reads {
     pub fn of_catalog(settings: &DatabaseSettings, primary: Pool) -> Self {
         let tier = format!("{}/replica", primary.tier());
         let timeouts = Timeouts {
-            acquire: ACQUIRE,
+            acquire: ACQUIRE_TIMEOUT,
             ..settings.timeouts
         };
         let replica = settings.replica.as_ref();

@@ -19,7 +19,7 @@ use tokio_util::task::TaskTracker;
 /// Answers written in one transaction.
 const BATCH: usize = 64;
 /// Of writing answers, for a database that changes its primary.
-const REPEATS: usize = 2;
+const WRITE_RETRIES: usize = 2;
 
 #[derive(Clone, Copy, Debug)]
 pub struct CallSettings {
@@ -167,7 +167,7 @@ impl AnswerWriter {
                 () = &mut ended => return,
             }
             let mut written = apply(&pool, &batch, calls.settings.retry).await;
-            for _ in 0..REPEATS {
+            for _ in 0..WRITE_RETRIES {
                 // The next primary takes what was lost with the last one; an answer that comes twice has one effect.
                 if written.is_err() {
                     written = apply(&pool, &batch, calls.settings.retry).await;

@@ -15,7 +15,7 @@ use shop_kit_process::run_periodically;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-const WEBHOOKS: Duration = Duration::from_millis(500);
+const WEBHOOK_INTERVAL: Duration = Duration::from_millis(500);
 
 pub struct Worker<P> {
     pub pool: Pool,
@@ -59,7 +59,7 @@ impl<P: Provider> Worker<P> {
             relay_one(pool.clone(), TABLES, broker, metrics, stop.clone()),
             begin,
             answers.run(pool.clone(), calls.clone(), ended),
-            run_periodically("webhooks", WEBHOOKS, &stop, webhooks),
+            run_periodically("webhooks", WEBHOOK_INTERVAL, &stop, webhooks),
             run_periodically("sweep", sweep::EVERY, &stop, || sweep(&pool)),
         );
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-const SLOW: Duration = Duration::from_secs(2);
+const SLOW_DELAY: Duration = Duration::from_secs(2);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Behaviour {
@@ -33,7 +33,10 @@ pub(crate) fn behaviour(token: &str, synthetic: bool) -> Behaviour {
         _ if synthetic => OK,
         "tok_ok" => OK,
         "tok_declined" => declined("the card was declined"),
-        "tok_slow" => Behaviour { delay: SLOW, ..OK },
+        "tok_slow" => Behaviour {
+            delay: SLOW_DELAY,
+            ..OK
+        },
         "tok_timeout" => Behaviour {
             answered_attempt: 2,
             ..OK

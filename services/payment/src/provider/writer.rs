@@ -8,7 +8,7 @@ use tokio::sync::{mpsc, oneshot};
 
 const BATCH: usize = 64;
 /// Calls that may wait in the queue; others wait for room in it.
-const QUEUE: usize = 256;
+const QUEUE_CAPACITY: usize = 256;
 
 type Answer = Result<CallRecord, String>;
 type Request = (Entry, oneshot::Sender<Answer>);
@@ -22,7 +22,7 @@ pub(crate) struct LedgerWriter {
 impl LedgerWriter {
     /// Must be called inside a runtime.
     pub fn start(pool: Pool) -> Self {
-        let (requests, queue) = mpsc::channel(QUEUE);
+        let (requests, queue) = mpsc::channel(QUEUE_CAPACITY);
         tokio::spawn(write_all(pool, queue));
         Self { requests }
     }

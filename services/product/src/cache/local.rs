@@ -14,7 +14,7 @@ pub const TTL: Duration = Duration::from_secs(1);
 /// In both generations.
 const MAX_BYTES: usize = 4 << 20;
 /// Bytes an entry takes besides its key and body: a rough measurement, rounded up.
-const OVERHEAD: usize = 160;
+const OVERHEAD_BYTES: usize = 160;
 
 pub(super) struct LocalCache(Mutex<Generations>);
 
@@ -83,7 +83,7 @@ impl Generations {
 }
 
 fn size(name: &str, entry: &Entry) -> usize {
-    OVERHEAD + name.len() + entry.body.as_ref().map_or(0, |body| body.len())
+    OVERHEAD_BYTES + name.len() + entry.body.as_ref().map_or(0, |body| body.len())
 }
 
 #[cfg(test)]

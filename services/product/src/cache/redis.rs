@@ -16,9 +16,9 @@ use tokio_util::sync::CancellationToken;
 
 /// Of a request.
 const TIMEOUT: Duration = Duration::from_millis(50);
-const CONNECT: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Of the background task's first request on a connection.
-const CHECK: Duration = Duration::from_secs(1);
+const CHECK_TIMEOUT: Duration = Duration::from_secs(1);
 /// Between attempts to connect.
 const PAUSE: Duration = Duration::from_secs(1);
 const PREFIX: &str = "shop:product:";
@@ -155,8 +155,8 @@ impl RedisCache {
 
     /// A connection that has answered.
     async fn connect(&self) -> Result<Connection, String> {
-        let timeout = self.inner.timeout.max(CHECK);
-        let connected = tokio::time::timeout(CONNECT, connect(&self.inner.settings, timeout)).await;
+        let timeout = self.inner.timeout.max(CHECK_TIMEOUT);
+        let connected = tokio::time::timeout(CONNECT_TIMEOUT, connect(&self.inner.settings, timeout)).await;
         let connected = connected.map_err(|_| "no connection in time".to_owned())?;
         let mut connection = connected.map_err(|error| error.to_string())?;
         let mut check = redis::cmd("GET");
@@ -190,7 +190,7 @@ async fn connect(settings: &RedisSettings, timeout: Duration) -> Result<Connecti
     let infos = infos.collect::<Result<Vec<ConnectionInfo>, RedisError>>()?;
     if settings.cluster {
         let client = redis::cluster::ClusterClientBuilder::new(infos)
-            .connection_timeout(CONNECT)
+            .connection_timeout(CONNECT_TIMEOUT)
             .response_timeout(timeout)
             .retries(1)
             .build()?;
@@ -200,7 +200,7 @@ async fn connect(settings: &RedisSettings, timeout: Duration) -> Result<Connecti
         return Err((redis::ErrorKind::InvalidClientConfig, "no address").into());
     };
     let config = AsyncConnectionConfig::new()
-        .set_connection_timeout(Some(CONNECT))
+        .set_connection_timeout(Some(CONNECT_TIMEOUT))
         .set_response_timeout(Some(timeout));
     let client = redis::Client::open(info)?;
     client

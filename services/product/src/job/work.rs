@@ -10,7 +10,7 @@ use shop_kit_process::run_periodically;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-const SWEEP: Duration = Duration::from_secs(60);
+const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
 pub async fn work(pool: Pool, cache: Cache, broker: Broker, metrics: EventMetrics, stop: CancellationToken) {
     let refresher = CacheRefresher {
@@ -22,6 +22,6 @@ pub async fn work(pool: Pool, cache: Cache, broker: Broker, metrics: EventMetric
     tokio::join!(
         relay_one(pool.clone(), TABLES, broker, metrics.clone(), stop.clone()),
         consumer.metrics(metrics).run(),
-        run_periodically("sweep", SWEEP, &stop, sweep),
+        run_periodically("sweep", SWEEP_INTERVAL, &stop, sweep),
     );
 }

@@ -11,7 +11,7 @@ use sqlx::types::Json;
 use sqlx::{QueryBuilder, Row};
 
 /// Values returned per property.
-const SHOWN: usize = 20;
+const MAX_VALUES: usize = 20;
 /// Attribute values read at most.
 const MAX_ATTRIBUTE_VALUES: usize = 1_000;
 /// Products counted exactly; of more, a sample of about this size is counted.
@@ -58,9 +58,9 @@ async fn read(transaction: &mut Transaction, filter: &Filter, share: Option<f64>
     statement.push(format!(
         ") select 'total' as facet, '' as key, '' as value, count(*) as count from matching \
          union all (select 'category', '', category, count(*) from matching where category is not null \
-             group by category order by 4 desc, 3 limit {SHOWN}) \
+             group by category order by 4 desc, 3 limit {MAX_VALUES}) \
          union all (select 'brand', '', brand, count(*) from matching where brand is not null \
-             group by brand order by 4 desc, 3 limit {SHOWN}) \
+             group by brand order by 4 desc, 3 limit {MAX_VALUES}) \
          union all (select 'attribute', attribute.key, attribute.value, count(*) \
              from matching, jsonb_each_text(attributes) as attribute \
              group by attribute.key, attribute.value order by 4 desc, 2, 3 limit {MAX_ATTRIBUTE_VALUES}) \
@@ -104,7 +104,7 @@ fn facets(counted: Vec<Counted>) -> Facets {
             "price" => facets.prices.extend(band(&value, count)),
             _ => {
                 let values = facets.attributes.entry(key).or_default();
-                if values.len() < SHOWN {
+                if values.len() < MAX_VALUES {
                     values.push(FacetCount { value, count });
                 }
             }

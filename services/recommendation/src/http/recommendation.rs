@@ -16,7 +16,7 @@ use uuid::Uuid;
 /// Least, default and most.
 const LIMIT: (i64, i64, i64) = (1, 10, 50);
 /// Of what a customer bought, so many products, the newest, are the basis of recommendations.
-const BASIS: usize = 20;
+const BASIS_PRODUCTS: usize = 20;
 
 #[derive(Deserialize, utoipa::IntoParams)]
 #[serde(deny_unknown_fields)]
@@ -63,7 +63,7 @@ pub async fn for_you(
 ) -> Result<Json<Recommendations>, ApiError> {
     let limit = query.limit()?;
     let bought = or_empty(recent::of_user(&state.pool, caller.user).await);
-    let related = match &bought[..bought.len().min(BASIS)] {
+    let related = match &bought[..bought.len().min(BASIS_PRODUCTS)] {
         [] => Vec::new(),
         basis => or_empty(pairs::bought_with(&state.pool, basis, &bought, limit).await),
     };

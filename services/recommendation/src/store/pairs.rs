@@ -7,10 +7,10 @@ use sqlx::postgres::PgRow;
 use uuid::Uuid;
 
 /// Of each product, so many others are scored, those most often ordered with it.
-const SCORED: i64 = 100;
-/// A product with more than `PRUNED_ABOVE` others keeps `KEPT` of them, those most often ordered with it. The room between
+const SCORED_PAIRS: i64 = 100;
+/// A product with more than `PRUNED_ABOVE` others keeps so many, those most often ordered with it. The room between
 /// the two lets a new pair grow.
-const KEPT: i64 = 200;
+const KEPT_PAIRS: i64 = 200;
 const PRUNED_ABOVE: i64 = 400;
 
 pub async fn add(transaction: &mut Transaction, counts: &PurchaseCounts) -> Result<(), StoreError> {
@@ -53,7 +53,7 @@ pub async fn bought_with(
              and exists (select from products where products.id = pair.other_id and products.published) \
          group by pair.other_id order by score desc, pair.other_id limit $3",
     );
-    let select = select.bind(products).bind(excluded).bind(limit).bind(SCORED);
+    let select = select.bind(products).bind(excluded).bind(limit).bind(SCORED_PAIRS);
     let read = |row: &PgRow| Ok((row.try_get("other_id")?, row.try_get("score")?));
     pool.fetch_all(select, read).await
 }
@@ -68,7 +68,7 @@ pub async fn prune(pool: &Pool, products: &[Uuid]) -> Result<(), StoreError> {
          where pair.product_id = ranked.product_id and pair.other_id = ranked.other_id \
              and ranked.place > $2 and ranked.pairs > $3",
     );
-    pool.execute(delete.bind(products).bind(KEPT).bind(PRUNED_ABOVE))
+    pool.execute(delete.bind(products).bind(KEPT_PAIRS).bind(PRUNED_ABOVE))
         .await
         .map(drop)
 }

@@ -1,11 +1,11 @@
-//! What each customer bought last: the newest [`KEPT`] products.
+//! What each customer bought last: the newest [`MAX_KEPT`] products.
 
 use crate::purchases::PurchaseCounts;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
 use sqlx::Row;
 use uuid::Uuid;
 
-const KEPT: i64 = 50;
+const MAX_KEPT: i64 = 50;
 
 pub async fn add(transaction: &mut Transaction, counts: &PurchaseCounts) -> Result<(), StoreError> {
     let mut users: Vec<Uuid> = counts.recent.keys().map(|(user, _)| *user).collect();
@@ -26,13 +26,13 @@ pub async fn add(transaction: &mut Transaction, counts: &PurchaseCounts) -> Resu
              from recommendation_recent where user_id = any($1)) as ranked \
          where old.user_id = ranked.user_id and old.product_id = ranked.product_id and ranked.place > $2",
     );
-    transaction.execute(delete.bind(users).bind(KEPT)).await.map(drop)
+    transaction.execute(delete.bind(users).bind(MAX_KEPT)).await.map(drop)
 }
 
 /// Newest first.
 pub async fn of_user(pool: &Pool, user: Uuid) -> Result<Vec<Uuid>, StoreError> {
     let select =
         "select product_id from recommendation_recent where user_id = $1 order by bought_at desc, product_id limit $2";
-    let select = sqlx::query(select).bind(user).bind(KEPT);
+    let select = sqlx::query(select).bind(user).bind(MAX_KEPT);
     pool.fetch_all(select, |row| row.try_get("product_id")).await
 }

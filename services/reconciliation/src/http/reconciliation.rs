@@ -11,7 +11,7 @@ use shop_kit_token::Caller;
 
 const READERS: &[Role] = &[Role::Support, Role::Admin];
 /// Findings in one answer.
-const FINDINGS: i64 = 200;
+const MAX_FINDINGS: i64 = 200;
 
 /// What the last check found.
 #[utoipa::path(
@@ -33,7 +33,7 @@ pub async fn show(State(state): State<AppState>, caller: Caller) -> Result<Json<
     });
     Ok(Json(Reconciliation {
         invariants: invariants.collect(),
-        findings: finding::list(&state.payments, FINDINGS).await?,
+        findings: finding::list(&state.payments, MAX_FINDINGS).await?,
         totals: total::list(&state.payments).await?,
     }))
 }

@@ -14,9 +14,9 @@ use uuid::Uuid;
 /// Windows of the recent scan in one round.
 const RECENT_WINDOWS: usize = 20;
 /// Products in one round.
-const PRODUCTS: i64 = 500;
+const PRODUCTS_PER_ROUND: i64 = 500;
 /// Objects with open findings in one round.
-const OPEN: i64 = 500;
+const OPEN_PER_ROUND: i64 = 500;
 /// Between the beginnings of two full scans.
 const FULL_SCAN_SECONDS: i64 = 600;
 
@@ -60,11 +60,11 @@ async fn late_and_open(sources: &Sources, limits: &Limits, metrics: &Reconciliat
     let mut orders = sources
         .late_orders(limits.order_seconds, limits.reservation_seconds)
         .await;
-    orders.extend(finding::open_ids(&sources.payments, "order", OPEN).await?);
+    orders.extend(finding::open_ids(&sources.payments, "order", OPEN_PER_ROUND).await?);
     orders.sort_unstable();
     orders.dedup();
     reconcile_orders(sources, &orders, limits, metrics).await?;
-    let products = finding::open_ids(&sources.payments, "product", OPEN).await?;
+    let products = finding::open_ids(&sources.payments, "product", OPEN_PER_ROUND).await?;
     if !products.is_empty() {
         reconcile_products(sources, &products).await?;
     }
@@ -132,9 +132,9 @@ async fn reconcile_money(sources: &Sources, sums: &Sums) -> Result<(), StoreErro
 
 async fn all_products(sources: &Sources) -> Result<(), StoreError> {
     let position = cursor::read(&sources.payments, cursor::ALL_PRODUCTS).await?.position;
-    let products = sources.products_after(position, PRODUCTS).await?;
+    let products = sources.products_after(position, PRODUCTS_PER_ROUND).await?;
     reconcile_products(sources, &products).await?;
-    let complete = products.len() < PRODUCTS as usize;
+    let complete = products.len() < PRODUCTS_PER_ROUND as usize;
     let next = products.last().copied().filter(|_| !complete).unwrap_or_default();
     cursor::write(&sources.payments, cursor::ALL_PRODUCTS, next, &Sums::default()).await
 }

@@ -10,7 +10,7 @@ use std::collections::HashMap;
 use uuid::Uuid;
 
 /// Late orders read at a time.
-const LATE: i64 = 200;
+const LATE_BATCH: i64 = 200;
 
 pub(super) async fn read(shard: &Shard, ids: &[Uuid]) -> Result<HashMap<Uuid, OrderRow>, StoreError> {
     let orders = sqlx::query(
@@ -83,6 +83,6 @@ pub(super) async fn late(shard: &Shard, seconds: i64) -> Result<Vec<Uuid>, Store
         "select id from orders where status = 'placed' and not synthetic \
          and created_at < now() - $1 * interval '1 second' order by id limit $2",
     );
-    let select = select.bind(seconds as f64).bind(LATE);
+    let select = select.bind(seconds as f64).bind(LATE_BATCH);
     fetch_all(&shard.pool, select, |row| row.try_get("id")).await
 }

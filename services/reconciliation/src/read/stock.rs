@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, HashMap};
 use uuid::Uuid;
 
 /// Expired reservations read at a time.
-const EXPIRED: i64 = 200;
+const EXPIRED_BATCH: i64 = 200;
 
 /// By order.
 pub(super) struct Reservations {
@@ -79,7 +79,7 @@ pub(super) async fn expired(pool: &Pool, seconds: i64) -> Result<Vec<Uuid>, Stor
         "select order_id from inventory_reservations where state = 'reserved' \
          and expires_at < now() - $1 * interval '1 second' order by expires_at limit $2",
     );
-    let select = select.bind(seconds as f64).bind(EXPIRED);
+    let select = select.bind(seconds as f64).bind(EXPIRED_BATCH);
     fetch_all(pool, select, |row| row.try_get("order_id")).await
 }
 

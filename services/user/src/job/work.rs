@@ -20,7 +20,7 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-const SWEEP: Duration = Duration::from_secs(60);
+const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
 pub async fn work(
     shards: ShardedPool,
@@ -65,7 +65,7 @@ pub async fn work(
             }
         },
         webhook_sender.run(stop.clone()),
-        run_periodically("sweep", SWEEP, &stop, || sweep_all(&shards)),
+        run_periodically("sweep", SWEEP_INTERVAL, &stop, || sweep_all(&shards)),
     );
     Ok(())
 }

@@ -17,16 +17,16 @@ use tokio_util::sync::CancellationToken;
 /// Mails claimed at a time.
 const BATCH: i64 = 32;
 /// Mails under way at a time.
-const AT_ONCE: usize = 4;
+const PARALLEL_MAILS: usize = 4;
 /// Longer than a batch may take: no mail is begun when less than `TIMEOUT` of it is left.
 const LEASE: Duration = Duration::from_secs(60);
-const POLL: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// After the server has deferred a mail: doubled each time, up to an hour.
 const RETRY: (Duration, Duration) = (Duration::from_secs(30), Duration::from_secs(3600));
 /// Attempts at a mail the server defers, about two days; none is counted while the server cannot be reached.
 const ATTEMPTS: i32 = 50;
 /// After the server could not be reached.
-const NO_SERVER: Duration = Duration::from_secs(10);
+const RECONNECT_DELAY: Duration = Duration::from_secs(10);
 
 pub struct MailSender {
     pub shards: ShardedPool,
@@ -50,7 +50,7 @@ impl MailSender {
             tokio::select! {
                 () = stop.cancelled() => {}
                 () = self.wake.notified() => {}
-                () = tokio::time::sleep(POLL) => {}
+                () = tokio::time::sleep(POLL_INTERVAL) => {}
             }
         }
     }
@@ -79,7 +79,7 @@ pub async fn send_due(pool: &Pool, smtp: &Smtp, metrics: &MailMetrics) -> Result
     };
     let mails = claim(pool, BATCH, LEASE).await?;
     let sends: Vec<_> = mails.iter().map(|mail| batch.send(mail)).collect();
-    let sent: Vec<Result<(), StoreError>> = stream::iter(sends).buffer_unordered(AT_ONCE).collect().await;
+    let sent: Vec<Result<(), StoreError>> = stream::iter(sends).buffer_unordered(PARALLEL_MAILS).collect().await;
     // What could not be recorded is sent again under the same Message-ID when its lease has ended.
     sent.into_iter().collect::<Result<(), StoreError>>()?;
     Ok(mails.len() as i64 == BATCH && !batch.no_server.into_inner())
@@ -115,7 +115,7 @@ impl Batch<'_> {
 fn without_server(detail: String) -> Outcome {
     Outcome::Retry {
         detail,
-        after: NO_SERVER,
+        after: RECONNECT_DELAY,
         counted: false,
     }
 }

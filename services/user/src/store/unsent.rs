@@ -6,7 +6,7 @@ use sqlx::Row;
 use std::time::Duration;
 
 /// A mail about an order that is older than this confuses more than it tells.
-const RECENT: Duration = Duration::from_secs(24 * 3600);
+const MAX_AGE: Duration = Duration::from_secs(24 * 3600);
 /// Mails handled by one statement.
 const BATCH: i64 = 1_000;
 
@@ -38,7 +38,7 @@ async fn requeue_batch(pool: &Pool) -> Result<Requeued, StoreError> {
          settled_at = case when kept.recent then null else now() end \
          from kept where mail.object_id = kept.object_id and mail.kind = kept.kind returning kept.recent",
     );
-    let query = query.bind(RECENT.as_secs_f64()).bind(BATCH);
+    let query = query.bind(MAX_AGE.as_secs_f64()).bind(BATCH);
     let recent: Vec<bool> = pool.fetch_all(query, |row| row.try_get(0)).await?;
     let waiting = recent.iter().filter(|recent| **recent).count();
     Ok(Requeued {

@@ -25,7 +25,7 @@ use tower::Service;
 
 /// Of a whole call.
 const TIMEOUT: Duration = Duration::from_secs(5);
-const IDLE: Duration = Duration::from_secs(10);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 const PREFIX: &str = "whsec_";
 
 /// Cloning shares the connections. (Not reqwest: its TLS features would apply to every client of the program.)
@@ -46,7 +46,7 @@ impl WebhookClient {
             .enable_http1()
             .wrap_connector(http);
         let client = Client::builder(TokioExecutor::new())
-            .pool_idle_timeout(IDLE)
+            .pool_idle_timeout(IDLE_TIMEOUT)
             .pool_max_idle_per_host(1)
             .build(https);
         Ok(Self { client, rules })

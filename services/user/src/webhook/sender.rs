@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 /// Calls under way at a time.
-const AT_ONCE: usize = 64;
+const PARALLEL_CALLS: usize = 64;
 /// Longer than a call and recording its outcome may take.
 const LEASE: Duration = Duration::from_secs(60);
 /// Pauses after the failed attempts but the last one.
@@ -29,9 +29,9 @@ const PAUSES: [Duration; 4] = [
     Duration::from_secs(600),
 ];
 /// Without a signal, for deliveries that are due again or were left by other workers.
-const POLL: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// Between two polls at least; what comes meanwhile is found by the next one.
-const GATHER: Duration = Duration::from_millis(100);
+const MIN_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 #[derive(Clone)]
 pub struct WebhookSender {
@@ -73,9 +73,9 @@ impl WebhookSender {
                 () = self.wake.notified() => {}
                 // The customer of a finished call may have more.
                 Some(_) = calls.join_next() => {}
-                () = tokio::time::sleep(POLL) => {}
+                () = tokio::time::sleep(POLL_INTERVAL) => {}
             }
-            tokio::time::sleep(GATHER).await;
+            tokio::time::sleep(MIN_POLL_INTERVAL).await;
         }
         while calls.join_next().await.is_some() {}
     }
@@ -84,7 +84,7 @@ impl WebhookSender {
     pub async fn deliver_due(&self, calls: &mut JoinSet<()>) {
         while calls.try_join_next().is_some() {}
         for shard in self.shards.all() {
-            let room = AT_ONCE.saturating_sub(calls.len());
+            let room = PARALLEL_CALLS.saturating_sub(calls.len());
             if room == 0 {
                 return;
             }

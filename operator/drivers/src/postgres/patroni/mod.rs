@@ -12,7 +12,7 @@ use shop_plan::component::postgres::{Patroni, READ_ONLY, View};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-const SWITCHOVER: Duration = Duration::from_secs(60);
+const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// `GET /cluster` of the first member that answers; an error when none does within 5 s.
@@ -61,7 +61,7 @@ pub async fn ensure_config(members: &[Patroni], config: &Value) -> Result<bool, 
 /// Switches over from `from` to `to` and waits until `to` runs as the primary; nothing to do when it does already.
 /// Fails when another is the primary, when Patroni refuses, or after 60 s.
 pub async fn switchover(members: &[Patroni], from: &str, to: &str) -> Result<(), PostgresError> {
-    let end = Instant::now() + SWITCHOVER;
+    let end = Instant::now() + SWITCHOVER_TIMEOUT;
     let before = read_cluster(members).await?;
     let is_primary = |view: &View, name: &str| view.primary().is_some_and(|primary| primary.name == name);
     if is_primary(&before, to) {
@@ -99,7 +99,7 @@ fn failed(from: &str, to: &str, seen: &str) -> PostgresError {
     PostgresError::Switchover {
         from: from.to_owned(),
         to: to.to_owned(),
-        seconds: SWITCHOVER.as_secs(),
+        seconds: SWITCHOVER_TIMEOUT.as_secs(),
         seen: seen.to_owned(),
     }
 }

@@ -6,12 +6,12 @@ use serde_json::{Value, json};
 use shop_plan::names::host_port;
 use std::time::Duration;
 
-const CONNECT: Duration = Duration::from_secs(2);
-const ANSWER: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 /// Patroni answers a switchover when it is over.
-const SWITCHOVER: Duration = Duration::from_secs(40);
+const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(40);
 /// Of an answer that is not a success, what is kept for the message.
-const BODY: usize = 200;
+const SHOWN_BODY_LENGTH: usize = 200;
 
 pub(super) struct Answer {
     pub host: String,
@@ -19,7 +19,7 @@ pub(super) struct Answer {
 }
 
 pub(super) async fn get(members: &[Patroni], path: &str, action: &'static str) -> Result<Answer, PostgresError> {
-    let client = client(ANSWER, action)?;
+    let client = client(ANSWER_TIMEOUT, action)?;
     if members.is_empty() {
         return Err(none(members, action, "there are no members".to_owned()));
     }
@@ -52,7 +52,7 @@ pub(super) async fn get(members: &[Patroni], path: &str, action: &'static str) -
 /// One after the other until a member takes it: a patch is the same whoever writes it.
 pub(super) async fn patch_config(members: &[Patroni], patch: &Value) -> Result<(), PostgresError> {
     let action = "changing the configuration";
-    let client = client(ANSWER, action)?;
+    let client = client(ANSWER_TIMEOUT, action)?;
     let mut last = String::from("there are no members");
     for member in members {
         match send(client.patch(url(member, "/config")).json(patch), member, action).await {
@@ -67,14 +67,14 @@ pub(super) async fn patch_config(members: &[Patroni], patch: &Value) -> Result<(
 /// Asked of this very member.
 pub(super) async fn post_reinitialize(member: &Patroni) -> Result<(), PostgresError> {
     let action = "cloning a standby again";
-    let request = client(ANSWER, action)?.post(url(member, "/reinitialize"));
+    let request = client(ANSWER_TIMEOUT, action)?.post(url(member, "/reinitialize"));
     send(request, member, action).await.map(drop)
 }
 
 /// Asked of the primary, or of the next that can be reached.
 pub(super) async fn post_switchover(members: &[Patroni], from: &str, to: &str) -> Result<(), PostgresError> {
     let action = "switching over";
-    let client = client(SWITCHOVER, action)?;
+    let client = client(SWITCHOVER_TIMEOUT, action)?;
     let (primary, others): (Vec<_>, Vec<_>) = members.iter().partition(|member| member.pod == from);
     let mut last = String::from("there are no members");
     for member in primary.into_iter().chain(others) {
@@ -101,7 +101,7 @@ async fn send(
             PostgresError::Deadline {
                 host: host.clone(),
                 action,
-                seconds: ANSWER.as_secs(),
+                seconds: ANSWER_TIMEOUT.as_secs(),
             }
         } else {
             PostgresError::Unreachable {
@@ -117,7 +117,7 @@ async fn send(
     if status.is_success() {
         return Ok(text);
     }
-    let body = text.trim().chars().take(BODY).collect();
+    let body = text.trim().chars().take(SHOWN_BODY_LENGTH).collect();
     Err(PostgresError::Patroni {
         host,
         action,
@@ -129,7 +129,7 @@ async fn send(
 fn client(answer: Duration, action: &'static str) -> Result<reqwest::Client, PostgresError> {
     reqwest::Client::builder()
         .no_proxy()
-        .connect_timeout(CONNECT)
+        .connect_timeout(CONNECT_TIMEOUT)
         .timeout(answer)
         .build()
         .map_err(|error| PostgresError::Unreachable {

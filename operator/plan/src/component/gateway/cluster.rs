@@ -9,7 +9,7 @@ use shop_contract::port::GATEWAY_ADMIN;
 
 /// Requests at once on one connection. Few, so that connections grow with the load: the Service's address spreads
 /// connections over the pods, not requests.
-const STREAMS: u32 = 16;
+const MAX_STREAMS: u32 = 16;
 
 /// Envoy's own admin interface.
 pub const ADMIN: &str = "admin";
@@ -69,7 +69,7 @@ pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
 fn protocol(service: &Service) -> Value {
     match service.built_in {
         Some(_) => json!({"http2_protocol_options": {
-            "max_concurrent_streams": STREAMS,
+            "max_concurrent_streams": MAX_STREAMS,
             // A pod that vanished without a word is noticed before the clients' patience ends.
             "connection_keepalive": {"interval": "5s", "timeout": "2s"},
         }}),

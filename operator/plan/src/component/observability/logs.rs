@@ -8,7 +8,7 @@ use shop_contract::port::VICTORIA_LOGS;
 /// It drops whole days, and never the last two.
 const KEPT_SECONDS: u64 = 2 * 86_400;
 /// Records as JSON, to what they take on its disk.
-const COMPRESSION: u64 = 10;
+const COMPRESSION_RATIO: u64 = 10;
 
 /// Bytes of its volume that it may fill.
 fn capacity(store: &Store) -> u64 {
@@ -17,7 +17,7 @@ fn capacity(store: &Store) -> u64 {
 
 /// At which it is full before it may drop anything.
 pub fn bytes_per_second(store: &Store) -> u64 {
-    capacity(store) / KEPT_SECONDS * COMPRESSION
+    capacity(store) / KEPT_SECONDS * COMPRESSION_RATIO
 }
 
 pub fn server(shop: &ValidatedShop, store: &Store) -> Server {

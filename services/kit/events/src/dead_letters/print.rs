@@ -4,7 +4,7 @@ use super::{DeadLetter, Output};
 use std::io::{Result, Write, stdout};
 
 /// Longest payload shown to people, in characters.
-const SHOWN: usize = 200;
+const SHOWN_LENGTH: usize = 200;
 
 pub(super) fn list(letters: &[DeadLetter], output: Output) -> Result<()> {
     let mut out = stdout().lock();
@@ -35,7 +35,7 @@ fn block(out: &mut impl Write, letter: &DeadLetter) -> Result<()> {
     } = letter;
     let id = id.map_or_else(|| "(no id)".to_owned(), |id| id.to_string());
     let when = died_at.as_deref().unwrap_or("at an unknown time");
-    let shown: String = payload.chars().take(SHOWN).collect();
+    let shown: String = payload.chars().take(SHOWN_LENGTH).collect();
     let with = match events {
         0 | 1 => String::new(),
         more => format!(" and {} more", more - 1),

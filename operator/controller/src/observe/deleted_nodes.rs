@@ -16,22 +16,22 @@ use std::time::{Duration, Instant};
 
 const INTERVAL: Duration = Duration::from_secs(20);
 /// A node that is only registered anew is back by then.
-const READINGS: u32 = 4;
+const MISSING_READINGS: u32 = 4;
 /// Where the scheduler had a claim's volume made.
 const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
 const HOSTNAME: &str = "kubernetes.io/hostname";
 
 #[derive(Debug, Default)]
-pub struct Orphans {
+pub struct DeletedNodes {
     read: Option<Instant>,
     /// Uid of a claim → its node, and how often in a row that was not there.
     missing: BTreeMap<String, (String, u32)>,
 }
 
-impl Orphans {
+impl DeletedNodes {
     /// Uid of a claim → its node.
     pub fn certain(&self) -> BTreeMap<String, String> {
-        let certain = self.missing.iter().filter(|(_, (_, times))| *times >= READINGS);
+        let certain = self.missing.iter().filter(|(_, (_, times))| *times >= MISSING_READINGS);
         certain.map(|(uid, (node, _))| (uid.clone(), node.clone())).collect()
     }
 
@@ -73,15 +73,15 @@ fn waiting(seen: &Observed) -> Vec<Waiting> {
 pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: &Observed) {
     let waiting = waiting(seen);
     {
-        let orphans = &mut memory.lock().orphans;
+        let deleted_nodes = &mut memory.lock().deleted_nodes;
         if waiting.is_empty() {
-            *orphans = Orphans::default();
+            *deleted_nodes = DeletedNodes::default();
             return;
         }
-        if let Some(wait) = orphans.read.and_then(|read| INTERVAL.checked_sub(read.elapsed())) {
+        if let Some(wait) = deleted_nodes.read.and_then(|read| INTERVAL.checked_sub(read.elapsed())) {
             return context.queue.wake_in(key.clone(), wait);
         }
-        orphans.read = Some(Instant::now());
+        deleted_nodes.read = Some(Instant::now());
     }
     let (context, key, memory) = (context.clone(), key.clone(), memory.clone());
     let tracker = context.tasks.clone();
@@ -93,7 +93,7 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
                 Err(error) => tracing::info!(shop = %key, pod = member.pod.name_any(), %error, "its node is unknown"),
             }
         }
-        memory.lock().orphans.note(missing);
+        memory.lock().deleted_nodes.note(missing);
         context.queue.wake_now(key);
     });
 }
@@ -166,12 +166,12 @@ mod tests {
 
     #[test]
     fn a_node_counts_as_deleted_when_it_was_missing_every_time() {
-        let (mut orphans, missing) = (Orphans::default(), vec![("uid".to_owned(), "node1".to_owned())]);
+        let (mut deleted_nodes, missing) = (DeletedNodes::default(), vec![("uid".to_owned(), "node1".to_owned())]);
         for is_missing in [true, true, true, false, true, true, true] {
-            orphans.note(if is_missing { missing.clone() } else { Vec::new() });
-            assert!(orphans.certain().is_empty());
+            deleted_nodes.note(if is_missing { missing.clone() } else { Vec::new() });
+            assert!(deleted_nodes.certain().is_empty());
         }
-        orphans.note(missing.clone());
-        assert_eq!(Vec::from_iter(orphans.certain()), missing);
+        deleted_nodes.note(missing.clone());
+        assert_eq!(Vec::from_iter(deleted_nodes.certain()), missing);
     }
 }

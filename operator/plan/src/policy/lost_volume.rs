@@ -31,7 +31,10 @@ fn next(stateful_set: &str, seen: &Observed) -> Option<Task> {
         let uid = Volume::of(seen, pod::name(pod))
             .filter(|volume| !volume.is_leaving)?
             .uid;
-        let node = seen.orphaned_claims.get(uid).filter(|_| pod::is_unschedulable(pod))?;
+        let node = seen
+            .claims_without_node
+            .get(uid)
+            .filter(|_| pod::is_unschedulable(pod))?;
         Some(Task::ReplaceVolume {
             stateful_set: stateful_set.into(),
             claim,
