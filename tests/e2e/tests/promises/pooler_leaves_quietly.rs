@@ -16,17 +16,19 @@ async fn a_pooler_that_stops_fails_no_request() {
         let shard = eventually(SOON, "it buys", || customer.buy()).await.shard;
         let poolers = &format!("app.kubernetes.io/name=orders-{shard}-pooler");
         let (done, pods): (_, Api<Pod>) = (AtomicBool::new(false), demo.cluster.api(demo.namespace()));
+        let both_without = async |gone: &str| {
+            let (ready, all) = (demo.ready_pods(poolers).await?.len(), demo.pod_names(poolers).await);
+            let is_settled = ready == 2 && all.len() == 2 && !all.iter().any(|name| name == gone);
+            anyhow::ensure!(is_settled, "{ready} of {all:?} are ready");
+            anyhow::Ok(all)
+        };
+        let names = eventually(TIMEOUT, "none is left of another promise", || both_without("")).await;
         let replace = async {
-            for name in demo.pod_names(poolers).await {
+            for name in names {
                 pods.delete(&name, &DeleteParams::default())
                     .await
                     .expect("it can be deleted");
-                eventually(TIMEOUT, "it has a successor and is gone", || async {
-                    let (ready, all) = (demo.ready_pods(poolers).await?.len(), demo.pod_names(poolers).await);
-                    anyhow::ensure!(ready == 2 && !all.contains(&name), "{ready} of {all:?} are ready");
-                    anyhow::Ok(())
-                })
-                .await;
+                eventually(TIMEOUT, "it has a successor and is gone", || both_without(&name)).await;
             }
             done.store(true, Ordering::Relaxed);
         };
