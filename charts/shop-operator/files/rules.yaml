@@ -19,10 +19,9 @@
 - apiGroups: [""]
   resources: [endpoints]
   verbs: [get, list, watch, create, update, patch, delete]
-# "delete": only of a member whose local volume went with its node, while the others have the data.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
-  verbs: [get, list, watch, patch, delete]
+  verbs: [get, list, watch, patch]
 - apiGroups: [apps]
   resources: [deployments, statefulsets]
   verbs: [get, list, watch, create, patch, delete]

@@ -20,7 +20,10 @@ metadata:
 rules:
   {{- .Files.Get "files/rules.yaml" | nindent 2 }}
   {{- if not $scoped }}
-  # To learn that the node of a local volume was deleted.
+  # To replace a local volume whose node was deleted.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [delete]
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get]

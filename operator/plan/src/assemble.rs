@@ -40,10 +40,12 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         let shop = if only_watches { &at_any_time } else { shop };
         let mut part = component.plan(shop, seen)?;
         part.objects.iter_mut().for_each(|object| add_metadata(object, shop));
+        let mut left_out = Vec::new();
         if let Some(health) = health.get_mut(&id) {
             volumes::plan(&id, &mut part, health, shop.suspend, seen);
-            part.tasks.extend(lost_volume::replace(&part.rollouts, health, seen));
-            former_pods::wait_for(&id, &mut part, health, seen);
+            part.tasks
+                .extend(lost_volume::replace(&id, &part.rollouts, health, seen));
+            left_out = former_pods::wait_for(&id, &mut part, health, seen);
         }
         autoscale::release_replicas(&mut part.objects);
         let mut goes_live = None;
@@ -58,7 +60,8 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         } else {
             goes_live = plan_rollout(&part, &id, &mut turns, shop, seen, &mut plan);
         }
-        let held = template::held(shop, &part.objects, seen, goes_live.as_deref());
+        let objects = Vec::from_iter(part.objects.iter().chain(&left_out));
+        let held = template::held(shop, &objects, seen, goes_live.as_deref());
         plan.held.extend(held);
         plan.objects.append(&mut part.objects);
         plan.tasks.append(&mut part.tasks);

@@ -50,6 +50,10 @@ pub trait Engine: Sync {
     }
     /// Whether existing data with this label `name` open only with the present value of a key.
     fn is_locked_by(&self, credential: &str, name: &str) -> bool;
+    /// Whether anything is lost with all its volumes.
+    fn keeps_data(&self) -> bool {
+        true
+    }
     /// Objects that all its components have in common; they belong to `owner`.
     fn shared_objects(&self, owner: &ComponentId, shop: &ValidatedShop, seen: &Observed) -> Vec<Object>;
     /// The name of the cluster for which a pod answers.

@@ -20,11 +20,21 @@ pub async fn apply(
     stays: Option<&str>,
 ) -> Result<Option<String>, ApplyError> {
     let as_it_was = as_before_deletion(applier, body, stays);
-    let body = as_it_was.as_ref().unwrap_or(body);
+    let (planned, body) = (body, as_it_was.as_ref().unwrap_or(body));
     let applied = try_to_apply(applier, component, body, stays).await;
     let is_refused = |error: &ApplyError| error.class == Class::Invalid && error.kind == "StatefulSet";
-    if as_it_was.is_some() && applied.as_ref().is_err_and(|error| error.class == Class::Invalid) {
-        // The cluster no longer takes it as it was. The next pass makes it as planned.
+    if as_it_was.is_some()
+        && let Err(
+            refusal @ ApplyError {
+                class: Class::Invalid, ..
+            },
+        ) = &applied
+        && let Some(kind) = index_of(&refusal.kind)
+        && replace::try_to_create(&api(applier, kind), &refusal.name, planned)
+            .await
+            .is_ok()
+    {
+        // The cluster takes it as planned, and no longer as it was. The next pass makes it so.
         as_before_deletion(applier, body, None);
     }
     if stays.is_none() && applied.as_ref().is_err_and(is_refused) {

@@ -46,7 +46,7 @@ pub async fn delete_if_claims_differ(api: &Api<DynamicObject>, live: &Value, wan
 }
 
 /// A dry run under a name that is free: a quota, a policy or a webhook may refuse what exists already.
-async fn try_to_create(api: &Api<DynamicObject>, name: &str, wanted: &Value) -> kube::Result<()> {
+pub async fn try_to_create(api: &Api<DynamicObject>, name: &str, wanted: &Value) -> kube::Result<()> {
     let mut trial = wanted.clone();
     trial["metadata"]["name"] = name.into();
     let params = PatchParams::apply(FIELD_MANAGER).dry_run();

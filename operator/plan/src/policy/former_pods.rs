@@ -9,12 +9,11 @@ use crate::observed::Observed;
 use crate::pod;
 use k8s_openapi::api::core::v1::Pod;
 
-/// Leaves out the StatefulSets that have to wait, and says so.
-pub fn wait_for(id: &ComponentId, part: &mut ComponentPlan, health: &mut Health, seen: &Observed) {
+/// Leaves out the StatefulSets that have to wait, and says so. Returns them.
+pub fn wait_for(id: &ComponentId, part: &mut ComponentPlan, health: &mut Health, seen: &Observed) -> Vec<Object> {
     let Some(reason) = part.objects.iter().find_map(|object| blocker(object, seen)) else {
-        return;
+        return Vec::new();
     };
-    part.objects.retain(|object| blocker(object, seen).is_none());
     part.rollouts.clear();
     part.incomplete = true;
     health.message.clone_from(&reason);
@@ -22,6 +21,9 @@ pub fn wait_for(id: &ComponentId, part: &mut ComponentPlan, health: &mut Health,
         component: id.clone(),
         reason,
     });
+    part.objects
+        .extract_if(.., |object| blocker(object, seen).is_some())
+        .collect()
 }
 
 fn blocker(object: &Object, seen: &Observed) -> Option<String> {

@@ -4,45 +4,46 @@
 //! The claim is only given up while the others serve and have the data. See docs/decisions/scheduling.md.
 
 use crate::component::workload_status::existing_replicas;
-use crate::component::{Volume, claim_of};
+use crate::component::{self, Volume};
 use crate::contract::Rollout;
 use crate::health::Health;
+use crate::object::ComponentId;
 use crate::observed::Observed;
 use crate::pod;
 use crate::task::Task;
 use k8s_openapi::api::core::v1::Pod;
 
-pub fn replace(rollouts: &[Rollout], health: &Health, seen: &Observed) -> Vec<Task> {
-    let sets = rollouts.iter().filter(|_| health.serves());
-    sets.filter_map(|rollout| next(&rollout.stateful_set, seen)).collect()
+pub fn replace(id: &ComponentId, rollouts: &[Rollout], health: &Health, seen: &Observed) -> Vec<Task> {
+    // A cache may need the lost members to serve again.
+    let is_cache = component::engine(&id.0).is_some_and(|engine| !engine.keeps_data());
+    let next = |rollout: &Rollout| {
+        let set = rollout.stateful_set.as_str();
+        seen.datastore(set, Some).known()?;
+        let pods = pod::of_stateful_set(seen, set);
+        let task = pods.iter().find_map(|pod| task(set, pod, seen))?;
+        (is_cache || (health.serves() && others_have_the_data(set, &pods, seen))).then_some(task)
+    };
+    rollouts.iter().filter_map(next).collect()
 }
 
-fn next(stateful_set: &str, seen: &Observed) -> Option<Task> {
-    seen.datastore(stateful_set, Some).known()?;
-    let pods = pod::of_stateful_set(seen, stateful_set).into_iter();
-    if u32::try_from(pods.len()).ok() != existing_replicas(seen, stateful_set) {
-        return None;
-    }
-    let has_data =
-        |pod: &&Pod| pod::is_ready(pod) && Volume::of(seen, pod::name(pod)).is_some_and(|volume| !volume.is_leaving);
-    let (well, away): (Vec<&Pod>, Vec<&Pod>) = pods.partition(has_data);
-    let task = |pod: &&Pod| {
-        let claim = claim_of(pod::name(pod));
-        let uid = Volume::of(seen, pod::name(pod))
-            .filter(|volume| !volume.is_leaving)?
-            .uid;
-        let node = seen
-            .claims_without_node
-            .get(uid)
-            .filter(|_| pod::is_unschedulable(pod))?;
-        Some(Task::ReplaceVolume {
-            stateful_set: stateful_set.into(),
-            claim,
-            uid: uid.into(),
-            node: node.clone(),
-        })
-    };
-    // One that is away for another reason may be the previous one, still being filled.
-    let tasks: Vec<Task> = away.iter().map(task).collect::<Option<_>>()?;
-    tasks.into_iter().next().filter(|_| away.len() <= well.len())
+fn task(stateful_set: &str, pod: &Pod, seen: &Observed) -> Option<Task> {
+    let Volume { claim, uid, .. } = lasting_volume(pod, seen).filter(|_| pod::is_unschedulable(pod))?;
+    Some(Task::ReplaceVolume {
+        stateful_set: stateful_set.into(),
+        claim: claim.into(),
+        uid: uid.into(),
+        node: seen.claims_without_node.get(uid)?.clone(),
+    })
+}
+
+/// A member that is away for another reason may be the one that was replaced before, and is still being filled.
+fn others_have_the_data(stateful_set: &str, pods: &[&Pod], seen: &Observed) -> bool {
+    let lost = pods.iter().filter_map(|pod| task(stateful_set, pod, seen)).count();
+    let ready = pods.iter().filter(|pod| pod::is_ready(pod));
+    let well = ready.filter_map(|pod| lasting_volume(pod, seen)).count();
+    lost <= well && u32::try_from(lost + well).ok() == existing_replicas(seen, stateful_set)
+}
+
+fn lasting_volume<'a>(pod: &Pod, seen: &'a Observed) -> Option<Volume<'a>> {
+    Volume::of(seen, pod::name(pod)).filter(|volume| !volume.is_leaving)
 }

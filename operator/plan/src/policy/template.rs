@@ -38,7 +38,7 @@ pub fn is_live(live: &PodTemplateSpec, digest: Option<&str>) -> bool {
 
 /// Of StatefulSets, and of Deployments only while an upgrade waits, unless it may bring the image that their pods lack.
 /// `goes_live`: the StatefulSet whose planned template takes effect with this plan.
-pub fn held(shop: &ValidatedShop, objects: &[Object], seen: &Observed, goes_live: Option<&str>) -> Vec<Held> {
+pub fn held(shop: &ValidatedShop, objects: &[&Object], seen: &Observed, goes_live: Option<&str>) -> Vec<Held> {
     let waits = shop.release.upgrade_blocker.is_some();
     let holds = |object: &&Object| match object.kind() {
         "StatefulSet" => true,
@@ -46,7 +46,7 @@ pub fn held(shop: &ValidatedShop, objects: &[Object], seen: &Observed, goes_live
         _ => false,
     };
     let mut held = Vec::new();
-    for workload in objects.iter().filter(holds) {
+    for workload in objects.iter().copied().filter(holds) {
         let Some(planned) = workload.applied().map(|body| &body["spec"]["template"]) else {
             continue;
         };
@@ -55,7 +55,7 @@ pub fn held(shop: &ValidatedShop, objects: &[Object], seen: &Observed, goes_live
         }
         held.push(field(workload, "/spec/template"));
         let read = |object: &&Object| object.kind() == "ConfigMap" && mounts(planned, object.name());
-        held.extend(objects.iter().filter(read).map(|files| field(files, "/data")));
+        held.extend(objects.iter().copied().filter(read).map(|files| field(files, "/data")));
     }
     held
 }

@@ -654,7 +654,7 @@ fn suspension_scales_to_zero_and_keeps_the_rest() {
 #[test]
 fn a_volume_that_went_with_its_node_is_replaced_while_the_others_have_the_data() {
     // Of each member: ready, off its node, off its node and running, starting, or ready with a deleted claim.
-    let replaced = |members: &str, state: State, change: fn(&mut Observed)| {
+    let replaced_in = |id: &str, members: &str, state: State, change: fn(&mut Observed)| {
         let replicas = u32::try_from(members.len()).expect("a few");
         let (mut world, mut claims) = (World::settled(replicas), Vec::new());
         for (ordinal, member) in members.chars().enumerate() {
@@ -677,9 +677,16 @@ fn a_volume_that_went_with_its_node_is_replaced_while_the_others_have_the_data()
         world.seen.claims = Seen::Known(serde_json::from_value(json!(claims)).expect("claims"));
         change(&mut world.seen);
         let rollouts = [rollout("demo-orders-0", replicas, true, &world.seen)];
-        let tasks = super::lost_volume::replace(&rollouts, &Health::new(state, "", 1, replicas), &world.seen);
+        let tasks =
+            super::lost_volume::replace(&id.into(), &rollouts, &Health::new(state, "", 1, replicas), &world.seen);
         Vec::from_iter(tasks.iter().map(Task::key))
     };
+    assert_eq!(
+        replaced_in("redis", "soo", State::Unavailable, |_| ()).len(),
+        1,
+        "it is a cache"
+    );
+    let replaced = |members, state, change| replaced_in("postgres/orders", members, state, change);
     for members in ["ro", "ror", "roorrr"] {
         let one = ["replace_volume data-demo-orders-0-1"];
         assert_eq!(replaced(members, State::Degraded, |_| ()), one, "{members}");
@@ -705,4 +712,13 @@ fn a_stateful_set_that_is_deleted_while_its_change_waits_does_not_get_it() {
     assert_eq!(world.plan().held, []);
     world.seen.held_before.insert("demo-orders-0".into());
     assert_eq!(world.plan().held[0].field, "/spec/template");
+    for pod in world.pods() {
+        pod.metadata.deletion_timestamp = Some(Time(fixtures::inputs().now));
+    }
+    let plan = world.plan();
+    assert!(plan.objects.is_empty(), "it waits for its former pods");
+    assert_eq!(
+        plan.held[0].field, "/spec/template",
+        "and with it the files that it reads"
+    );
 }

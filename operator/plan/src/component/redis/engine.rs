@@ -55,6 +55,10 @@ impl contract::Engine for Engine {
         false
     }
 
+    fn keeps_data(&self) -> bool {
+        false
+    }
+
     fn shared_objects(&self, _: &ComponentId, _: &ValidatedShop, _: &Observed) -> Vec<Object> {
         Vec::new()
     }
