@@ -63,14 +63,23 @@ pub fn stateful(selector: &BTreeMap<String, String>) -> PodSpec {
     }
 }
 
-/// The nodes on which a new volume of this member would tie it to one of those it is to be kept apart from.
+/// The nodes to which a new volume must not tie this member: those of members it is to be kept apart from, and those that
+/// have a third of all, which is as many as a drain may take away.
 pub fn taken_nodes(member: &Pod, seen: &Observed) -> Vec<String> {
-    let kept_apart = |pod| pod::ordinal(pod::name(pod)).filter(|(_, ordinal)| *ordinal < KEPT_APART);
-    let members = kept_apart(member)
-        .into_iter()
-        .flat_map(|(set, _)| pod::of_stateful_set(seen, set));
-    let members = members.filter(|pod| kept_apart(pod).is_some());
-    members.filter_map(pod::node).map(str::to_owned).collect()
+    let Some((stateful_set, _)) = pod::ordinal(pod::name(member)) else {
+        return Vec::new();
+    };
+    let members = pod::of_stateful_set(seen, stateful_set);
+    let is_kept_apart = |pod: &Pod| pod::ordinal(pod::name(pod)).is_some_and(|(_, ordinal)| ordinal < KEPT_APART);
+    let beside = |pod: &Pod| {
+        members
+            .iter()
+            .filter(|other| pod::node(other) == pod::node(pod))
+            .count()
+    };
+    let takes = |pod: &&Pod| (is_kept_apart(member) && is_kept_apart(pod)) || beside(pod) >= members.len().div_ceil(3);
+    let taking = members.iter().copied().filter(takes);
+    taking.filter_map(pod::node).map(str::to_owned).collect()
 }
 
 /// By its labels and taints, which also tell that it is cordoned or not ready. Whether it has room is not known.
@@ -194,7 +203,7 @@ mod tests {
     use serde_json::{Value, from_value, json};
 
     #[test]
-    fn the_first_three_members_take_a_node_each() {
+    fn the_first_three_members_take_a_node_each_and_no_node_takes_more_than_a_third() {
         let on_own_node = |ordinal: u32| {
             let mut pod = fixtures::pod("demo", "cache", "cache", &format!("demo-cache-{ordinal}"));
             pod.spec.get_or_insert_default().node_name = (ordinal != 1).then(|| format!("node{ordinal}"));
@@ -206,6 +215,17 @@ mod tests {
         };
         assert_eq!(taken_nodes(&on_own_node(1), &seen), ["node0", "node2"]);
         assert!(taken_nodes(&on_own_node(3), &seen).is_empty());
+        let mut pods = Vec::from_iter((0..6).map(on_own_node));
+        pods[5].spec.get_or_insert_default().node_name = Some("node2".into());
+        let seen = Observed {
+            pods: Seen::Known(pods),
+            ..seen
+        };
+        assert_eq!(
+            taken_nodes(&on_own_node(3), &seen),
+            ["node2", "node2"],
+            "it has a third"
+        );
     }
 
     #[test]
