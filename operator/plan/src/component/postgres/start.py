@@ -1,5 +1,6 @@
 """Puts a member of a Patroni cluster in order, then becomes Patroni (the arguments after the cluster's name). Runs
-once it holds the volume. Without those arguments it only records that this member has become the primary."""
+once it holds the volume. Without those arguments it only records that this member has become the primary, and
+with `--is-deleted` it only tells whether its pod is."""
 
 import json
 import os
@@ -207,6 +208,8 @@ def with_own_buffers(path):
     return OWN_FILE
 
 
+if sys.argv[1] == "--is-deleted":
+    sys.exit("deletionTimestamp" not in api("pods/" + os.environ["POD_NAME"])["metadata"])
 if not sys.argv[2:]:
     sys.exit(record_primary())
 forget_old_address()

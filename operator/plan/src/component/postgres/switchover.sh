@@ -80,9 +80,15 @@ case "$*" in
   leave)
     # The operator has one primary after the other hand over. Without it, this one does so in the end. Patroni knows 503:
     # somebody else leads. Without slots there is no standby to wait for.
-    while [ $SECONDS -lt 20 ]; do
+    # A node that shuts down deletes no pod, and may give it no more than 30 s.
+    limit=20 is_asked=''
+    while [ $SECONDS -lt $limit ]; do
       [ ! -e $DATA/standby.signal ] && [ "$(patroni 1 GET /leader)" != 503 ] || exit 0
       [ -n "$(ls -A $DATA/pg_replslot)" ] || break
+      if [ $SECONDS -ge 10 ] && [ -z "$is_asked" ]; then
+        is_asked=yes
+        ! timeout 8 python3 "${0%/*}/start.py" --is-deleted || limit=45
+      fi
       sleep 1
     done
     # Patroni refuses when nobody could take over.

@@ -62,12 +62,14 @@ class Member:
         self.port = self.server.server_port
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
-    def run(self, *arguments):
+    def run(self, *arguments, shortened=()):
         """What the poolers were told."""
         with open(SCRIPT) as file:
             script = file.read().replace("/data/", self.folder + "/data/").replace("sleep 4;", "")
         # However slow the machine is.
         script = script.replace("$SECONDS -ge 2", "$SECONDS -ge 60")
+        for long, short in shortened:
+            script = script.replace(long, short)
         port, path = str(self.port), self.folder + ":" + os.environ["PATH"]
         pooler = {"POOLERS": "poolers", "POOLER_PORT": "1", "POOLER_USER": "pooler", "POOLER_PASSWORD": "x"}
         pooler["POOLER_FILES"] = "/files"
@@ -96,6 +98,11 @@ class Switchover(unittest.TestCase):
         primary = Member([200, 503], ["postgres/pg_replslot/demo_orders_0_0"])
         primary.run("leave")
         self.assertEqual(primary.asked, ["/leader", "/leader"])
+
+    def test_it_waits_longer_when_its_pod_was_deleted(self):
+        primary = Member([200, 200, 200, 503], ["postgres/pg_replslot/demo_orders_0_0"])
+        primary.run("leave", shortened=[("-ge 10", "-ge 0"), ("limit=20", "limit=2")])
+        self.assertEqual(primary.asked, ["/leader"] * 4)
 
     def test_only_who_has_the_lock_holds_clients_back(self):
         self.assertEqual(Member([200]).run("hold"), each("PAUSE"))
