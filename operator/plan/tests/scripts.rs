@@ -21,5 +21,5 @@ fn only_a_partial_database_is_touched() {
 
 #[test]
 fn clients_wait_for_the_next_primary() {
-    passes("switchover_test.py", 6);
+    passes("switchover_test.py", 7);
 }

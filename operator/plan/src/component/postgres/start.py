@@ -208,7 +208,7 @@ def with_own_buffers(path):
     return OWN_FILE
 
 
-if sys.argv[1] == "--is-deleted":
+if sys.argv[1:] == ["--is-deleted"]:
     sys.exit("deletionTimestamp" not in api("pods/" + os.environ["POD_NAME"])["metadata"])
 if not sys.argv[2:]:
     sys.exit(record_primary())
