@@ -36,12 +36,7 @@ pub enum Task {
         to: String,
     },
     /// Delete the claim of a local volume whose node was deleted, so that its member starts with an empty one elsewhere.
-    ReplaceVolume {
-        stateful_set: String,
-        claim: String,
-        uid: String,
-        node: String,
-    },
+    ReplaceVolume { claim: String, uid: String, node: String },
     /// A synthetic customer in each shard of `orders` places an order through the gateway.
     PlaceSyntheticOrder {
         gateway: String,
@@ -99,14 +94,9 @@ impl Task {
                 ..Summary::new("restart_pod", &format!("{pod} {uid}"))
             },
             Task::GrowVolume { claim, .. } => Summary::new("grow_volume", claim),
-            Task::ReplaceVolume {
-                stateful_set,
-                claim,
-                node,
-                ..
-            } => Summary {
+            Task::ReplaceVolume { claim, node, .. } => Summary {
                 disruption: Some(Disruption {
-                    datastore: Some(stateful_set.clone()),
+                    datastore: None,
                     description: format!("replacing volume {claim}: its node {node} was deleted"),
                 }),
                 ..Summary::new("replace_volume", claim)

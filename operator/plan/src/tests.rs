@@ -519,3 +519,12 @@ fn a_shop_made_again_waits_for_the_pods_of_the_deleted_one() {
     let left_on_purpose = (0..2).map(|ordinal| former(ordinal, None)).collect();
     assert!(has(&plan_with(left_on_purpose), "demo-orders-0"));
 }
+
+#[test]
+fn no_volume_goes_with_its_stateful_set() {
+    let plan = everything(&shop());
+    for set in plan.objects.iter().filter(|object| object.kind() == "StatefulSet") {
+        let policy = &set.applied().expect("a whole object")["spec"]["persistentVolumeClaimRetentionPolicy"];
+        assert_eq!(policy["whenDeleted"], "Retain", "{}", set.name());
+    }
+}

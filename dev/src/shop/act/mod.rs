@@ -61,7 +61,10 @@ pub const ALL: &[Act] = &[
     planned("volume-size", edit::grow_volumes),
     planned("scale-service", edit::scale_service),
     planned("scale-database", edit::scale_database),
-    planned("switchover", object::delete_primary),
+    Act {
+        longest_pause: Duration::from_secs(1),
+        ..planned("switchover", object::delete_primary)
+    },
     planned("restart-datastore", |admin| object::restart_any(admin, "statefulset")),
     planned("restart-deployment", |admin| object::restart_any(admin, "deployment")),
     loss("standby-volume", |admin| object::lose_volume(admin, STANDBYS)),

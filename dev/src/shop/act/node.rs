@@ -24,8 +24,6 @@ fn empty(admin: &Admin<'_>, node: &str) -> Result<String> {
 /// the next node, which here is the same again.
 pub fn replace(admin: &mut Admin<'_>) -> Result<String> {
     admin.wait_until_settled()?;
-    let node = any(admin, 1)?;
-    let (name, cluster) = (node.name(), Cluster::new(admin.place, admin.nodes)?);
     let engines = if admin.nodes > 3 {
         "postgres,redis,rabbitmq"
     } else {
@@ -33,7 +31,16 @@ pub fn replace(admin: &mut Admin<'_>) -> Result<String> {
     };
     let members = format!("app.kubernetes.io/component in ({engines}),statefulset.kubernetes.io/pod-name");
     let before = admin.pods(&members)?;
-    let moving = before.iter().filter(|pod| pod["spec"]["nodeName"] == name).count();
+    let members_on = |node: Node| {
+        before
+            .iter()
+            .filter(|pod| pod["spec"]["nodeName"] == node.name())
+            .count()
+    };
+    // Customers come in by the first one.
+    let used = Vec::from_iter(Node::all(admin.nodes).skip(1).filter(|node| members_on(*node) > 0));
+    let node = *admin.random.choose(&used).context("no other node has a volume")?;
+    let (name, moving, cluster) = (node.name(), members_on(node), Cluster::new(admin.place, admin.nodes)?);
     empty(admin, &name)?;
     kill(admin.place, &cluster, node)?;
     let replaced = admin.kube.run(&["delete", "node", &name]).and_then(|_| {

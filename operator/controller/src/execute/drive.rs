@@ -9,8 +9,8 @@ use crate::events::{self, EventText};
 use crate::memory::Shared;
 use crate::observe::{deleted_nodes, secrets};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
-use kube::Api;
 use kube::api::{DeleteParams, Patch, PatchParams, Preconditions};
+use kube::{Api, Client};
 use serde_json::json;
 use shop_contract::shard_map::ShardMap;
 use shop_plan::task::{SecretRef, Task};
@@ -32,7 +32,11 @@ pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task,
         }
         Task::RestartPod { pod, uid, reason } => restart(context, key, pod, uid, reason).await,
         Task::GrowVolume { claim, from, to, .. } => grow(context, key, claim, from, to).await,
-        Task::ReplaceVolume { claim, uid, node, .. } => replace(context, key, claim, uid, node).await,
+        Task::ReplaceVolume { claim, uid, node } => {
+            let outcome = replace(context, key, claim, uid, node).await?;
+            memory.lock().deleted_nodes.replaced(claim);
+            Ok(outcome)
+        }
         Task::PlaceSyntheticOrder {
             gateway,
             synthetic_key,
@@ -72,13 +76,8 @@ async fn grow(context: &Context, key: &ShopKey, claim: &str, from: &str, to: &st
 
 /// Its StatefulSet makes another.
 async fn replace(context: &Context, key: &ShopKey, claim: &str, uid: &str, node: &str) -> Outcome {
-    let api: Api<PersistentVolumeClaim> = Api::namespaced(context.client.clone(), &key.namespace);
-    let is_back = deleted_nodes::node_exists(&context.client, node).await;
-    if is_back.map_err(|error| error.to_string())? {
-        return Ok("its node is back".into());
-    }
-    if !was_there(api.delete(claim, &only(uid)).await)? {
-        return Ok("already gone".into());
+    if !delete_claim(&context.client, &key.namespace, claim, uid, node).await? {
+        return Ok("its node is back, or it is gone already".into());
     }
     let note = format!("volume {claim} went with node {node}; its member gets a new one and the data of the others");
     tracing::warn!(shop = %key, claim, node, "volume is replaced");
@@ -92,6 +91,13 @@ async fn replace(context: &Context, key: &ShopKey, claim: &str, uid: &str, node:
         events::publish(context, &shop, text).await;
     }
     Ok(note)
+}
+
+/// Unless its node has come back since it was last missed; whether it was deleted.
+async fn delete_claim(client: &Client, namespace: &str, claim: &str, uid: &str, node: &str) -> Result<bool, String> {
+    let api: Api<PersistentVolumeClaim> = Api::namespaced(client.clone(), namespace);
+    let is_back = deleted_nodes::node_exists(client, node).await;
+    Ok(!is_back.map_err(|error| error.to_string())? && was_there(api.delete(claim, &only(uid)).await)?)
 }
 
 async fn restart(context: &Context, key: &ShopKey, pod: &str, uid: &str, reason: &str) -> Outcome {
@@ -116,5 +122,40 @@ fn was_there<T>(deleted: kube::Result<T>) -> Result<bool, String> {
         Ok(_) => Ok(true),
         Err(kube::Error::Api(status)) if status.is_not_found() || status.is_conflict() => Ok(false),
         Err(error) => Err(error.to_string()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use axum::http::StatusCode;
+    use axum::routing::{delete, get};
+    use axum::{Json, Router};
+    use serde_json::Value;
+    use std::sync::mpsc;
+
+    /// The uids that were to be deleted, when the list of nodes is answered so.
+    async fn deleted(status: StatusCode, nodes: Value) -> Vec<Value> {
+        let (asked, uids) = mpsc::channel();
+        let list = async move || (status, Json(json!({"metadata": {}, "items": nodes})));
+        let remove = async move |Json(options): Json<Value>| {
+            asked
+                .send(options["preconditions"]["uid"].clone())
+                .expect("the test waits");
+            Json(json!({"metadata": {}}))
+        };
+        let server = Router::new()
+            .route("/api/v1/nodes", get(list))
+            .route("/api/v1/namespaces/shop/persistentvolumeclaims/data", delete(remove));
+        let _ = delete_claim(&Client::new(server, "shop"), "shop", "data", "its-uid", "node2").await;
+        uids.try_iter().collect()
+    }
+
+    #[tokio::test]
+    async fn a_claim_stays_unless_its_node_is_still_missing() {
+        assert_eq!(deleted(StatusCode::OK, json!([])).await, ["its-uid"]);
+        let back = json!([{"metadata": {"name": "node2"}}]);
+        assert!(deleted(StatusCode::OK, back).await.is_empty());
+        assert!(deleted(StatusCode::FORBIDDEN, json!([])).await.is_empty());
     }
 }

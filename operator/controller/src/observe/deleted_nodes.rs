@@ -24,24 +24,36 @@ const HOSTNAME: &str = "kubernetes.io/hostname";
 #[derive(Debug, Default)]
 pub struct DeletedNodes {
     read: Option<Instant>,
-    /// Uid of a claim → its node, and how often in a row that was not there.
-    missing: BTreeMap<String, (String, u32)>,
+    /// How often in a row a node was not there.
+    missing: BTreeMap<Missing, u32>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Missing {
+    claim: String,
+    uid: String,
+    node: String,
 }
 
 impl DeletedNodes {
     /// Uid of a claim → its node.
     pub fn certain(&self) -> BTreeMap<String, String> {
-        let certain = self.missing.iter().filter(|(_, (_, times))| *times >= MISSING_READINGS);
-        certain.map(|(uid, (node, _))| (uid.clone(), node.clone())).collect()
+        let certain = self.missing.iter().filter(|(_, times)| **times >= MISSING_READINGS);
+        certain.map(|(one, _)| (one.uid.clone(), one.node.clone())).collect()
     }
 
-    fn note(&mut self, missing: Vec<(String, String)>) {
-        let before = |uid: &String| self.missing.get(uid).map_or(0, |(_, times)| *times);
-        let counted = missing.into_iter().map(|(uid, node)| {
-            let times = before(&uid) + 1;
-            (uid, (node, times))
-        });
-        self.missing = counted.collect();
+    /// Its member takes a node that the others of its StatefulSet have counted on as well: they are read anew.
+    pub fn replaced(&mut self, claim: &str) {
+        let set = |claim: &str| pod::ordinal(claim).map(|(set, _)| set.to_owned());
+        self.missing.retain(|other, _| set(&other.claim) != set(claim));
+    }
+
+    fn note(&mut self, missing: Vec<Missing>) {
+        let counted = |one: Missing| {
+            let times = self.missing.get(&one).map_or(1, |before| before + 1);
+            (one, times)
+        };
+        self.missing = missing.into_iter().map(counted).collect();
     }
 }
 
@@ -88,8 +100,17 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
     tracker.spawn(async move {
         let mut missing = Vec::new();
         for member in &waiting {
+            let claim = member.claim.name_any();
             match missing_node(&context.client, member).await {
-                Ok(node) => missing.extend(member.claim.uid().zip(node)),
+                Ok(node) => {
+                    missing.extend(
+                        member
+                            .claim
+                            .uid()
+                            .zip(node)
+                            .map(|(uid, node)| Missing { claim, uid, node }),
+                    )
+                }
                 Err(error) => tracing::info!(shop = %key, pod = member.pod.name_any(), %error, "its node is unknown"),
             }
         }
@@ -164,14 +185,32 @@ mod tests {
         assert!(!is_local(&[]));
     }
 
+    fn missing(claim: &str) -> Missing {
+        Missing {
+            claim: claim.into(),
+            uid: claim.into(),
+            node: "node1".into(),
+        }
+    }
+
     #[test]
     fn a_node_counts_as_deleted_when_it_was_missing_every_time() {
-        let (mut deleted_nodes, missing) = (DeletedNodes::default(), vec![("uid".to_owned(), "node1".to_owned())]);
+        let mut deleted_nodes = DeletedNodes::default();
         for is_missing in [true, true, true, false, true, true, true] {
-            deleted_nodes.note(if is_missing { missing.clone() } else { Vec::new() });
+            deleted_nodes.note(Vec::from_iter(is_missing.then(|| missing("data-x-0"))));
             assert!(deleted_nodes.certain().is_empty());
         }
-        deleted_nodes.note(missing.clone());
-        assert_eq!(Vec::from_iter(deleted_nodes.certain()), missing);
+        deleted_nodes.note(vec![missing("data-x-0")]);
+        assert_eq!(deleted_nodes.certain()["data-x-0"], "node1");
+    }
+
+    #[test]
+    fn two_members_do_not_count_on_one_free_node() {
+        let mut deleted_nodes = DeletedNodes::default();
+        for _ in 0..MISSING_READINGS {
+            deleted_nodes.note(["data-x-0", "data-x-1", "data-y-0"].map(missing).into());
+        }
+        deleted_nodes.replaced("data-x-0");
+        assert_eq!(Vec::from_iter(deleted_nodes.certain().keys()), ["data-y-0"]);
     }
 }

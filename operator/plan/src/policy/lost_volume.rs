@@ -18,18 +18,17 @@ pub fn replace(id: &ComponentId, rollouts: &[Rollout], health: &Health, seen: &O
     let is_cache = component::engine(&id.0).is_some_and(|engine| !engine.keeps_data());
     let next = |rollout: &Rollout| {
         let set = rollout.stateful_set.as_str();
-        seen.datastore(set, Some).known()?;
         let pods = pod::of_stateful_set(seen, set);
-        let task = pods.iter().find_map(|pod| task(set, pod, seen))?;
-        (is_cache || (health.serves() && others_have_the_data(set, &pods, seen))).then_some(task)
+        let task = pods.iter().find_map(|pod| task(pod, seen))?;
+        let serves = health.serves() && seen.datastore(set, Some).known().is_some();
+        (is_cache || (serves && others_have_the_data(set, &pods, seen))).then_some(task)
     };
     rollouts.iter().filter_map(next).collect()
 }
 
-fn task(stateful_set: &str, pod: &Pod, seen: &Observed) -> Option<Task> {
+fn task(pod: &Pod, seen: &Observed) -> Option<Task> {
     let Volume { claim, uid, .. } = lasting_volume(pod, seen).filter(|_| pod::is_unschedulable(pod))?;
     Some(Task::ReplaceVolume {
-        stateful_set: stateful_set.into(),
         claim: claim.into(),
         uid: uid.into(),
         node: seen.claims_without_node.get(uid)?.clone(),
@@ -38,7 +37,7 @@ fn task(stateful_set: &str, pod: &Pod, seen: &Observed) -> Option<Task> {
 
 /// A member that is away for another reason may be the one that was replaced before, and is still being filled.
 fn others_have_the_data(stateful_set: &str, pods: &[&Pod], seen: &Observed) -> bool {
-    let lost = pods.iter().filter_map(|pod| task(stateful_set, pod, seen)).count();
+    let lost = pods.iter().filter_map(|pod| task(pod, seen)).count();
     let ready = pods.iter().filter(|pod| pod::is_ready(pod));
     let well = ready.filter_map(|pod| lasting_volume(pod, seen)).count();
     lost <= well && u32::try_from(lost + well).ok() == existing_replicas(seen, stateful_set)

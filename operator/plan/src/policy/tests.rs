@@ -576,6 +576,34 @@ fn a_pod_that_pauses_is_restarted_only_if_no_other_is_away() {
 }
 
 #[test]
+fn a_primary_that_pauses_is_not_restarted_while_others_serve() {
+    let mut world = World::settled(3);
+    world.want("new");
+    while world.image("demo-orders-0") == "old" {
+        world.step();
+    }
+    world.pause("demo-orders-0-0");
+    let view = postgres::View::healthy("demo-orders-0", 3, 0);
+    datastores(&mut world.seen).insert("demo-orders-0".into(), Seen::Known(View::Postgres(view)));
+    assert_eq!(world.plan().tasks, []);
+}
+
+#[test]
+fn an_image_that_one_node_cannot_pull_is_not_rolled_out() {
+    let mut world = World::settled(2);
+    for ordinal in 0..2 {
+        let pod = world.pod(&names::pod("demo-orders-0", ordinal));
+        pod.spec.get_or_insert_default().node_name = Some(format!("node{ordinal}"));
+    }
+    world.want("new");
+    world.step();
+    let test = world.pods().last_mut().expect("a preflight");
+    *test = without_image(test.clone());
+    world.run();
+    assert_eq!((world.image("demo-orders-0"), world.log.len()), ("old", 1));
+}
+
+#[test]
 fn nothing_is_restarted_while_something_is_unknown() {
     let mut world = World::settled(3);
     world.want("new");
@@ -589,6 +617,14 @@ fn nothing_is_restarted_while_something_is_unknown() {
     view.members[1].role = "replica".into();
     datastores(&mut world.seen).insert("demo-orders-0".into(), Seen::Known(View::Postgres(view)));
     assert!(world.plan().waiting[0].reason.contains("no synchronous standby"));
+    let mut view = postgres::View::healthy("demo-orders-0", 3, 0);
+    view.members[2].state = "running".into();
+    datastores(&mut world.seen).insert("demo-orders-0".into(), Seen::Known(View::Postgres(view)));
+    assert!(
+        world.plan().waiting[0]
+            .reason
+            .contains("2 of 3 instances run or stream")
+    );
     world.look();
     world.seen.pods = Seen::Unknown("the watch broke".into());
     assert!(world.plan().tasks.is_empty());
@@ -681,11 +717,10 @@ fn a_volume_that_went_with_its_node_is_replaced_while_the_others_have_the_data()
             super::lost_volume::replace(&id.into(), &rollouts, &Health::new(state, "", 1, replicas), &world.seen);
         Vec::from_iter(tasks.iter().map(Task::key))
     };
-    assert_eq!(
-        replaced_in("redis", "soo", State::Unavailable, |_| ()).len(),
-        1,
-        "it is a cache"
-    );
+    for members in ["soo", "o"] {
+        let replaced = replaced_in("redis", members, State::Unavailable, |seen| datastores(seen).clear());
+        assert_eq!(replaced.len(), 1, "it is a cache");
+    }
     let replaced = |members, state, change| replaced_in("postgres/orders", members, state, change);
     for members in ["ro", "ror", "roorrr"] {
         let one = ["replace_volume data-demo-orders-0-1"];

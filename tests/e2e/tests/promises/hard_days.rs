@@ -1,11 +1,12 @@
 //! What a database meets once in a long while: a stale volume that is attached first, the loss of all volumes, a quota that
-//! has no room for a change, a volume that is full.
+//! has no room for a change, a volume that is full, a StatefulSet that is deleted in the middle of a change.
 
 use anyhow::{Context, Result, ensure};
+use k8s_openapi::api::admissionregistration::v1::{ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding};
 use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::{LimitRange, Node, Pod, ResourceQuota};
+use k8s_openapi::api::core::v1::{LimitRange, Namespace, Node, Pod, ResourceQuota};
 use kube::ResourceExt;
-use kube::api::{Api, PostParams};
+use kube::api::{Api, DeleteParams, Patch, PatchParams, PostParams};
 use serde_json::json;
 use shop_api::condition::{DEGRADED, READY, REDUNDANT, STALLED};
 use shop_e2e::fixture::{alone, with_tiny_shop};
@@ -13,8 +14,10 @@ use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, fault, pod, postgres, 
 use std::time::Duration;
 
 const ORDERS: &str = "app.kubernetes.io/component=postgres,app.kubernetes.io/name=orders-0";
+const SET: &str = "tiny-orders-0";
 const FIRST: &str = "tiny-orders-0-0";
 const SECOND: &str = "tiny-orders-0-1";
+const NOWHERE: &str = "registry.invalid/nobody/nothing:1";
 
 /// The primary no longer has the WAL that a member needs which left before.
 const DROP_WAL: &str = r#"export PGPASSWORD=$PATRONI_SUPERUSER_PASSWORD
@@ -97,7 +100,7 @@ async fn comes_back_without_a_standby(shop: &Shop, customer: &Customer) {
     shop.delete().await.expect("it is not protected");
     let sets: Api<StatefulSet> = shop.cluster.api(shop.namespace());
     eventually(SOON, "nothing makes its pods again", || async {
-        ensure!(sets.get_opt("tiny-orders-0").await?.is_none(), "the StatefulSet exists");
+        ensure!(sets.get_opt(SET).await?.is_none(), "the StatefulSet exists");
         anyhow::Ok(())
     })
     .await;
@@ -186,6 +189,84 @@ async fn the_only_instance_survives_a_tight_quota_and_a_full_volume() {
         shop.edit(json!({"postgres": {"orders": {"storage": {"size": "2Gi"}}}}))
             .await;
         shop.settles().await;
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn a_deleted_stateful_set_comes_back_as_it_was_unless_that_is_refused() {
+    with_tiny_shop("deleted-set", json!({"services": null}), |shop| async move {
+        shop.comes_up().await;
+        let before = only_pod(&shop).await.expect("orders runs");
+        shop.edit(json!({"postgres": {"image": NOWHERE}})).await;
+        shop.until_condition(STALLED, "True", &[NOWHERE]).await;
+        assert_ne!(image_after_deletion(&shop).await, NOWHERE);
+        admit_only(&shop, NOWHERE).await;
+        assert_eq!(image_after_deletion(&shop).await, NOWHERE);
+        throughout(Duration::from_secs(20), "its pod runs on", || async {
+            ensure!(only_pod(&shop).await?.uid() == before.uid(), "it was given up");
+            anyhow::Ok(())
+        })
+        .await;
+    })
+    .await;
+}
+
+/// That of the StatefulSet which takes the place of a deleted one.
+async fn image_after_deletion(shop: &Shop) -> String {
+    let sets: Api<StatefulSet> = shop.cluster.api(shop.namespace());
+    let before = sets.get(SET).await.expect("it exists").uid();
+    sets.delete(SET, &DeleteParams::orphan()).await.expect("it is deleted");
+    eventually(SOON, "the StatefulSet is there again", || async {
+        let set = sets.get(SET).await?;
+        ensure!(set.uid() != before, "it is still the old one");
+        let pod = set.spec.and_then(|spec| spec.template.spec).context("it has no pod")?;
+        pod.containers[0].image.clone().context("it has no image")
+    })
+    .await
+}
+
+/// For new StatefulSets of the shop's namespace, as long as that exists.
+async fn admit_only(shop: &Shop, image: &str) {
+    let (name, client) = (shop.namespace(), &shop.cluster.client);
+    let namespaces: Api<Namespace> = Api::all(client.clone());
+    let uid = namespaces.get(name).await.expect("it exists").uid();
+    let object = |kind: &str, spec| {
+        let owner = json!({"apiVersion": "v1", "kind": "Namespace", "name": name, "uid": uid});
+        let metadata = json!({"ownerReferences": [owner]});
+        Patch::Apply(
+            json!({"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": metadata, "spec": spec}),
+        )
+    };
+    let rule =
+        json!({"apiGroups": ["apps"], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["statefulsets"]});
+    let here = json!({"matchLabels": {"kubernetes.io/metadata.name": name}});
+    let policy = json!({
+        "matchConstraints": {"namespaceSelector": here, "resourceRules": [rule]},
+        "validations": [{"expression": format!("object.spec.template.spec.containers[0].image == '{image}'")}],
+    });
+    let (as_test, policy) = (
+        PatchParams::apply("promise"),
+        object("ValidatingAdmissionPolicy", policy),
+    );
+    let policies: Api<ValidatingAdmissionPolicy> = Api::all(client.clone());
+    policies.patch(name, &as_test, &policy).await.expect("it is created");
+    let binding = json!({"policyName": name, "validationActions": ["Deny"]});
+    let binding = object("ValidatingAdmissionPolicyBinding", binding);
+    let bindings: Api<ValidatingAdmissionPolicyBinding> = Api::all(client.clone());
+    bindings.patch(name, &as_test, &binding).await.expect("it is created");
+    let sets: Api<StatefulSet> = shop.cluster.api(name);
+    eventually(SOON, "the policy is in force", || async {
+        let mut trial = sets.get(SET).await?;
+        trial.metadata = serde_json::from_value(json!({"name": "trial"}))?;
+        let dry_run = PostParams {
+            dry_run: true,
+            ..PostParams::default()
+        };
+        let refusal = sets.create(&dry_run, &trial).await.err().context("it is admitted")?;
+        ensure!(refusal.to_string().contains("ValidatingAdmissionPolicy"), "{refusal}");
+        anyhow::Ok(())
     })
     .await;
 }

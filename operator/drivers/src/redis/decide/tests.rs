@@ -108,6 +108,9 @@ fn a_new_cluster_is_formed_only_when_all_answer() {
 #[test]
 fn nothing_is_forgotten_or_given_out_while_somebody_is_silent() {
     for silent in 0..6 {
+        let mut seen = healthy();
+        silence(&mut seen, silent);
+        assert_eq!(decide(&seen, SHAPE, true).steps, [], "silent {silent}");
         for gone in (0..6).filter(|gone| *gone != silent) {
             let mut seen = healthy();
             for answer in &mut seen {

@@ -1,6 +1,6 @@
 """Puts a member of a Patroni cluster in order, then becomes Patroni (the arguments after the cluster's name). Runs
 once it holds the volume. Without those arguments it only records that this member has become the primary, and
-with `--is-deleted` it only tells whether its pod is."""
+with `--grace-period` it only prints that of its deleted pod."""
 
 import json
 import os
@@ -141,6 +141,12 @@ def record_primary():
     api("endpoints/" + name, record) or api("endpoints", record, "POST") or api("endpoints/" + name, record)
 
 
+def grace_period():
+    """Seconds; None unless this pod was deleted, as it is not when its node shuts down."""
+    pod = api("pods/" + os.environ["POD_NAME"])
+    return pod["metadata"].get("deletionGracePeriodSeconds") if pod else 0
+
+
 def way_out(names, files):
     """Ends up in the shop's condition."""
     them, me, record = " and ".join(names), os.environ["PATRONI_NAME"], sys.argv[1] + "-sync"
@@ -208,24 +214,29 @@ def with_own_buffers(path):
     return OWN_FILE
 
 
-if sys.argv[1:] == ["--is-deleted"]:
-    sys.exit("deletionTimestamp" not in api("pods/" + os.environ["POD_NAME"])["metadata"])
-if not sys.argv[2:]:
-    sys.exit(record_primary())
-forget_old_address()
-began, waited = time.monotonic(), 0
-try:
+def wait_for_its_turn():
+    began, waited = time.monotonic(), 0
     while True:
         config, files = api(f"endpoints/{sys.argv[1]}-config"), entries()
         others = newest_elsewhere(config, files)
         if others and (waited >= OTHERS or others == [os.environ["PATRONI_NAME"]]):
             sys.exit(way_out(others, files))
         if not others and in_order(config, waited):
-            break
+            return
         if not waited:
             print("waiting for the member that has the database or creates it", flush=True)
         time.sleep(1)
         waited = time.monotonic() - began
+
+
+if sys.argv[1:] == ["--grace-period"]:
+    seconds = grace_period()
+    sys.exit(1 if seconds is None else print(seconds))
+if not sys.argv[2:]:
+    sys.exit(record_primary())
+forget_old_address()
+try:
+    wait_for_its_turn()
 except OSError as error:
     sys.exit(f"the database is left as it is: {error}")
 os.execv(sys.argv[2], [sys.argv[2], with_own_buffers(sys.argv[3])])

@@ -1,5 +1,6 @@
 """What `start.py` makes of a volume and of what Patroni says of the cluster. `cargo test` runs it."""
 
+import json
 import os
 import sys
 import tempfile
@@ -120,6 +121,19 @@ class Start(unittest.TestCase):
             self.assertFalse(forgets(address, f'{{"api_url": "http://{own}:8008/patroni"}}'))
             self.assertTrue(forgets(address, f'{{"api_url": "http://{other}:8008/patroni"}}'))
 
+    def test_only_a_deleted_pod_has_a_grace_period(self):
+        script, os.environ["POD_NAME"] = Volume({}).script("x-0"), "x-0"
+        for pod, seconds in ({"metadata": {}}, None), ({"metadata": {"deletionGracePeriodSeconds": 9}}, 9), (None, 0):
+            script["api"] = {"pods/x-0": pod}.__getitem__
+            self.assertEqual(script["grace_period"](), seconds, pod)
+
+    def test_an_old_pod_keeps_the_buffers_that_fit_its_memory(self):
+        volume, newer = Volume({}), {"postgresql": {"parameters": {"shared_buffers": "8GB"}}}
+        script, os.environ["SHARED_BUFFERS"] = volume.script("x-0"), "128MB"
+        script["OWN_FILE"] = volume.folder + "/own.yml"
+        with open(script["with_own_buffers"](volume.write("patroni.yml", json.dumps(newer)))) as file:
+            self.assertEqual(json.load(file)["postgresql"]["parameters"], {"shared_buffers": "128MB"})
+
     def test_an_empty_volume_is_marked(self):
         for identity in (None, "", "7"):
             volume = Volume({})
@@ -143,6 +157,15 @@ class Start(unittest.TestCase):
             for identity in (None, "", "7", "8"):
                 for pod in ("x-0", "x-1"):
                     self.stays(files | MARK, identity, pod=pod)
+
+    def test_the_database_of_the_cluster_stays_however_young_it_is(self):
+        self.stays(database(control()) | MARK, "7")
+
+    def test_patroni_does_not_start_while_another_member_has_newer_data(self):
+        script = Volume(database(STANDBY)).script("x-0")
+        script["api"], script["OTHERS"] = lambda path: {"metadata": {"annotations": {"leader": "x-1"}}}, 0.5
+        with self.assertRaisesRegex(SystemExit, "the newest data are in x-1"):
+            script["wait_for_its_turn"]()
 
     def test_a_partial_database_is_put_aside_until_the_cluster_has_a_whole_one(self):
         for told in (None, "", control()):

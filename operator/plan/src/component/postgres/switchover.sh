@@ -87,7 +87,7 @@ case "$*" in
       [ -n "$(ls -A $DATA/pg_replslot)" ] || break
       if [ $SECONDS -ge 10 ] && [ -z "$is_asked" ]; then
         is_asked=yes
-        ! timeout 8 python3 "${0%/*}/start.py" --is-deleted || limit=45
+        ! grace=$(timeout 8 python3 "${0%/*}/start.py" --grace-period) || limit=$((grace < 60 ? grace - 15 : 45))
       fi
       sleep 1
     done

@@ -99,10 +99,12 @@ class Switchover(unittest.TestCase):
         primary.run("leave")
         self.assertEqual(primary.asked, ["/leader", "/leader"])
 
-    def test_it_waits_longer_when_its_pod_was_deleted(self):
-        primary = Member([200, 200, 200, 503], ["postgres/pg_replslot/demo_orders_0_0"])
-        primary.run("leave", shortened=[("-ge 10", "-ge 0"), ("limit=20", "limit=2")])
-        self.assertEqual(primary.asked, ["/leader"] * 4)
+    def test_it_waits_longer_if_its_pod_was_deleted_and_has_the_time(self):
+        for grace_period, hands_over in ("echo 60", False), ("echo 15", True), ("false", True):
+            primary = Member([200, 200, 200, 503], ["postgres/pg_replslot/demo_orders_0_0"])
+            told = ('python3 "${0%/*}/start.py" --grace-period', grace_period)
+            primary.run("leave", shortened=[("-ge 10", "-ge 0"), ("limit=20", "limit=2"), told])
+            self.assertEqual(primary.asked[-1].startswith("/switchover"), hands_over, grace_period)
 
     def test_only_who_has_the_lock_holds_clients_back(self):
         self.assertEqual(Member([200]).run("hold"), each("PAUSE"))

@@ -47,6 +47,7 @@ fn a_node_without_data_asks_all_others_before_it_starts() {
     let text = config::file(&shop());
     for line in [
         "cluster_formation.peer_discovery_backend = shop_membership\n",
+        "cluster_formation.discovery_retry_limit = 1000000000\n",
         "cluster_partition_handling = pause_minority\n",
     ] {
         assert!(text.contains(line), "{text}");
@@ -112,6 +113,17 @@ fn one_lost_node_degrades() {
     let health = RabbitMq.health(&shop, &running(&shop, 2));
     assert_eq!(health.state, State::Degraded);
     assert_eq!((health.ready, health.wanted), (2, 3));
+}
+
+#[test]
+fn no_node_is_restarted_while_another_is_not_in_the_cluster() {
+    let (shop, mut seen) = (shop(), running(&shop(), 3));
+    view(&mut seen).running_nodes.pop();
+    assert!(
+        RabbitMq.plan(&shop, &seen).unwrap().rollouts[0]
+            .restart_blocker
+            .is_some()
+    );
 }
 
 /// After a lost volume: the next restart could cost these queues their majority.

@@ -116,6 +116,14 @@ fn serving_with_a_problem_is_degraded_and_healed() {
 }
 
 #[test]
+fn no_server_is_restarted_while_the_cluster_has_a_problem() {
+    let shop = shop();
+    let mut seen = with_pods(&shop, settled(&shop, empty_world()));
+    view(&mut seen).problems.push("demo-redis-0 has no replica".into());
+    assert!(Redis.plan(&shop, &seen).unwrap().rollouts[0].restart_blocker.is_some());
+}
+
+#[test]
 fn lost_slots_are_unavailable() {
     let shop = shop();
     let mut seen = with_pods(&shop, settled(&shop, empty_world()));
