@@ -10,6 +10,10 @@ tests:
         values: 1x4 0x3 stale _ 0x4 1x10
       - series: shop_synthetic_orders_total{namespace="shops", shop="demo", outcome="failed"}
         values: 0x4 1+1x10 11x10
+      - series: shop_synthetic_order_failure{namespace="shops", shop="demo", tier="postgres/orders/1"}
+        values: 0x4 1x10 0x10
+      - series: shop_synthetic_order_failure{namespace="shops", shop="suspended", tier="gateway"}
+        values: 1x25
       # It starts: no synthetic order is placed yet.
       - series: shop_condition{namespace="shops", shop="new", condition="Ready"}
         values: "0x25"
@@ -28,7 +32,8 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, severity: critical}
             exp_annotations:
               summary: Customers of shops/demo cannot buy
-              description: Synthetic orders fail. Those of customers probably fail as well, at least in one shard.
+              description: >-
+                Synthetic orders fail at postgres/orders/1. Those of customers probably fail as well, at least in one shard.
               dashboard_url: http://localhost:3000/d/shop-overview?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotReady.md
       - {eval_time: 20m, alertname: ShopNotReady}

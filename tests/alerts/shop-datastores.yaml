@@ -53,7 +53,7 @@ tests:
               description: It takes no writes. Customers whose data it holds cannot buy.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
-      - {eval_time: 20m, alertname: ShopDatabaseWithoutPrimary}
+      - {eval_time: 22m, alertname: ShopDatabaseWithoutPrimary}
 
   - name: ShopReplicationLag
     interval: 1m
@@ -131,6 +131,17 @@ tests:
       - {eval_time: 70m, alertname: ShopVolumeFillsUp}
       - {eval_time: 4h, alertname: ShopVolumeFillsUp}
 
+  - name: A volume stays full when its server has died of it, until its pod is gone
+    interval: 1m
+    input_series:
+      - series: shop_volume_free_bytes{namespace="shops", shop="demo", persistentvolumeclaim="data-demo-orders-0-1"}
+        values: 10x5 stale
+      - series: shop_volume_size_bytes{namespace="shops", shop="demo", persistentvolumeclaim="data-demo-orders-0-1"}
+        values: 1000x40 stale
+    promql_expr_test:
+      - {expr: "sum(shop:volume_free:ratio)", eval_time: 30m, exp_samples: [{labels: "{}", value: 0.01}]}
+      - {expr: "sum(shop:volume_free:ratio)", eval_time: 50m, exp_samples: []}
+
   # One of two nodes is short of memory; that of `other` was for a moment.
   - name: ShopPublishersBlocked
     interval: 1m
@@ -144,11 +155,11 @@ tests:
       - series: rabbitmq_alarms_free_disk_space_watermark{namespace="shops", shop="demo", pod="demo-rabbitmq-1"}
         values: "0x30"
       - series: rabbitmq_alarms_memory_used_watermark{namespace="shops", shop="other", pod="other-rabbitmq-0"}
-        values: 0x8 1x2 0x20
+        values: 0x8 1 0x20
       - series: rabbitmq_alarms_free_disk_space_watermark{namespace="shops", shop="other", pod="other-rabbitmq-0"}
         values: "0x30"
     alert_rule_test:
-      - {eval_time: 8m, alertname: ShopPublishersBlocked}
+      - {eval_time: 6m, alertname: ShopPublishersBlocked}
       - eval_time: 15m
         alertname: ShopPublishersBlocked
         exp_alerts:
@@ -158,7 +169,7 @@ tests:
               description: A node is short of disk space or memory. Customers can order, but no order is confirmed.
               dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPublishersBlocked.md
-      - {eval_time: 25m, alertname: ShopPublishersBlocked}
+      - {eval_time: 27m, alertname: ShopPublishersBlocked}
 
   # The catalogue has a short peak.
   - name: ShopPoolerSaturated

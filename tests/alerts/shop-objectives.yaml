@@ -183,6 +183,48 @@ tests:
             exp_annotations: *slow
       - {eval_time: 6h40m, alertname: ShopLatencyBudgetBurn}
 
+  # For half an hour a tenth of the changes of carts fail. Of `quiet` every login does, but there are few.
+  - name: ShopJourneyFails
+    interval: 1m
+    input_series:
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
+          envoy_virtual_cluster="cart", envoy_response_code_class="2"}
+        values: 0+90x60
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
+          envoy_virtual_cluster="cart", envoy_response_code_class="5"}
+        values: 0+10x30 300x30
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="quiet",
+          envoy_virtual_cluster="account", envoy_response_code_class="5"}
+        values: 0x20 1+1x7 8x30
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ShopJourneyFails}
+      - eval_time: 30m
+        alertname: ShopJourneyFails
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, journey: cart, severity: critical}
+            exp_annotations:
+              summary: The journey cart of shops/demo fails
+              description: Customers get an error for 10% of their requests, and cannot buy without them.
+              dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
+      - {eval_time: 40m, alertname: ShopJourneyFails}
+
+  - name: Requests whose clients leave are slow
+    interval: 1m
+    input_series:
+      - series: envoy_journey_abandoned{namespace="shops", shop="demo", envoy_virtual_cluster="browse"}
+        values: 0+60x20
+      - series: envoy_journey_abandoned{namespace="shops", shop="demo", envoy_virtual_cluster="other"}
+        values: 0+60x20
+    promql_expr_test:
+      - expr: shop:journey_slow:rate5m / shop:journey_requests:rate5m
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{namespace="shops", shop="demo", journey="browse"}', value: 1}
+
   # All errors come between two scrapes, so their counter is born with its last value. Nobody reads.
   - name: The first errors of a gateway count, and a budget without requests is unknown
     interval: 1m

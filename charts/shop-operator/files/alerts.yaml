@@ -17,6 +17,7 @@ groups:
           sum by (namespace, shop, journey) (label_replace(
             rate(sum by (namespace, shop, pod, envoy_virtual_cluster) (
               envoy_vhost_vcluster_upstream_rq_xx{shop!="", envoy_virtual_cluster!="other"}
+              or envoy_journey_abandoned{shop!="", envoy_virtual_cluster!="other"}
               or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!="other"}
             )[5m:30s]),
             "journey", "$1", "envoy_virtual_cluster", "(.+)"
@@ -32,7 +33,8 @@ groups:
             )[5m:30s]),
             "journey", "$1", "envoy_virtual_cluster", "(.+)"
           ))
-      # Bounds are milliseconds. Prometheus 3 writes 250.0 where others write 250.
+      # Bounds are milliseconds. Prometheus 3 writes 250.0 where others write 250. A request whose client left after a
+      # second or more was slow as well.
       - record: shop:journey_slow:rate5m
         expr: |
           sum by (namespace, shop, journey) (label_replace(
@@ -42,7 +44,11 @@ groups:
               or rate(
                 envoy_vhost_vcluster_upstream_rq_time_bucket{envoy_virtual_cluster=~"checkout|account", le=~"1000([.]0)?"}[5m]
               )
-            ),
+            )
+            or rate(sum by (namespace, shop, pod, envoy_virtual_cluster) (
+              envoy_journey_abandoned{shop!="", envoy_virtual_cluster!="other"}
+              or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!="other"}
+            )[5m:30s]),
             "journey", "$1", "envoy_virtual_cluster", "(.+)"
           ))
       # Absent without requests.
@@ -66,11 +72,16 @@ groups:
             / 0.0001
         labels: {slo: reads}
       # More than 100 GiB count as 100 GiB, as they do for the operator. Where no collector tells of a volume, the kubelet
-      # may. It knows no shops: the claim's name tells which one it belongs to.
+      # may. It knows no shops: the claim's name tells which one it belongs to. A server that died of a full volume tells
+      # nothing, so its last word counts.
       - record: shop:volume_free:ratio
         expr: |
-          min by (namespace, shop, persistentvolumeclaim) (
-            clamp_max(shop_volume_free_bytes / clamp_max(shop_volume_size_bytes, 100 * 1024^3), 1)
+          clamp_max(
+            (
+              min by (namespace, shop, persistentvolumeclaim) (shop_volume_free_bytes)
+              or min by (namespace, shop, persistentvolumeclaim) (last_over_time(shop_volume_free_bytes[6h]))
+            ) / clamp_max(max by (namespace, shop, persistentvolumeclaim) (shop_volume_size_bytes), 100 * 1024^3),
+            1
           )
           or (
             min by (namespace, shop, persistentvolumeclaim) (label_replace(
@@ -80,7 +91,7 @@ groups:
                 1
               ),
               "shop", "$1", "persistentvolumeclaim",
-              "data-(.+)-(?:(?:catalog|orders|payments)-[0-9]+|rabbitmq|storage)-[0-9]+"
+              "data-(.+)-(?:(?:catalog|orders|payments)-[0-9]+|rabbitmq|redis|storage)-[0-9]+"
             ))
             and on (namespace, shop) shop_component_state
           )
@@ -101,7 +112,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Customers of {{ $labels.namespace }}/{{ $labels.shop }} cannot buy
-          description: Synthetic orders fail. Those of customers probably fail as well, at least in one shard.
+          description: >-
+            Synthetic orders fail
+            {{- range printf "shop_synthetic_order_failure{namespace='%s',shop='%s'} > 0" $labels.namespace $labels.shop | query }}
+            at {{ .Labels.tier }}{{ end }}. Those of customers probably fail as well, at least in one shard.
           dashboard_url: >-
             http://localhost:3000/d/shop-overview?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotReady.md
@@ -216,6 +230,20 @@ groups:
           and sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[3d])) * 60 > 10
         labels: {severity: warning, window: 3d}
         annotations: *reads
+
+      # These have no objective, and synthetic orders pass without them.
+      - alert: ShopJourneyFails
+        expr: |
+          shop:journey_errors:rate5m{journey=~"cart|account"} / shop:journey_requests:rate5m > 0.05
+          and sum_over_time(shop:journey_errors:rate5m[1h]) * 60 > 10
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The journey {{ $labels.journey }} of {{ $labels.namespace }}/{{ $labels.shop }} fails
+          description: Customers get an error for {{ $value | humanizePercentage }} of their requests, and cannot buy without them.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
 
       # The objective of each journey: 99 % of its requests are answered in time.
       - alert: ShopLatencyBudgetBurn
@@ -356,6 +384,8 @@ groups:
             or max by (namespace, shop, part) (patroni_primary) == 1
           )
         for: 2m
+        # Longer than ShopNotReady, which it inhibits: that would be sent after the recovery.
+        keep_firing_for: 5m
         labels: {severity: critical}
         annotations:
           summary: Database {{ $labels.part }} of {{ $labels.namespace }}/{{ $labels.shop }} has no primary
@@ -436,7 +466,9 @@ groups:
           max by (namespace, shop) (
             rabbitmq_alarms_free_disk_space_watermark + rabbitmq_alarms_memory_used_watermark
           ) > 0
-        for: 5m
+        # It begins no later than ShopNotReady, which it inhibits, and ends later.
+        for: 2m
+        keep_firing_for: 5m
         labels: {severity: critical}
         annotations:
           summary: RabbitMQ of {{ $labels.namespace }}/{{ $labels.shop }} refuses events

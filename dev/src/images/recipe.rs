@@ -8,7 +8,7 @@ use anyhow::Result;
 
 use super::debian;
 use super::source::Hash;
-use crate::tools::list::{STORAGE, Tool, VICTORIA};
+use crate::tools::list::{FREE_SPACE, REDIS, STORAGE, Tool, VICTORIA};
 
 /// Raise it when a change of this crate alters what an unchanged recipe gives.
 const GENERATION: &str = "1";
@@ -21,7 +21,7 @@ pub enum Content {
     Packages,
     /// A program of this workspace.
     Program(Program),
-    /// Programs of the Go module in its folder.
+    /// Programs of the Go module in its folder, and `free-space`.
     Module(&'static [&'static Tool]),
 }
 
@@ -76,7 +76,7 @@ const SERVER: Program = Program {
 /// Those that need no cargo come first: they are built while it works.
 pub const ALL: &[Recipe] = &[
     packages("postgres"),
-    packages("redis"),
+    module("redis", REDIS),
     packages("rabbitmq"),
     packages("gateway"),
     module("storage", STORAGE),
@@ -112,6 +112,9 @@ impl Recipe {
             .text(debian::recipe_text().as_str());
         hash.text(program_key.unwrap_or("no program"));
         hash.tree(&self.context(checkout))?;
+        if matches!(self.content, Content::Module(_)) {
+            hash.tree(&checkout.join(FREE_SPACE.module()).join(FREE_SPACE.name))?;
+        }
         Ok(hash.short())
     }
 }

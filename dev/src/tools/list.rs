@@ -88,7 +88,10 @@ static VERSITYGW: Tool = Tool {
     version_variables: &["main.Version"],
 };
 
-pub static STORAGE: &[&Tool] = &[&VERSITYGW, &plain("free-space", "./free-space")];
+/// In the image of every server that does not tell how full its volume is.
+pub static FREE_SPACE: Tool = plain("free-space", "./free-space");
+pub static REDIS: &[&Tool] = &[&FREE_SPACE];
+pub static STORAGE: &[&Tool] = &[&VERSITYGW, &FREE_SPACE];
 
 const fn victoria(name: &'static str, package: &'static str) -> Tool {
     Tool {
@@ -109,6 +112,7 @@ pub static VICTORIA: &[&Tool] = &[
         "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs",
     ),
     &VMALERT,
+    &FREE_SPACE,
 ];
 
 /// What `--context` needs: someone else runs the cluster.

@@ -9,13 +9,21 @@ import { checkRefusals } from "./server";
 export async function checkPages(stores: Stores, dashboards: Dashboard[], screenshots?: string) {
   const tab = await Tab.open(stores.origin, screenshots);
   await tab.expect("metrics", () => unknownMetrics(stores, dashboards));
+  await tab.expect("a misspelt metric", () => aMisspeltMetricIsNamed(stores, dashboards));
   for (const dashboard of dashboards) await tab.expect(dashboard.uid, () => everyPanelDraws(tab, dashboard));
   await tab.expect("an order's trace", () => anOrderLeadsToItsTrace(tab, stores));
+  await tab.expect("exemplars", () => anExemplarLeadsToItsTrace(tab));
   await tab.expect("logs", () => logsAreListed(tab));
   await tab.expect("alerts", () => alertsHaveRunbooks(tab));
   await tab.expect("the theme switch", () => theThemeSwitches(tab));
   await tab.page.context().browser()!.close();
   return [...tab.problems, ...(await checkRefusals(stores))];
+}
+
+async function aMisspeltMetricIsNamed(stores: Stores, dashboards: Dashboard[]) {
+  const misspelt = JSON.parse(JSON.stringify(dashboards).replaceAll("shop_orders_total", "shop_ordres_total"));
+  const found = await unknownMetrics(stores, misspelt);
+  if (!found.some((problem) => /panel .* shop_ordres_total/.test(problem))) throw new Error("it is not noticed");
 }
 
 /** Runs in the browser. A chart's axes and grid are grey, so a coloured pixel belongs to a line. */
@@ -86,6 +94,13 @@ async function anOrderLeadsToItsTrace(tab: Tab, stores: Stores) {
   await tab.screenshot("trace");
   await page.locator(".span summary").first().click();
   await page.locator(".span").getByText("span_id", { exact: true }).waitFor();
+}
+
+async function anExemplarLeadsToItsTrace(tab: Tab) {
+  await tab.visit("/d/shop-checkout");
+  // They may cover one another.
+  await tab.page.locator(".exemplar").last().dispatchEvent("click");
+  await tab.page.locator(".span .bar").first().waitFor();
 }
 
 async function logsAreListed(tab: Tab) {

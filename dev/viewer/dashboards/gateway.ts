@@ -88,6 +88,7 @@ export default dashboard(
           "Normal: 0, or a short peak while pods are replaced. Failed connections: a service has no ready pod. Overflows and timeouts: it is overloaded.",
         query: {
           "connection failed": rate(upstream("cx_connect_fail")),
+          "too many requests": rate(upstream("rq_active_overflow")),
           "queue overflow": rate(upstream("rq_pending_overflow")),
           timeout: rate(upstream("rq_timeout")),
         },

@@ -13,5 +13,5 @@ export const CONSTANT: Record<string, string> = {
   shop_container_cpu_request_cores: "a setting",
   shop_container_memory_limit_bytes: "a limit",
   shop_volume_size_bytes: "a limit",
-  patroni_is_paused: "only a person pauses Patroni",
+  envoy_server_live: "always 1: its series come and go",
 };

@@ -1,5 +1,5 @@
-// free-space FOLDER ADDRESS tells, in Prometheus' text format, how much room is left on a volume. versitygw does not, and
-// only rights on the nodes would let the collector ask the kubelet.
+// free-space FOLDER ADDRESS tells, in Prometheus' text format, how much room is left on a volume. versitygw, Valkey and
+// Alertmanager do not, and only rights on the nodes would let the collector ask the kubelet.
 package main
 
 import (

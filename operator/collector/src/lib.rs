@@ -50,7 +50,7 @@ pub async fn run(config: Config, listen: Option<IpAddr>) -> anyhow::Result<()> {
         board: status::Board::default(),
         counters: metrics::Counters::default(),
         scrapes: metrics::Scrapes::default(),
-        spans: spans::Queues::new(&config),
+        spans: spans::Queues::new(config.span_bytes_per_second),
         config,
     });
     let mut tasks = JoinSet::new();

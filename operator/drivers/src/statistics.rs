@@ -3,6 +3,7 @@
 
 use crate::Secrets;
 use crate::https::innermost;
+use shop_contract::{port, probe};
 use shop_plan::names::host_port;
 use shop_plan::task::SecretRef;
 use std::collections::BTreeMap;
@@ -92,6 +93,11 @@ impl Statistics {
         };
         statistics.samples.extend(up.map(|up| Sample::new(up, is_up)));
         statistics
+    }
+
+    /// The free space, from the program that runs beside a server which does not tell it.
+    pub(crate) async fn read_beside_server(instance: &Instance) -> Self {
+        Self::read_free_space(instance, port::FREE_SPACE, probe::METRICS, "free_space_bytes").await
     }
 
     /// Of a server that exports its own metrics, only the free space is needed: the value of `metric`.

@@ -150,25 +150,28 @@ pub fn is_stranded(pod: &Pod) -> bool {
     is_terminating(pod) && conditions.any(|condition| condition.reason.as_deref() == Some("DeletionByTaintManager"))
 }
 
+/// Its node, if that has fallen silent: Kubernetes then marks the pod as not ready, and leaves the kubelet's last word.
+pub fn silent_node(pod: &Pod) -> Option<&str> {
+    let is = |kind, wanted| condition(pod, kind).is_some_and(|(status, _)| status == wanted);
+    let has_gates = pod.spec.as_ref().is_some_and(|spec| spec.readiness_gates.is_some());
+    node(pod).filter(|_| is("Ready", "False") && is("ContainersReady", "True") && !has_gates)
+}
+
 /// Of a datastore's pod whose node is lost: what a person can do about it. First the node holds the pod, and once that is
 /// deleted a local volume still holds its successor.
 pub fn lost_node(pod: &Pod) -> Option<String> {
-    let name = name(pod);
     if is_stranded(pod) && !is_of_deployment(pod) {
         let node = node(pod)?;
         return Some(format!(
-            "pod {name} has lost its node; if that is gone for good: kubectl delete node {node}"
+            "node {node} is lost; if it is gone for good: kubectl delete node {node}"
         ));
     }
     let (_, why) = condition(pod, "PodScheduled").filter(|(status, _)| *status == "False")?;
     let says = |words: &[&str]| words.iter().any(|words| why.contains(words));
-    (says(&VOLUME_ELSEWHERE) && !says(&AWAY) && !says(&NO_ROOM) && ordinal(name).is_some()).then(|| {
-        let claim = crate::component::claim_of(name);
-        let namespace = pod.metadata.namespace.as_deref().unwrap_or("default");
-        format!(
-            "pod {name} cannot be scheduled where its volume is; if that node is gone for good and another member has \
-             the data: kubectl delete pvc {claim} -n {namespace}"
-        )
+    (says(&VOLUME_ELSEWHERE) && !says(&AWAY) && !says(&NO_ROOM) && ordinal(name(pod)).is_some()).then(|| {
+        "no node has its volume; where that was deleted, a new one is made a minute after there is a node to spare; if \
+         this lasts: add a node, or see runbooks/ShopStalled.md"
+            .into()
     })
 }
 
@@ -193,7 +196,8 @@ fn containers(status: &PodStatus) -> impl Iterator<Item = &ContainerStatus> {
 pub fn problem_of(pod: &Pod) -> Option<String> {
     let name = name(pod);
     if let Some(("False", message)) = condition(pod, "PodScheduled") {
-        return lost_node(pod).or_else(|| Some(format!("pod {name} cannot be scheduled: {}", short(message))));
+        let why = lost_node(pod).unwrap_or_else(|| short(message));
+        return Some(format!("pod {name} cannot be scheduled: {why}"));
     }
     let status = pod.status.as_ref()?;
     if status.phase.as_deref() == Some("Failed") {

@@ -21,8 +21,8 @@ pub const RABBITMQ_EPMD: u16 = 4369;
 pub const RABBITMQ_CLUSTER: u16 = 25672;
 /// The object store's S3 API.
 pub const STORAGE: u16 = 7070;
-/// Where its pod tells the free space of its volume.
-pub const STORAGE_FREE_SPACE: u16 = 7071;
+/// Where a pod tells the free space of its volume, if its server does not.
+pub const FREE_SPACE: u16 = 7071;
 /// The operator's health and metrics.
 pub const OPERATOR_ADMIN: u16 = 8080;
 /// Where the collector takes spans; its health and metrics are at [`SERVICE_ADMIN`].

@@ -5,6 +5,7 @@
 mod accidents;
 pub mod alerts;
 mod customers;
+mod panels;
 mod stores;
 mod week;
 
@@ -37,7 +38,7 @@ pub struct Soak {
     /// What a round consists of
     #[arg(long, value_enum, default_value_t = RoundKind::All)]
     pub what: RoundKind,
-    /// Rounds at most [default: as many as the time allows, and one of acts, alerts or stores]
+    /// Rounds at most [default: as many as the time allows, and one of acts, alerts, stores or panels]
     #[arg(long)]
     pub rounds: Option<u64>,
     /// An act for --what week instead of random ones; may be repeated, the seed still chooses on what
@@ -65,6 +66,8 @@ pub enum RoundKind {
     Alerts,
     /// Load while the collector and each store of metrics, logs and alerts hang and are killed
     Stores,
+    /// Load and faults until every metric of the dashboards has moved
+    Panels,
 }
 
 /// Promises that choose moments or victims at random, beside those that are too long for each run.
@@ -93,7 +96,7 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
         ([], alerts) => (RoundKind::Alerts, alerts),
         (acts, _) => (RoundKind::Week, acts),
     };
-    let once = !names.is_empty() || matches!(what, RoundKind::Alerts | RoundKind::Stores);
+    let once = !names.is_empty() || matches!(what, RoundKind::Alerts | RoundKind::Stores | RoundKind::Panels);
     let rounds = flags.rounds.or(once.then_some(1));
     let begun = Instant::now();
     let first = flags.seed.unwrap_or_else(|| u64::from(std::process::id()));
@@ -150,6 +153,7 @@ impl<'a> Round<'a> {
             RoundKind::Promises => promises(self),
             RoundKind::Alerts => alerts::table(self),
             RoundKind::Stores => stores::round(self),
+            RoundKind::Panels => panels::round(self),
         };
         told.map_err(|error| Failure::of(&error).way_out(self.again()).log(&self.log).into())
     }

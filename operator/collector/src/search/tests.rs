@@ -60,3 +60,13 @@ fn the_shop_is_the_only_one_or_named_and_has_a_store() {
         assert!(error.contains(told), "{error}");
     }
 }
+
+#[test]
+fn a_refused_edit_does_not_hide_the_store() {
+    let (spec, status) = (
+        json!({"observability": {}}),
+        json!({"components": [{"name": "observability/logs"}]}),
+    );
+    let shop = from_value(json!({"metadata": {"name": "a"}, "spec": spec, "status": status})).unwrap();
+    assert_eq!(shop::choose(&[shop], None, "shops").unwrap(), "a");
+}

@@ -3,9 +3,14 @@
 use super::Export;
 use crate::record::{MESSAGE, Record, SPAN, TIME};
 use jiff::Timestamp;
+use opentelemetry_proto::tonic::collector::logs::v1::ExportLogsServiceRequest;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value::Value};
-use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, Span, span::SpanKind, status::StatusCode};
+use opentelemetry_proto::tonic::logs::v1::{LogRecord, ResourceLogs};
+use opentelemetry_proto::tonic::trace::v1::{
+    ResourceSpans, ScopeSpans, Span, Status, span::SpanKind, status::StatusCode,
+};
 use prost::Message;
+use shop_plan::component::observability::collector::DURATION_MILLIS;
 
 /// The fields that tell where a span comes from.
 pub const STREAM: [&str; 2] = ["signal", "service"];
@@ -35,6 +40,48 @@ pub fn decode(body: &[u8]) -> Result<Export, prost::DecodeError> {
         }
     }
     Ok(export)
+}
+
+/// Log records of anybody but the gateway are left out: containers' logs are read where they are written.
+pub fn decode_failures(body: &[u8]) -> Result<Export, prost::DecodeError> {
+    let as_spans = |group: ResourceLogs| {
+        let records = group.scope_logs.into_iter().flat_map(|scope| scope.log_records);
+        let scope = ScopeSpans {
+            spans: records.map(failed_span).collect(),
+            ..ScopeSpans::default()
+        };
+        ResourceSpans {
+            resource: group.resource,
+            scope_spans: vec![scope],
+            ..ResourceSpans::default()
+        }
+    };
+    let groups = ExportLogsServiceRequest::decode(body)?.resource_logs.into_iter();
+    let resource_spans = Vec::from_iter(groups.map(as_spans).filter(|group| service(group) == "gateway"));
+    Ok(Export { resource_spans })
+}
+
+fn failed_span(record: LogRecord) -> Span {
+    let is_duration = |attribute: &KeyValue| attribute.key == DURATION_MILLIS;
+    let (duration, attributes): (Vec<_>, Vec<_>) = record.attributes.into_iter().partition(is_duration);
+    let millis = duration
+        .first()
+        .and_then(|it| text(it.value.as_ref()?).parse::<u32>().ok());
+    let nanos = u64::from(millis.unwrap_or_default()) * 1_000_000;
+    Span {
+        trace_id: record.trace_id,
+        span_id: record.span_id,
+        name: record.body.as_ref().map(text).unwrap_or_default(),
+        kind: SpanKind::Server.into(),
+        start_time_unix_nano: record.time_unix_nano,
+        end_time_unix_nano: record.time_unix_nano.saturating_add(nanos),
+        attributes,
+        status: Some(Status {
+            code: StatusCode::Error.into(),
+            ..Status::default()
+        }),
+        ..Span::default()
+    }
 }
 
 /// For a trace store that several shops share.

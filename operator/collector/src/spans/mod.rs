@@ -9,7 +9,7 @@ mod tests;
 
 use crate::client::{DEADLINE, Failure};
 use crate::rate_limit::RateLimit;
-use crate::record::SPAN;
+use crate::record::{Record, SPAN};
 use crate::status::Grace;
 use crate::{Context, lock, store};
 use axum::Router;
@@ -24,7 +24,6 @@ use jiff::Timestamp;
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest as Export;
 use prost::Message;
 use queue::Queue;
-use shop_plan::component::observability::collector::Config;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::Semaphore;
@@ -32,6 +31,8 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 const PATH: &str = "/v1/traces";
+/// Takes the gateway's access log of failures that it did not sample.
+const LOGS_PATH: &str = "/v1/logs";
 const PROTOBUF: &str = "application/x-protobuf";
 const MAX_REQUEST_BYTES: usize = 1 << 20;
 /// Requests that are read at once.
@@ -43,30 +44,40 @@ const RETRY_DELAY: Duration = Duration::from_secs(3);
 pub struct Queues {
     store: Queue,
     store_limit: Mutex<RateLimit>,
+    /// So that a flood of good spans does not crowd out those that failed.
+    failures_limit: Mutex<RateLimit>,
     otlp: Queue,
 }
 
 impl Queues {
-    pub fn new(config: &Config) -> Self {
+    pub fn new(bytes_per_second: u64) -> Self {
+        let quarter = bytes_per_second / 4;
         Self {
             store: Queue::default(),
-            store_limit: Mutex::new(RateLimit::new(config.span_bytes_per_second)),
+            store_limit: Mutex::new(RateLimit::new(3 * quarter)),
+            failures_limit: Mutex::new(RateLimit::new(quarter)),
             otlp: Queue::default(),
         }
     }
 
     /// Returns how many spans were dropped.
-    fn store(&self, span: &[u8]) -> usize {
-        match lock(&self.store_limit).admits(span.len(), Timestamp::now()) {
-            true => self.store.push(span, 1),
+    fn store(&self, span: &Record) -> usize {
+        let limit = match span.get("status") {
+            "error" => &self.failures_limit,
+            _ => &self.store_limit,
+        };
+        let line = span.to_line();
+        match lock(limit).admits(line.len(), Timestamp::now()) {
+            true => self.store.push(&line, 1),
             false => 1,
         }
     }
 }
 
 pub fn router(context: &Arc<Context>) -> Router {
-    let route = post(receive).layer(DefaultBodyLimit::max(MAX_REQUEST_BYTES));
-    Router::new().route(PATH, route).with_state(context.clone())
+    let routes = Router::new().route(PATH, post(receive)).route(LOGS_PATH, post(receive));
+    let routes = routes.layer(DefaultBodyLimit::max(MAX_REQUEST_BYTES));
+    routes.with_state(context.clone())
 }
 
 pub fn start(context: &Arc<Context>, tasks: &mut JoinSet<()>) {
@@ -87,6 +98,10 @@ async fn receive(State(context): State<Arc<Context>>, request: Request) -> Resul
         )
             .into());
     }
+    let decode = match request.uri().path() {
+        LOGS_PATH => convert::decode_failures,
+        _ => convert::decode,
+    };
     let reading = async {
         let _turn = READING.acquire().await;
         Bytes::from_request(request, &()).await
@@ -94,10 +109,10 @@ async fn receive(State(context): State<Arc<Context>>, request: Request) -> Resul
     let body = timeout(DEADLINE, reading)
         .await
         .map_err(|_| StatusCode::REQUEST_TIMEOUT)??;
-    let mut export = convert::decode(&body).map_err(|why| (StatusCode::BAD_REQUEST, format!("{why}\n")))?;
+    let mut export = decode(&body).map_err(|why| (StatusCode::BAD_REQUEST, format!("{why}\n")))?;
     if context.config.logs_url.is_some() {
         let records = convert::spans(&export).map(|(service, span)| convert::record(service, span));
-        let dropped = records.map(|record| record.map_or(1, |record| context.spans.store(&record.to_line())));
+        let dropped = records.map(|record| record.map_or(1, |record| context.spans.store(&record)));
         context.counters.count(SPAN, store::NAME, 0, dropped.sum());
     }
     if context.config.otlp.is_some() {

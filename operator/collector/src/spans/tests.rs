@@ -67,6 +67,15 @@ fn the_gateway_tells_nothing_of_the_client_and_every_span_names_its_shop() {
     );
 }
 
+#[test]
+fn a_flood_of_spans_leaves_room_for_those_that_failed() {
+    let (queues, mut span) = (Queues::new(4), Record::default());
+    span.set("status", "unset");
+    while queues.store(&span) == 0 {}
+    span.set("status", "error");
+    assert_eq!(queues.store(&span), 0);
+}
+
 #[tokio::test]
 async fn a_queue_joins_exports_and_drops_what_does_not_fit() {
     let (queue, export) = (Queue::default(), export("order", &[]));

@@ -11,6 +11,8 @@ use tokio::time::sleep;
 
 const METRIC: &str = "shop:error_budget_left:ratio";
 const REFRESH_INTERVAL: Duration = Duration::from_secs(60);
+/// For a new shop to take its first synthetic orders, and for Prometheus to find it.
+const RULES_GRACE: Grace = Grace::seconds(1200, 300);
 
 pub async fn watch(context: Arc<Context>, base: String) {
     let (namespace, shop) = (&context.config.namespace, &context.config.shop);
@@ -30,12 +32,27 @@ pub async fn watch(context: Arc<Context>, base: String) {
         let result = context.http.get(&url).await.and_then(|answer| percentages(&answer));
         let problem = result.as_ref().err();
         let problem = problem.map(|failure| format!("{what} {base} answers no query ({failure}): {way_out}"));
+        if let (Ok(budgets), None) = (&result, &context.config.logs_url) {
+            context
+                .board
+                .report("rules", RULES_GRACE, missing_rules(budgets, &base));
+        }
         let pause = if result.is_ok() { REFRESH_INTERVAL } else { INTERVAL };
         if context.board.report("budgets", grace, problem) || result.is_ok() {
             context.board.set_budgets(result.unwrap_or_default());
         }
         sleep(pause).await;
     }
+}
+
+/// Synthetic orders give every shop that is scraped a budget.
+fn missing_rules(budgets: &BTreeMap<String, u8>, base: &str) -> Option<String> {
+    budgets.is_empty().then(|| {
+        format!(
+            "{base} records no error budget of this shop, so it probably has no alerts either: set the chart's values \
+             podMonitor.enabled and alerts.enabled, with the labels that your Prometheus selects"
+        )
+    })
 }
 
 pub fn percentages(answer: &str) -> Result<BTreeMap<String, u8>, Failure> {

@@ -43,7 +43,12 @@ pub async fn read(instance: &Instance, secrets: &Secrets<'_>) -> Statistics {
             ..Statistics::default()
         })
     };
-    Statistics::read(Some("redis_up"), reading).await
+    let server = Statistics::read(Some("redis_up"), reading);
+    let (statistics, beside) = tokio::join!(server, Statistics::read_beside_server(instance));
+    Statistics {
+        free_space: beside.free_space,
+        ..statistics
+    }
 }
 
 fn samples(info: &str) -> Vec<Sample> {

@@ -14,7 +14,6 @@ use crate::statistics::{Instance, Statistics};
 use crate::{Error, Secrets};
 use api::{Answer, Api, Call, element};
 use http::{Method, StatusCode};
-use shop_contract::{port, probe};
 use shop_plan::component::storage::{ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Store, Task, View, secret_key};
 use shop_plan::task::SecretRef;
 
@@ -41,7 +40,7 @@ pub(crate) async fn read_view(store: &Store, secrets: &Secrets<'_>) -> Result<Vi
 
 /// Only the free space of its volume.
 pub(crate) async fn read_statistics(instance: &Instance) -> Statistics {
-    Statistics::read_free_space(instance, port::STORAGE_FREE_SPACE, probe::METRICS, "free_space_bytes").await
+    Statistics::read_beside_server(instance).await
 }
 
 pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {

@@ -4,7 +4,9 @@ use super::conditions::Conditions;
 use super::ready::{Facts, Ready};
 use crate::health::{Health, State};
 use crate::object::ComponentId;
+use crate::pod;
 use shop_api::condition::{CHECKOUT_FAILS, DEGRADED};
+use std::collections::BTreeSet;
 
 pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
     // Until the first order parts are merely on their way, unless waiting does not help them.
@@ -16,7 +18,10 @@ pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
     };
     let degraded = named(facts, is_degraded);
     if !degraded.is_empty() {
-        return conditions.set(DEGRADED, "True", "ComponentsDegraded", &degraded);
+        let pods = facts.seen.pods.known().into_iter().flatten();
+        let nodes = BTreeSet::from_iter(pods.filter_map(pod::silent_node));
+        let causes = String::from_iter(nodes.iter().map(|node| format!("node {node} is not ready; ")));
+        return conditions.set(DEGRADED, "True", "ComponentsDegraded", &(causes + &degraded));
     }
     let unseen = named(facts, |state| state == State::Unknown);
     if unseen.is_empty() {

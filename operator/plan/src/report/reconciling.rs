@@ -7,6 +7,7 @@ use crate::decide::Refused;
 use crate::health::State;
 use crate::pod;
 use shop_api::condition::{CHECKOUT_FAILS, NODE_LOST, RECONCILING, STALLED, VALID};
+use std::collections::{BTreeMap, BTreeSet};
 
 pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
     match stall(facts) {
@@ -46,8 +47,14 @@ fn stall(facts: &Facts) -> Option<(&'static str, String)> {
         return Some(("PodCannotStart", problems.join("; ")));
     }
     let pods = facts.seen.pods.known().into_iter().flatten();
-    let mut lost = Vec::from_iter(pods.filter(|pod| serves(&pod.metadata)).filter_map(pod::lost_node));
-    lost.sort();
+    let mut by_cause: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
+    for pod in pods.filter(|pod| serves(&pod.metadata)) {
+        if let Some(cause) = pod::lost_node(pod) {
+            by_cause.entry(cause).or_default().insert(pod::name(pod));
+        }
+    }
+    let told = |(cause, pods): (String, BTreeSet<&str>)| format!("{}: {cause}", Vec::from_iter(pods).join(", "));
+    let lost = Vec::from_iter(by_cause.into_iter().map(told));
     (!lost.is_empty()).then(|| (NODE_LOST, lost.join("; ")))
 }
 

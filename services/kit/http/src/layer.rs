@@ -18,6 +18,9 @@ use uuid::Uuid;
 /// Taken from the client when it is short and plain, made otherwise; returned with every answer.
 pub const REQUEST_ID: &str = "x-request-id";
 
+/// In metrics only, as nginx and gRPC have it.
+const CLIENT_CLOSED: u16 = 499;
+
 /// The id of the request being handled.
 #[derive(Clone, Debug)]
 pub struct RequestId(pub String);
@@ -69,12 +72,18 @@ async fn handle(State(layer): State<HttpLayer>, mut request: Request, next: Next
     let span = span.in_scope(&scope);
 
     let answer = async {
+        let mut unanswered = Unanswered(Some(|| {
+            layer
+                .metrics
+                .request(method, &route, CLIENT_CLOSED, started.elapsed(), None);
+        }));
         let work = AssertUnwindSafe(next.run(request)).catch_unwind();
         let response = match tokio::time::timeout(layer.deadline, work).await {
             Ok(Ok(response)) => response,
             Ok(Err(_panic)) => ApiError::internal(tier(&layer), "a handler panicked").into_response(),
             Err(_late) => deadline_exceeded(&layer).into_response(),
         };
+        unanswered.0 = None;
         let (status, took) = (response.status().as_u16(), started.elapsed());
         let exported = span::end(span, &response, &id);
         layer.metrics.request(method, &route, status, took, exported);
@@ -82,6 +91,17 @@ async fn handle(State(layer): State<HttpLayer>, mut request: Request, next: Next
         finish(response, &id)
     };
     scope.run(answer).await
+}
+
+/// Calls its function when it is dropped, as a request is whose client has left.
+struct Unanswered<F: FnOnce()>(Option<F>);
+
+impl<F: FnOnce()> Drop for Unanswered<F> {
+    fn drop(&mut self) {
+        if let Some(count) = self.0.take() {
+            count();
+        }
+    }
 }
 
 fn tier(layer: &HttpLayer) -> String {

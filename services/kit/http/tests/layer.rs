@@ -253,9 +253,16 @@ async fn the_synthetic_header_is_absent_right_or_refused() {
 async fn requests_are_counted_by_route_template() {
     let metrics = Metrics::new("toy").unwrap();
     let app = app(metrics.clone(), Duration::from_secs(60));
-    for path in ["/baskets/1", "/baskets/2", "/nowhere/1", "/nowhere/2"] {
+    for path in [
+        "/baskets/1",
+        "/baskets/2",
+        "/nowhere/1",
+        "/nowhere/2",
+        "/never",
+        "/never",
+    ] {
         let request = Request::builder().uri(path).body(Body::empty()).unwrap();
-        app.clone().oneshot(request).await.unwrap();
+        let _ = tokio::time::timeout(Duration::from_millis(50), app.clone().oneshot(request)).await;
     }
     let text = metrics.text();
     let counted = |route: &str, status: &str| {
@@ -266,6 +273,7 @@ async fn requests_are_counted_by_route_template() {
             .any(|line| labels.iter().all(|label| line.contains(label)) && line.ends_with(" 2"))
     };
     assert!(counted("/baskets/{id}", "200") && counted("unmatched", "404"), "{text}");
+    assert!(counted("/never", "499"), "its client has left: {text}");
 }
 
 #[tokio::test]

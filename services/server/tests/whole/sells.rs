@@ -66,7 +66,10 @@ async fn the_synthetic_order_goes_the_whole_way_whatever_merchants_do() -> Resul
     for name in ["orders", "payments", "reservations", "mails", "reconciliation_repairs"] {
         shop.counts(&format!("shop_{name}_total"), "", 0).await?;
     }
-    shop.counts("shop_payment_calls_total", "refund", 0).await
+    for operation in ["authorize", "capture", "refund"] {
+        shop.counts("shop_payment_calls_total", operation, 0).await?;
+    }
+    Ok(())
 }
 
 pub async fn is_confirmed(customer: &Client, order: Uuid) -> Result<()> {

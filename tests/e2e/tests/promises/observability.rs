@@ -1,7 +1,7 @@
 //! An order's number leads to its trace and logs, which hold no secret. Alerts reach their receivers, and a receiver or a
 //! trace store that cannot be reached is named and harms nobody.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::Path;
@@ -12,14 +12,17 @@ use serde_json::{Value, json};
 use shop_api::condition::DEGRADED;
 use shop_client::payment_token::PAYS;
 use shop_contract::api::RegisterUser;
-use shop_contract::port::{ALERTMANAGER, VICTORIA_LOGS};
+use shop_contract::port::{ALERTMANAGER, SERVICE_ADMIN, VICTORIA_LOGS};
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::with_demo_shop;
 use shop_e2e::pod::address_of;
-use shop_e2e::{SOON, Shop, eventually};
+use shop_e2e::{SOON, Shop, eventually, postgres};
 use std::collections::BTreeSet;
 use std::net::UdpSocket;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::{TcpListener, TcpStream};
 use uuid::Uuid;
 
 const SECRET: &str = "e2e-receivers";
@@ -51,9 +54,15 @@ async fn an_order_leads_to_its_trace_and_logs_which_hold_no_secret() {
         // Nor does a client choose its trace.
         let chosen = checkout.header("traceparent", format!("00-{mark}-00f067aa0ba902b7-01"));
         chosen.send().await.expect("an answer");
+        eventually(SOON, "a client leaves", || leave_unanswered(&demo, &gateway, &mark)).await;
         let order = eventually(SOON, "and buys", || customer.buy(PRODUCT, PAYS)).await.id;
 
         eventually(SOON, "one trace names every hop", || names_every_hop(&demo, order)).await;
+        eventually(SOON, "who left is traced and counted", || is_traced_and_counted(&demo)).await;
+        eventually(SOON, "every volume's free space is known", || {
+            free_space_is_known(&demo)
+        })
+        .await;
         let mut command = tokio::process::Command::new("shop-operator");
         let printed = command
             .args(["trace", &order.to_string()])
@@ -85,6 +94,47 @@ async fn an_order_leads_to_its_trace_and_logs_which_hold_no_secret() {
     .await;
 }
 
+/// Of a search that waits for a lock. Such a request is hardly ever sampled.
+async fn leave_unanswered(shop: &Shop, gateway: &str, word: &str) -> Result<()> {
+    let mut catalog = postgres::connect(shop, "catalog", 0).await?;
+    sqlx::raw_sql("begin; lock products").execute(&mut catalog).await?;
+    let search = reqwest::Client::new().get(format!("{gateway}/api/v1/products?q={word}"));
+    let answer = search.timeout(Duration::from_millis(1500)).send().await;
+    ensure!(answer.as_ref().is_err_and(reqwest::Error::is_timeout), "{answer:?}");
+    Ok(())
+}
+
+async fn is_traced_and_counted(shop: &Shop) -> Result<()> {
+    let spans = "_time:5m signal:=span service:=gateway status:=error response_flags:=DC duration_us:>999999";
+    ensure!(!search(shop, spans).await?.is_empty(), "it has no span");
+    let counter = "envoy_journey_abandoned{envoy_virtual_cluster=\"browse\"}";
+    for pod in shop.ready_pods("app.kubernetes.io/name=gateway").await? {
+        if metrics(&address_of(&pod).context("no address")?)
+            .await?
+            .contains(counter)
+        {
+            return Ok(());
+        }
+    }
+    bail!("no gateway has counted it")
+}
+
+async fn free_space_is_known(shop: &Shop) -> Result<()> {
+    let collectors = shop.ready_pods("app.kubernetes.io/name=collector").await?;
+    let page = metrics(&collectors.iter().find_map(address_of).context("no collector")?).await?;
+    let members = "app.kubernetes.io/managed-by=shop-operator,statefulset.kubernetes.io/pod-name";
+    for pod in shop.pod_names(members).await {
+        let is_it = |line: &str| line.starts_with("shop_volume_free_bytes") && line.contains(&format!("data-{pod}"));
+        ensure!(page.lines().any(is_it), "not that of {pod}");
+    }
+    Ok(())
+}
+
+async fn metrics(pod_address: &str) -> Result<String> {
+    let page = reqwest::get(format!("http://{pod_address}:{SERVICE_ADMIN}/metrics")).await?;
+    Ok(page.text().await?)
+}
+
 async fn names_every_hop(shop: &Shop, order: Uuid) -> Result<()> {
     let query = format!("_time:1h trace_id:in(_time:1h order_id:=\"{order}\" trace_id:* | fields trace_id)");
     let (spans, lines): (Vec<Value>, Vec<Value>) = search(shop, &query)
@@ -109,6 +159,7 @@ async fn names_every_hop(shop: &Shop, order: Uuid) -> Result<()> {
 async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
     with_demo_shop(|demo| async move {
         let (here, received) = receive(&demo).await.expect("a port");
+        let email = receive_mails(&demo, &received).await.expect("another port");
         let secrets: Api<Secret> = demo.cluster.api(demo.namespace());
         let data = json!({"hook": format!("{here}/hook"), "slack": format!("{here}/slack"), 
 "routing-key": "key", "beat": format!("{here}/beat")});
@@ -125,12 +176,12 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
             {"name": "misspelt", "webhook": url("hok")},
             {"name": "on-call", "severities": ["critical"], "pagerDuty": pager},
             {"name": "team", "webhook": url("hook"), "slack": url("slack")},
+            {"name": "mail", "email": {"to": "team@example.com"}},
         ]);
         let traces = json!({"otlp": {"endpoint": format!("{here}/nowhere")}});
-        demo.edit(
-            json!({"observability": {"alerts": {"receivers": receivers, "heartbeat": url("beat")}, "traces": traces}}),
-        )
-        .await;
+        let alerts = json!({"receivers": receivers, "heartbeat": url("beat")});
+        demo.edit(json!({"email": email, "observability": {"alerts": alerts, "traces": traces}}))
+            .await;
 
         let got = |path: &str, severity: &str| {
             let all = received.lock().expect("no panic while held");
@@ -144,6 +195,9 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
                 ("slack", "critical"),
                 ("slack", "warning"),
                 ("hook", "warning"),
+                ("mail", "critical"),
+                ("hook", "cause"),
+                ("hook", "other-shop"),
             ] {
                 ensure!(got(path, severity), "{path} got no {severity} alert");
             }
@@ -154,6 +208,7 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
             demo.until_condition(DEGRADED, "True", &[words]).await;
         }
         assert!(!got("pager", "warning"), "a warning woke somebody");
+        assert!(!got("hook", "symptom"), "one outage is two incidents");
         eventually(
             shop_e2e::TIMEOUT,
             "the heartbeat passes store, rules and Alertmanager",
@@ -199,14 +254,21 @@ async fn external_mode_forwards_traces_and_names_missing_crds() {
 
 /// As vmalert does; `./shop soak --what alerts` has the rules fire.
 async fn fire(shop: &Shop) -> Result<()> {
-    let alert = |severity: &str| {
-        let annotations = json!({"summary": "A test", "runbook_url": format!("http://runbook-of-{severity}")});
-        json!({"labels": {"alertname": severity, "severity": severity}, "annotations": annotations})
+    let alert = |(name, shop, severity, runbook): (&str, &str, &str, &str)| {
+        let annotations = json!({"summary": "A test", "runbook_url": format!("http://runbook-of-{runbook}")});
+        json!({"labels": {"alertname": name, "shop": shop, "severity": severity}, "annotations": annotations})
     };
+    let alerts = [
+        ("Warning", "a", "warning", "warning"),
+        ("Critical", "a", "critical", "critical"),
+        ("ShopDatabaseWithoutPrimary", "a", "critical", "cause"),
+        ("ShopNotReady", "a", "critical", "symptom"),
+        ("ShopNotReady", "b", "critical", "other-shop"),
+    ];
     let url = format!("{}/api/v2/alerts", address(shop, "alertmanager", ALERTMANAGER).await?);
     reqwest::Client::new()
         .post(url)
-        .json(&["warning", "critical"].map(alert))
+        .json(&alerts.map(alert))
         .send()
         .await?
         .error_for_status()?;
@@ -216,12 +278,57 @@ async fn fire(shop: &Shop) -> Result<()> {
 /// Path and body of each request.
 type Received = Arc<Mutex<Vec<(String, String)>>>;
 
-/// A server at the address by which this machine reaches the nodes.
-async fn receive(shop: &Shop) -> Result<(String, Received)> {
+/// At the address by which this machine reaches the nodes.
+async fn listen(shop: &Shop) -> Result<TcpListener> {
     let node = shop.cluster.node_address().await?;
     let route = UdpSocket::bind(if node.contains(':') { "[::]:0" } else { "0.0.0.0:0" })?;
     route.connect(format!("{node}:9"))?;
-    let listener = tokio::net::TcpListener::bind((route.local_addr()?.ip(), 0)).await?;
+    Ok(TcpListener::bind((route.local_addr()?.ip(), 0)).await?)
+}
+
+/// A mail server that agrees to everything, and its section of a spec. Each mail is received at the path `mail`.
+async fn receive_mails(shop: &Shop, received: &Received) -> Result<Value> {
+    let (listener, received) = (listen(shop).await?, received.clone());
+    let address = listener.local_addr()?;
+    tokio::spawn(async move {
+        while let Ok((client, _)) = listener.accept().await {
+            tokio::spawn(take_mails(client, received.clone()));
+        }
+    });
+    Ok(json!({"host": address.ip(), "port": address.port(), "tls": "none", "from": "shop@example.com"}))
+}
+
+async fn take_mails(mut client: TcpStream, received: Received) -> Result<()> {
+    let (lines, mut answers) = client.split();
+    let mut lines = BufReader::new(lines).lines();
+    answers.write_all(b"220 here\r\n").await?;
+    while let Some(command) = lines.next_line().await? {
+        if command == "DATA" {
+            answers.write_all(b"354 go on\r\n").await?;
+            let mut mail = String::new();
+            while let Some(line) = lines.next_line().await?.filter(|line| line != ".") {
+                // Quoted-printable breaks long lines.
+                mail += line.trim_end_matches('=');
+            }
+            received
+                .lock()
+                .expect("no panic while held")
+                .push(("mail".into(), mail));
+        }
+        answers
+            .write_all(if command == "QUIT" {
+                b"221 ok\r\n"
+            } else {
+                b"250 ok\r\n"
+            })
+            .await?;
+    }
+    Ok(())
+}
+
+/// A web server, and its URL.
+async fn receive(shop: &Shop) -> Result<(String, Received)> {
+    let listener = listen(shop).await?;
     let (url, received) = (format!("http://{}", listener.local_addr()?), Received::default());
     let all = received.clone();
     let keep = move |Path(path): Path<String>, body: Bytes| async move {

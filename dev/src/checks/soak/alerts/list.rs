@@ -48,6 +48,7 @@ pub const GROUPS: &[&[Rehearsal]] = &[
         idle("ShopDeadLetters").about("queue", "analytics.work"),
     ],
     &[loaded("ShopCheckoutErrorBudgetBurn"), idle("ShopSpecRefused")],
+    &[loaded("ShopJourneyFails").about("journey", "cart")],
     &[loaded("ShopReadErrorBudgetBurn"), idle("ShopStalled")],
     &[
         loaded("ShopLatencyBudgetBurn").about("journey", "checkout"),

@@ -109,3 +109,12 @@ impl PodVolumes {
         self
     }
 }
+
+/// A line for a start script: `free-space` runs beside the server, for the collector. Where the image lacks it, or when it
+/// ends, the server runs all the same.
+pub fn tell_free_space(folder: &str) -> String {
+    format!(
+        "free-space {folder} :{} 2> /dev/null &\n",
+        shop_contract::port::FREE_SPACE
+    )
+}

@@ -93,7 +93,7 @@ fn connection_manager(shop: &ValidatedShop) -> Value {
             "max_connection_duration": "300s",
             "headers_with_underscores_action": "REJECT_REQUEST",
         },
-        "access_log": [access_log()],
+        "access_log": [access_log(), telemetry::count_abandoned()],
         "local_reply_config": reply::local_replies(),
         "http_filters": [
             filter("buffer", &json!({"max_request_bytes": MAX_BODY})),
@@ -114,10 +114,9 @@ fn filter(kind: &str, settings: &Value) -> Value {
 
 /// Failed requests only, one JSON line each.
 fn access_log() -> Value {
-    let value = json!({"default_value": 500, "runtime_key": "shop.log.from"});
     json!({
         "name": "envoy.access_loggers.stdout",
-        "filter": {"status_code_filter": {"comparison": {"op": "GE", "value": value}}},
+        "filter": telemetry::failed(),
         "typed_config": {
             "@type": "type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog",
             "log_format": {"json_format": {

@@ -11,6 +11,8 @@ use shop_contract::service::{ALL, INVENTORY, PRODUCT, USER};
 
 pub const CHECKOUT: &str = "/api/v1/orders";
 const COLLECTOR: &str = "collector";
+/// Whoever has waited so long found the shop slow, on any journey.
+const LONGEST_BOUND_MILLIS: u32 = 1000;
 
 /// Envoy's virtual clusters, one name for each journey. The first that matches counts; the rest is called `other`.
 pub fn journeys() -> Vec<Value> {
@@ -41,9 +43,77 @@ pub fn journeys() -> Vec<Value> {
     journeys
 }
 
+/// A filter of access logs: the shop's fault, also when the client has left before the answer.
+pub fn failed() -> Value {
+    json!({"or_filter": {"filters": [compare("status_code_filter", "GE", 500), abandoned()]}})
+}
+
+fn abandoned() -> Value {
+    json!({"and_filter": {"filters": [
+        {"response_flag_filter": {"flags": ["DC"]}},
+        compare("status_code_filter", "EQ", 0),
+        compare("duration_filter", "GE", LONGEST_BOUND_MILLIS),
+        // Envoy adds it when the request is complete: until then it is the client that is slow.
+        {"header_filter": {"header": {"name": "x-envoy-expected-rq-timeout-ms", "present_match": true}}},
+    ]}})
+}
+
+fn compare(filter: &str, operator: &str, value: u32) -> Value {
+    json!({filter: {"comparison": {"op": operator, "value": {"default_value": value}}}})
+}
+
+/// An access log that is the counter `envoy_journey_abandoned`: Envoy's own count only what was answered.
+pub fn count_abandoned() -> Value {
+    let journey = json!({"name": "envoy_virtual_cluster", "value_format": "%VIRTUAL_CLUSTER_NAME%"});
+    json!({
+        "name": "envoy.access_loggers.stats",
+        "filter": abandoned(),
+        "typed_config": {
+            "@type": "type.googleapis.com/envoy.extensions.access_loggers.stats.v3.Config",
+            "stats_scope": {"prefix": "journey"},
+            "counters": [{"stat": {"name": "abandoned", "tags": [journey]}, "value_fixed": 1}],
+        },
+    })
+}
+
+fn otlp(shop: &ValidatedShop, signal: &str) -> Value {
+    let uri = format!("http://{}:{OTLP_HTTP}/v1/{signal}", observability::collector_host(shop));
+    json!({"http_uri": {"uri": uri, "cluster": COLLECTOR, "timeout": "2s"}})
+}
+
+/// Envoy exports no span that it did not sample at the beginning. So the collector makes one of this access log.
+fn unsampled_failures(shop: &ValidatedShop) -> Value {
+    // Envoy notes its decision in the place of the UUID's version.
+    let unsampled = json!({"name": "x-request-id", "string_match": {"safe_regex": {"regex": ".{14}4.*"}}});
+    let attributes = [
+        (observability::collector::DURATION_MILLIS, "%DURATION%"),
+        ("guid:x-request-id", "%REQ(X-REQUEST-ID)%"),
+        ("http.method", "%REQ(:METHOD)%"),
+        ("http.status_code", "%RESPONSE_CODE%"),
+        ("response_flags", "%RESPONSE_FLAGS%"),
+        ("upstream_cluster", "%UPSTREAM_CLUSTER%"),
+    ];
+    let attributes = attributes.map(|(key, value)| json!({"key": key, "value": {"string_value": value}}));
+    json!({
+        "name": "envoy.access_loggers.open_telemetry",
+        "filter": {"and_filter": {"filters": [failed(), {"header_filter": {"header": unsampled}}]}},
+        "typed_config": {
+            "@type": "type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig",
+            "http_service": otlp(shop, "logs"),
+            "log_name": "failures",
+            "disable_builtin_labels": true,
+            "resource_attributes": {"values": [{"key": "service.name", "value": {"string_value": super::NAME}}]},
+            "body": {"string_value": "%ROUTE_NAME%"},
+            "attributes": {"values": attributes},
+        },
+    })
+}
+
 /// Makes the connection manager begin traces.
 pub fn trace(manager: &mut Value, shop: &ValidatedShop, sampling: Sampling) {
-    let uri = format!("http://{}:{OTLP_HTTP}/v1/traces", observability::collector_host(shop));
+    if let Some(logs) = manager["access_log"].as_array_mut() {
+        logs.push(unsampled_failures(shop));
+    }
     manager["tracing"] = json!({
         "random_sampling": {"value": f64::from(sampling.others) / 100.0},
         "provider": {
@@ -51,7 +121,7 @@ pub fn trace(manager: &mut Value, shop: &ValidatedShop, sampling: Sampling) {
             "typed_config": {
                 "@type": "type.googleapis.com/envoy.config.trace.v3.OpenTelemetryConfig",
                 "service_name": super::NAME,
-                "http_service": {"http_uri": {"uri": uri, "cluster": COLLECTOR, "timeout": "2s"}},
+                "http_service": otlp(shop, "traces"),
             },
         },
     });

@@ -3,7 +3,7 @@
 use super::store::{CONFIG, DATA, Server, container};
 use super::{Store, routing};
 use crate::component::fragment::env;
-use crate::component::fragment::volume::PodVolumes;
+use crate::component::fragment::volume::{PodVolumes, tell_free_space};
 use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::Container;
 use shop_contract::port::ALERTMANAGER;
@@ -30,8 +30,9 @@ pub fn server(shop: &ValidatedShop, store: &Store) -> Server {
         "--enable-feature=receiver-name-in-metrics".into(),
         "--log.format=json".into(),
     ];
+    let start = tell_free_space(DATA) + START_SCRIPT;
     let container = Container {
-        command: Some(["/bin/sh", "-ec", START_SCRIPT, "start"].map(str::to_owned).into()),
+        command: Some(["/bin/sh", "-ec", &start, "start"].map(str::to_owned).into()),
         env: Some(vec![
             env::plain("CONFIG", format!("{CONFIG}/{FILE}")),
             env::plain("SMTP", SMTP),

@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// The attribute by which a record of the gateway's access log can become a span.
+pub const DURATION_MILLIS: &str = "duration_ms";
 /// The environment variable that holds [`Config`] as JSON.
 pub const CONFIG: &str = "SHOP_COLLECTOR_CONFIG";
 /// Where it answers with [`Status`].

@@ -17,7 +17,10 @@ const HEARTBEAT: &str = "Heartbeat";
 /// Alerts that name a cause, and those that are not sent while one of them fires: one outage is one incident.
 const SYMPTOMS: [(&str, &str); 2] = [
     ("ShopDatabaseWithoutPrimary|ShopPublishersBlocked", "ShopNotReady"),
-    ("ShopDatabaseWithoutPrimary|ShopNotReady", "Shop.+BudgetBurn"),
+    (
+        "ShopDatabaseWithoutPrimary|ShopNotReady",
+        "Shop.+BudgetBurn|ShopJourneyFails",
+    ),
 ];
 
 const TITLE: &str = "[{{ .Status | toUpper }}] {{ (index .Alerts 0).Annotations.summary }}";

@@ -5,7 +5,7 @@ use super::{MONITOR, MONITOR_PASSWORD, MONITOR_RULES, PORT, USER, config, object
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
-use crate::component::fragment::volume::PodVolumes;
+use crate::component::fragment::volume::{PodVolumes, tell_free_space};
 use crate::component::fragment::{env, security};
 use crate::component::workload::{CLAIM, Pod};
 use crate::task::SecretRef;
@@ -74,6 +74,7 @@ done
 fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
     let redis = &owner.shop.datastores.redis;
     let config = format!("{CONFIG}/{FILE}");
+    let start = tell_free_space(DATA) + START_SCRIPT;
     let ping = ProbeAction::Exec(&[
         "/usr/bin/valkey-cli",
         "--user",
@@ -87,7 +88,7 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
     Container {
         name: "redis".into(),
         image: Some(redis.image.clone()),
-        command: Some(["/bin/sh", "-ec", START_SCRIPT, "start"].map(str::to_owned).into()),
+        command: Some(["/bin/sh", "-ec", &start, "start"].map(str::to_owned).into()),
         args: Some(vec![PROGRAM.into(), config]),
         env: Some(vec![
             env::plain("SHOP_USER", USER),

@@ -11,7 +11,7 @@ use crate::component::workload::{CLAIM, Pod};
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{Container, PodSpec, ResourceRequirements};
 use serde_json::json;
-use shop_contract::port::{STORAGE, STORAGE_FREE_SPACE};
+use shop_contract::port::{FREE_SPACE, STORAGE};
 
 pub const PROGRAM: &str = "/usr/bin/versitygw";
 /// A folder for each bucket, and a file with the access keys.
@@ -61,7 +61,7 @@ fn free_space(image: &str, volumes: &PodVolumes) -> Container {
         command: Some(vec![
             "/usr/bin/free-space".into(),
             DATA.into(),
-            format!(":{STORAGE_FREE_SPACE}"),
+            format!(":{FREE_SPACE}"),
         ]),
         resources: serde_json::from_value(resources).ok(),
         security_context: Some(security::container()),

@@ -146,6 +146,25 @@ fn a_pod_that_waits_for_its_drained_node_stalls_nothing() {
 }
 
 #[test]
+fn a_node_that_has_fallen_silent_is_named_at_once() {
+    for (containers, is_named) in [("True", true), ("False", false)] {
+        let conditions =
+            json!([{"type": "Ready", "status": "False"}, {"type": "ContainersReady", "status": containers}]);
+        let member = Pod {
+            status: serde_json::from_value(json!({"conditions": conditions})).expect("a pod's status"),
+            ..pod("demo", "postgres", "orders-0", "demo-orders-0-1")
+        };
+        let seen = Observed {
+            pods: Seen::Known(vec![member]),
+            ..tested(2, true)
+        };
+        let shop = after(ready_shop(), &plan(State::Degraded), &seen, 60);
+        let message = &find(&shop, "Degraded").message;
+        assert_eq!(message.starts_with("node node1 is not ready; "), is_named, "{message}");
+    }
+}
+
+#[test]
 fn a_member_whose_node_is_lost_waits_for_a_person() {
     let stalled = |member: Pod| {
         let seen = Observed {
@@ -160,8 +179,8 @@ fn a_member_whose_node_is_lost_waits_for_a_person() {
         )
     };
     let member = || pod("demo", "postgres", "orders-0", "demo-orders-0-1");
-    let lost = |command: &str| ("NodeLost".to_owned(), Some(format!("kubectl delete {command}")));
-    assert_eq!(stalled(stranded(member())), lost("node node1"));
+    let lost = |way_out: &str| ("NodeLost".to_owned(), Some(way_out.to_owned()));
+    assert_eq!(stalled(stranded(member())), lost("kubectl delete node node1"));
     assert_eq!(stalled(stranded(evicted(member(), "ReplicaSet"))).0, "NotStalled");
     let unscheduled = |why: &str| {
         let condition = json!({"type": "PodScheduled", "status": "False", "message": why});
@@ -173,7 +192,7 @@ fn a_member_whose_node_is_lost_waits_for_a_person() {
     let elsewhere = "2 node(s) didn't match PersistentVolume's node affinity";
     assert_eq!(
         stalled(unscheduled(elsewhere)),
-        lost("pvc data-demo-orders-0-1 -n default")
+        lost("add a node, or see runbooks/ShopStalled.md")
     );
     let full = unscheduled(&format!("1 Insufficient memory, {elsewhere}"));
     assert_eq!(stalled(full).0, "PodCannotStart");

@@ -1,0 +1,2 @@
+# The worker of `recommendation` crashes.
+signal KILL "$(uid "$(pod recommendation-work)")"

@@ -1,0 +1,24 @@
+# `reconciliation` answers no more while 1,500 requests come: first without a connection to it, then with one.
+address=$(gateway) victims=$(for pod in $(pods reconciliation); do uid "$pod"; echo; done)
+hang() {
+    for uid in $victims; do
+        firewall "$uid" 'table inet fault { chain input { type filter hook input priority 0; tcp dport 8080 drop; }; }'
+    done
+}
+heal() { for uid in $victims; do firewall "$uid" 'add table inet fault; delete table inet fault'; done; }
+ask() {
+    /usr/bin/python3 -c 'import resource, socket, sys
+resource.setrlimit(resource.RLIMIT_NOFILE, (2048, 2048))
+host, _, port = sys.argv[1].rpartition(":")
+clients = [socket.create_connection((host.strip("[]"), port), 30) for _ in range(int(sys.argv[2]))]
+for client in clients: client.sendall(b"GET /api/v1/reconciliation HTTP/1.1\r\nhost: shop\r\n\r\n")
+for client in clients: client.recv(1)' "$address" "$1"
+}
+defer heal
+hang
+ask 1500
+heal
+ask 1
+hang
+ask 1500
+heal
