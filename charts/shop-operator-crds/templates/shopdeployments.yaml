@@ -185,8 +185,8 @@ spec:
                     type: string
                   image:
                     description: |-
-                      Image with Envoy (`/usr/bin/envoy`) and a shell; default: the one the operator was installed with. A change
-                      replaces the gateway's pods gradually.
+                      Image with Envoy 1.40 or newer (`/usr/bin/envoy`) and a shell; default: the one the operator was installed with. A
+                      change replaces the gateway's pods gradually.
                     maxLength: 512
                     minLength: 1
                     type: string

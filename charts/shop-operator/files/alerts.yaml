@@ -76,12 +76,8 @@ groups:
       # nothing, so its last word counts.
       - record: shop:volume_free:ratio
         expr: |
-          clamp_max(
-            (
-              min by (namespace, shop, persistentvolumeclaim) (shop_volume_free_bytes)
-              or min by (namespace, shop, persistentvolumeclaim) (last_over_time(shop_volume_free_bytes[6h]))
-            ) / clamp_max(max by (namespace, shop, persistentvolumeclaim) (shop_volume_size_bytes), 100 * 1024^3),
-            1
+          min by (namespace, shop, persistentvolumeclaim) (
+            clamp_max(shop_volume_free_bytes / clamp_max(shop_volume_size_bytes, 100 * 1024^3), 1)
           )
           or (
             min by (namespace, shop, persistentvolumeclaim) (label_replace(
@@ -94,6 +90,11 @@ groups:
               "data-(.+)-(?:(?:catalog|orders|payments)-[0-9]+|rabbitmq|redis|storage)-[0-9]+"
             ))
             and on (namespace, shop) shop_component_state
+          )
+          or clamp_max(
+            last_over_time((min by (namespace, shop, persistentvolumeclaim) (shop_volume_free_bytes))[6h:1m])
+              / clamp_max(max by (namespace, shop, persistentvolumeclaim) (shop_volume_size_bytes), 100 * 1024^3),
+            1
           )
 
   - name: shop-customers

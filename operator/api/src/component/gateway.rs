@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [rule::node_port_needs_its_type()]))]
 pub struct Gateway {
-    /// Image with Envoy (`/usr/bin/envoy`) and a shell; default: the one the operator was installed with. A change
-    /// replaces the gateway's pods gradually.
+    /// Image with Envoy 1.40 or newer (`/usr/bin/envoy`) and a shell; default: the one the operator was installed with. A
+    /// change replaces the gateway's pods gradually.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,

@@ -10,7 +10,7 @@ use opentelemetry_proto::tonic::trace::v1::{
     ResourceSpans, ScopeSpans, Span, Status, span::SpanKind, status::StatusCode,
 };
 use prost::Message;
-use shop_plan::component::observability::collector::DURATION_MILLIS;
+use shop_plan::component::observability::collector::{ABANDONED_AFTER_MILLIS, DURATION_MILLIS};
 
 /// The fields that tell where a span comes from.
 pub const STREAM: [&str; 2] = ["signal", "service"];
@@ -29,6 +29,9 @@ const OF_GATEWAY: [&str; 8] = [
     "upstream_cluster",
 ];
 
+/// Of one batch of the gateway's access log, which it sends every second.
+const MAX_FAILURES: usize = 50;
+
 pub fn decode(body: &[u8]) -> Result<Export, prost::DecodeError> {
     let mut export = Export::decode(body)?;
     for group in &mut export.resource_spans {
@@ -37,6 +40,9 @@ pub fn decode(body: &[u8]) -> Result<Export, prost::DecodeError> {
             span.attributes
                 .retain(|attribute| !is_gateway || OF_GATEWAY.contains(&attribute.key.as_str()));
             cut_queries(span);
+            if is_gateway && was_abandoned(span) {
+                span.status = Some(failed());
+            }
         }
     }
     Ok(export)
@@ -47,7 +53,7 @@ pub fn decode_failures(body: &[u8]) -> Result<Export, prost::DecodeError> {
     let as_spans = |group: ResourceLogs| {
         let records = group.scope_logs.into_iter().flat_map(|scope| scope.log_records);
         let scope = ScopeSpans {
-            spans: records.map(failed_span).collect(),
+            spans: records.take(MAX_FAILURES).map(failed_span).collect(),
             ..ScopeSpans::default()
         };
         ResourceSpans {
@@ -76,12 +82,22 @@ fn failed_span(record: LogRecord) -> Span {
         start_time_unix_nano: record.time_unix_nano,
         end_time_unix_nano: record.time_unix_nano.saturating_add(nanos),
         attributes,
-        status: Some(Status {
-            code: StatusCode::Error.into(),
-            ..Status::default()
-        }),
+        status: Some(failed()),
         ..Span::default()
     }
+}
+
+fn failed() -> Status {
+    Status {
+        code: StatusCode::Error.into(),
+        ..Status::default()
+    }
+}
+
+/// To Envoy's tracer that is no error.
+fn was_abandoned(span: &Span) -> bool {
+    let millis = span.end_time_unix_nano.saturating_sub(span.start_time_unix_nano) / 1_000_000;
+    millis >= ABANDONED_AFTER_MILLIS.into() && span.attributes.contains(&attribute("http.status_code", "0"))
 }
 
 /// For a trace store that several shops share.

@@ -62,12 +62,9 @@ impl Queues {
 
     /// Returns how many spans were dropped.
     fn store(&self, span: &Record) -> usize {
-        let limit = match span.get("status") {
-            "error" => &self.failures_limit,
-            _ => &self.store_limit,
-        };
         let line = span.to_line();
-        match lock(limit).admits(line.len(), Timestamp::now()) {
+        let admits = |limit| lock::<RateLimit>(limit).admits(line.len(), Timestamp::now());
+        match admits(&self.store_limit) || (span.get("status") == "error" && admits(&self.failures_limit)) {
             true => self.store.push(&line, 1),
             false => 1,
         }

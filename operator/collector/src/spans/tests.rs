@@ -68,9 +68,25 @@ fn the_gateway_tells_nothing_of_the_client_and_every_span_names_its_shop() {
 }
 
 #[test]
+fn a_request_that_was_left_after_a_long_wait_has_failed() {
+    for (status, nanos, is_error) in [
+        ("0", 2_000_000_000, true),
+        ("0", 0, false),
+        ("200", 2_000_000_000, false),
+    ] {
+        let mut sent = Export::decode(&*export("gateway", &[("http.status_code", status)])).unwrap();
+        sent.resource_spans[0].scope_spans[0].spans[0].end_time_unix_nano += nanos;
+        let export = convert::decode(&sent.encode_to_vec()).unwrap();
+        let (_, span) = convert::spans(&export).next().unwrap();
+        assert_eq!(span.status.is_some(), is_error, "{status} {nanos}");
+    }
+}
+
+#[test]
 fn a_flood_of_spans_leaves_room_for_those_that_failed() {
     let (queues, mut span) = (Queues::new(4), Record::default());
     span.set("status", "unset");
+    span.set("name", &"x".repeat(100));
     while queues.store(&span) == 0 {}
     span.set("status", "error");
     assert_eq!(queues.store(&span), 0);

@@ -234,7 +234,7 @@ async fn admit_only(shop: &Shop, image: &str) {
     let uid = namespaces.get(name).await.expect("it exists").uid();
     let object = |kind: &str, spec| {
         let owner = json!({"apiVersion": "v1", "kind": "Namespace", "name": name, "uid": uid});
-        let metadata = json!({"ownerReferences": [owner]});
+        let metadata = json!({"name": name, "ownerReferences": [owner]});
         Patch::Apply(
             json!({"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": metadata, "spec": spec}),
         )

@@ -99,7 +99,7 @@ async fn leave_unanswered(shop: &Shop, gateway: &str, word: &str) -> Result<()> 
     let mut catalog = postgres::connect(shop, "catalog", 0).await?;
     sqlx::raw_sql("begin; lock products").execute(&mut catalog).await?;
     let search = reqwest::Client::new().get(format!("{gateway}/api/v1/products?q={word}"));
-    let answer = search.timeout(Duration::from_millis(1500)).send().await;
+    let answer = search.timeout(Duration::from_secs(3)).send().await;
     ensure!(answer.as_ref().is_err_and(reqwest::Error::is_timeout), "{answer:?}");
     Ok(())
 }

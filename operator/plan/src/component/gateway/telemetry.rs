@@ -11,8 +11,6 @@ use shop_contract::service::{ALL, INVENTORY, PRODUCT, USER};
 
 pub const CHECKOUT: &str = "/api/v1/orders";
 const COLLECTOR: &str = "collector";
-/// Whoever has waited so long found the shop slow, on any journey.
-const LONGEST_BOUND_MILLIS: u32 = 1000;
 
 /// Envoy's virtual clusters, one name for each journey. The first that matches counts; the rest is called `other`.
 pub fn journeys() -> Vec<Value> {
@@ -50,9 +48,9 @@ pub fn failed() -> Value {
 
 fn abandoned() -> Value {
     json!({"and_filter": {"filters": [
-        {"response_flag_filter": {"flags": ["DC"]}},
+        {"response_flag_filter": {"flags": ["DC", "DR"]}},
         compare("status_code_filter", "EQ", 0),
-        compare("duration_filter", "GE", LONGEST_BOUND_MILLIS),
+        compare("duration_filter", "GE", observability::collector::ABANDONED_AFTER_MILLIS),
         // Envoy adds it when the request is complete: until then it is the client that is slow.
         {"header_filter": {"header": {"name": "x-envoy-expected-rq-timeout-ms", "present_match": true}}},
     ]}})
@@ -100,6 +98,8 @@ fn unsampled_failures(shop: &ValidatedShop) -> Value {
         "typed_config": {
             "@type": "type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig",
             "http_service": otlp(shop, "logs"),
+            // The collector takes a few of each batch, so that an outage is no flood.
+            "buffer_size_bytes": 256 << 10,
             "log_name": "failures",
             "disable_builtin_labels": true,
             "resource_attributes": {"values": [{"key": "service.name", "value": {"string_value": super::NAME}}]},

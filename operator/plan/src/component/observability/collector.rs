@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 
 /// The attribute by which a record of the gateway's access log can become a span.
 pub const DURATION_MILLIS: &str = "duration_ms";
+/// A client that leaves after so long without an answer has found the shop slow, on any journey.
+pub const ABANDONED_AFTER_MILLIS: u32 = 1000;
 /// The environment variable that holds [`Config`] as JSON.
 pub const CONFIG: &str = "SHOP_COLLECTOR_CONFIG";
 /// Where it answers with [`Status`].
