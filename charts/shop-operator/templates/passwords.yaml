@@ -22,9 +22,9 @@ spec:
     # A test of the operator compares them with its code.
     - name: passwords
       expression: >-
-        ['postgres-superuser', 'postgres-replication', 'postgres-rewind', 'postgres-pooler', 'postgres-monitor',
-        'catalog-password', 'orders-password', 'payments-password', 'redis-password', 'redis-monitor', 'rabbitmq-admin',
-        'rabbitmq-shop', 'erlang-cookie']
+        ['postgres-superuser', 'postgres-replication', 'postgres-rewind', 'postgres-pooler', 'postgres-patroni',
+        'postgres-monitor', 'catalog-password', 'orders-password', 'payments-password', 'redis-password', 'redis-monitor',
+        'rabbitmq-admin', 'rabbitmq-shop', 'erlang-cookie']
     - name: before
       expression: "has(oldObject.data) ? oldObject.data : {}"
     - name: changed

@@ -24,7 +24,7 @@ pub use wanted::Database;
 
 use crate::{Error, Secrets};
 use shop_contract::port::POSTGRES;
-use shop_plan::component::postgres::{Cluster, Member, SUPERUSER, Task, View};
+use shop_plan::component::postgres::{Cluster, Member, Patroni, SUPERUSER, Task, View};
 use std::time::Duration;
 
 /// The database a superuser logs in to before any other exists.
@@ -50,6 +50,8 @@ pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Resul
 }
 
 pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
+    // All have the same one.
+    let password_of = |members: &[Patroni]| members.first().map_or(Ok(String::new()), |one| secrets(&one.password));
     match task {
         Task::EnsureDatabase {
             scope: _,
@@ -74,11 +76,11 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
             Ok(report.to_string())
         }
         Task::EnsureConfig { members, config, .. } => {
-            let wrote = patroni::ensure_config(members, config).await?;
+            let wrote = patroni::ensure_config(members, &password_of(members)?, config).await?;
             Ok(if wrote { "configuration written" } else { "" }.to_owned())
         }
         Task::Switchover { members, from, to, .. } => {
-            patroni::switchover(members, from, to).await?;
+            patroni::switchover(members, &password_of(members)?, from, to).await?;
             Ok(format!("{to} is the primary"))
         }
         Task::Reinitialize {
@@ -88,7 +90,7 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
             standby,
         } => {
             let primary = superuser(host, secrets(superuser_password)?);
-            standby::replace(&primary, standby).await?;
+            standby::replace(&primary, standby, &secrets(&standby.password)?).await?;
             Ok(format!("{} is being cloned", standby.pod))
         }
     }

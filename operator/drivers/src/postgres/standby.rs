@@ -13,7 +13,7 @@ use tokio::time::sleep;
 const STUCK_AFTER: Duration = Duration::from_secs(60);
 
 /// Lets Patroni clone it from the primary; an error when it can still catch up by itself.
-pub(super) async fn replace(primary: &Login, standby: &Patroni) -> Result<(), PostgresError> {
+pub(super) async fn replace(primary: &Login, standby: &Patroni, password: &str) -> Result<(), PostgresError> {
     let can_catch_up = || PostgresError::CanCatchUp {
         standby: standby.pod.clone(),
     };
@@ -25,7 +25,7 @@ pub(super) async fn replace(primary: &Login, standby: &Patroni) -> Result<(), Po
     if patroni::read_position(standby).await? != position {
         return Err(can_catch_up());
     }
-    patroni::reinitialize(standby).await
+    patroni::reinitialize(standby, password).await
 }
 
 /// Where the WAL begins that a server still has, in bytes. The names of its files say so: 8 digits for the timeline, 8

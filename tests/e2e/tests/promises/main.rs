@@ -20,6 +20,7 @@ mod lost_shard;
 mod monitoring;
 mod names_the_tier;
 mod new_queues_begin;
+mod nobody_else_commands_patroni;
 mod object_storage;
 mod observability;
 mod pooler_leaves_quietly;

@@ -44,23 +44,23 @@ pub async fn read_position(standby: &Patroni) -> Result<u64, PostgresError> {
 }
 
 /// Lets a standby remove its data and begin to copy the primary's. Patroni refuses where there is no primary, or on it.
-pub async fn reinitialize(standby: &Patroni) -> Result<(), PostgresError> {
-    rest::post_reinitialize(standby).await
+pub async fn reinitialize(standby: &Patroni, password: &str) -> Result<(), PostgresError> {
+    rest::post_reinitialize(standby, password).await
 }
 
 /// Makes the keys of `config` so in Patroni's dynamic configuration and leaves all others alone; a null removes one, and a
 /// parameter of Postgres that `config` does not name is removed. Writes only what differs; true when it wrote.
-pub async fn ensure_config(members: &[Patroni], config: &Value) -> Result<bool, PostgresError> {
+pub async fn ensure_config(members: &[Patroni], password: &str, config: &Value) -> Result<bool, PostgresError> {
     let answer = rest::get(members, "/config", "reading the configuration").await?;
     match shape::difference(&answer.body, config) {
         None => Ok(false),
-        Some(patch) => rest::patch_config(members, &patch).await.map(|()| true),
+        Some(patch) => rest::patch_config(members, password, &patch).await.map(|()| true),
     }
 }
 
 /// Switches over from `from` to `to` and waits until `to` runs as the primary; nothing to do when it does already.
 /// Fails when another is the primary, when Patroni refuses, or after 60 s.
-pub async fn switchover(members: &[Patroni], from: &str, to: &str) -> Result<(), PostgresError> {
+pub async fn switchover(members: &[Patroni], password: &str, from: &str, to: &str) -> Result<(), PostgresError> {
     let end = Instant::now() + SWITCHOVER_TIMEOUT;
     let before = read_cluster(members).await?;
     let is_primary = |view: &View, name: &str| view.primary().is_some_and(|primary| primary.name == name);
@@ -75,7 +75,7 @@ pub async fn switchover(members: &[Patroni], from: &str, to: &str) -> Result<(),
         return Err(failed(from, to, &format!("{from} is not the primary: {before}")));
     }
     // Patroni answers only when it is done, so a lost answer says nothing: what counts is the primary in the end.
-    let asked = rest::post_switchover(members, from, to).await;
+    let asked = rest::post_switchover(members, password, from, to).await;
     if let Err(refused @ PostgresError::Patroni { .. }) = asked {
         return Err(refused);
     }

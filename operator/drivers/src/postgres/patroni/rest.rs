@@ -3,6 +3,7 @@
 use super::{Patroni, PostgresError};
 use futures::future::{FutureExt, join_all, select_ok};
 use serde_json::{Value, json};
+use shop_plan::component::postgres::PATRONI_USER;
 use shop_plan::names::host_port;
 use std::time::Duration;
 
@@ -50,12 +51,13 @@ pub(super) async fn get(members: &[Patroni], path: &str, action: &'static str) -
 }
 
 /// One after the other until a member takes it: a patch is the same whoever writes it.
-pub(super) async fn patch_config(members: &[Patroni], patch: &Value) -> Result<(), PostgresError> {
+pub(super) async fn patch_config(members: &[Patroni], password: &str, patch: &Value) -> Result<(), PostgresError> {
     let action = "changing the configuration";
     let client = client(ANSWER_TIMEOUT, action)?;
     let mut last = String::from("there are no members");
     for member in members {
-        match send(client.patch(url(member, "/config")).json(patch), member, action).await {
+        let request = logged_in(client.patch(url(member, "/config")), password);
+        match send(request.json(patch), member, action).await {
             Ok(_) => return Ok(()),
             Err(refused @ PostgresError::Patroni { status: 400..=499, .. }) => return Err(refused),
             Err(error) => last = error.to_string(),
@@ -65,14 +67,19 @@ pub(super) async fn patch_config(members: &[Patroni], patch: &Value) -> Result<(
 }
 
 /// Asked of this very member.
-pub(super) async fn post_reinitialize(member: &Patroni) -> Result<(), PostgresError> {
+pub(super) async fn post_reinitialize(member: &Patroni, password: &str) -> Result<(), PostgresError> {
     let action = "cloning a standby again";
     let request = client(ANSWER_TIMEOUT, action)?.post(url(member, "/reinitialize"));
-    send(request, member, action).await.map(drop)
+    send(logged_in(request, password), member, action).await.map(drop)
 }
 
 /// Asked of the primary, or of the next that can be reached.
-pub(super) async fn post_switchover(members: &[Patroni], from: &str, to: &str) -> Result<(), PostgresError> {
+pub(super) async fn post_switchover(
+    members: &[Patroni],
+    password: &str,
+    from: &str,
+    to: &str,
+) -> Result<(), PostgresError> {
     let action = "switching over";
     let client = client(SWITCHOVER_TIMEOUT, action)?;
     let (primary, others): (Vec<_>, Vec<_>) = members.iter().partition(|member| member.pod == from);
@@ -81,13 +88,17 @@ pub(super) async fn post_switchover(members: &[Patroni], from: &str, to: &str) -
         let request = client
             .post(url(member, "/switchover"))
             .json(&json!({"leader": from, "candidate": to}));
-        match send(request, member, action).await {
+        match send(logged_in(request, password), member, action).await {
             Ok(_) => return Ok(()),
             Err(PostgresError::Unreachable { cause, .. }) => last = cause,
             Err(other) => return Err(other),
         }
     }
     Err(none(members, action, last))
+}
+
+fn logged_in(request: reqwest::RequestBuilder, password: &str) -> reqwest::RequestBuilder {
+    request.basic_auth(PATRONI_USER, Some(password))
 }
 
 async fn send(
@@ -117,7 +128,11 @@ async fn send(
     if status.is_success() {
         return Ok(text);
     }
-    let body = text.trim().chars().take(SHOWN_BODY_LENGTH).collect();
+    let body = match status {
+        // It hands over by itself, with the password that it has.
+        reqwest::StatusCode::UNAUTHORIZED => format!("it has an older password: kubectl delete pod {}", member.pod),
+        _ => text.trim().chars().take(SHOWN_BODY_LENGTH).collect(),
+    };
     Err(PostgresError::Patroni {
         host,
         action,

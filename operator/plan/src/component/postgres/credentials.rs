@@ -7,6 +7,8 @@ pub const REPLICATION: &str = "postgres-replication";
 pub const REWIND: &str = "postgres-rewind";
 /// Pauses poolers; no role of a database.
 pub const POOLER: &str = "postgres-pooler";
+/// Commands Patroni; no role of a database.
+pub const PATRONI: &str = "postgres-patroni";
 /// Reads statistics of servers and poolers. It locks nothing: the operator gives the role whatever password this is.
 pub const MONITOR: &str = "postgres-monitor";
 
@@ -16,7 +18,7 @@ pub fn of_database(database: &str) -> String {
 }
 
 pub fn all() -> Vec<String> {
-    let of_postgres = [SUPERUSER, REPLICATION, REWIND, POOLER, MONITOR].map(str::to_owned);
+    let of_postgres = [SUPERUSER, REPLICATION, REWIND, POOLER, PATRONI, MONITOR].map(str::to_owned);
     of_postgres.into_iter().chain(database::ALL.map(of_database)).collect()
 }
 

@@ -114,6 +114,8 @@ fn environment(shard: &Shard<'_>) -> Vec<EnvVar> {
             "PATRONI_RESTAPI_CONNECT_ADDRESS",
             format!("$(POD_IP):{}", ports.patroni),
         ),
+        env::plain("PATRONI_RESTAPI_USERNAME", config::PATRONI_USER),
+        password("PATRONI_RESTAPI_PASSWORD", credentials::PATRONI),
         env::plain("PATRONI_SUPERUSER_USERNAME", config::SUPERUSER),
         password("PATRONI_SUPERUSER_PASSWORD", credentials::SUPERUSER),
         env::plain("PATRONI_REPLICATION_USERNAME", config::REPLICATION),

@@ -11,8 +11,11 @@ UNFINISHED=/data/.unfinished
 # The status with which this member's Patroni answers within so many seconds: SECONDS METHOD PATH BODY
 # While Patroni ends, its port is open and nobody answers.
 patroni() {
+  local login=''
+  [ "$2" = GET ] ||
+    login="Authorization: Basic $(printf %s "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" | base64 -w 0)"$'\r\n'
   exec 3<> "/dev/tcp/127.0.0.1/$REST_PORT" || return
-  printf '%s %s HTTP/1.0\r\nContent-Length: %d\r\n\r\n%s' "$2" "$3" "${#4}" "$4" >&3
+  printf '%s %s HTTP/1.0\r\n%sContent-Length: %d\r\n\r\n%s' "$2" "$3" "$login" "${#4}" "$4" >&3
   read -r -t "$1" _ status _ <&3
   echo "$status"
 }

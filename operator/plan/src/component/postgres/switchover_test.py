@@ -49,6 +49,9 @@ class Member:
         class Patroni(http.server.BaseHTTPRequestHandler):
             def answer(self):
                 body = self.rfile.read(int(self.headers["Content-Length"])).decode()
+                # operator:secret
+                if self.command != "GET" and self.headers["Authorization"] != "Basic b3BlcmF0b3I6c2VjcmV0":
+                    return self.send_error(401)
                 member.asked.append(f"{self.path} {body}".strip())
                 self.send_response(statuses[min(len(member.asked), len(statuses)) - 1])
                 self.end_headers()
@@ -74,6 +77,7 @@ class Member:
         pooler = {"POOLERS": "poolers", "POOLER_PORT": "1", "POOLER_USER": "pooler", "POOLER_PASSWORD": "x"}
         pooler["POOLER_FILES"] = "/files"
         environment = os.environ | pooler | {"PATH": path, "REST_PORT": port, "POD_NAME": "demo-orders-0-1"}
+        environment |= {"PATRONI_RESTAPI_USERNAME": "operator", "PATRONI_RESTAPI_PASSWORD": "secret"}
         command = ["bash", "-c", script, "switchover.sh", *arguments]
         subprocess.run(command, env=environment, check=True, stdout=subprocess.DEVNULL)
         self.server.shutdown()

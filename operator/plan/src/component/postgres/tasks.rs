@@ -52,6 +52,7 @@ pub enum Task {
 
 impl Task {
     pub fn summary(&self) -> Summary {
+        let password_of = |members: &[Patroni]| Vec::from_iter(members.first().map(|one| one.password.clone()));
         match self {
             Task::EnsureDatabase {
                 scope,
@@ -63,8 +64,17 @@ impl Task {
                 secrets: vec![superuser_password.clone(), password.clone(), monitor_password.clone()],
                 ..Summary::new("ensure_database", scope)
             },
-            Task::EnsureConfig { scope, .. } => Summary::new("ensure_patroni_config", scope),
-            Task::Switchover { scope, from, to, .. } => Summary {
+            Task::EnsureConfig { scope, members, .. } => Summary {
+                secrets: password_of(members),
+                ..Summary::new("ensure_patroni_config", scope)
+            },
+            Task::Switchover {
+                scope,
+                members,
+                from,
+                to,
+            } => Summary {
+                secrets: password_of(members),
                 disruption: Some(Disruption {
                     datastore: Some(scope.clone()),
                     description: format!("switching over from {from} to {to}"),
@@ -77,7 +87,7 @@ impl Task {
                 standby,
                 ..
             } => Summary {
-                secrets: vec![superuser_password.clone()],
+                secrets: vec![superuser_password.clone(), standby.password.clone()],
                 disruption: Some(Disruption {
                     datastore: Some(scope.clone()),
                     description: format!("checking whether {} has to be cloned again", standby.pod),

@@ -53,6 +53,7 @@ pub struct Patroni {
     pub pod: String,
     pub ip: String,
     pub port: u16,
+    pub password: SecretRef,
 }
 
 impl Patroni {
@@ -73,6 +74,7 @@ impl Patroni {
                 pod: pod::name(pod).to_owned(),
                 ip: pod::ip(pod)?.to_owned(),
                 port: pod::port(pod, PATRONI_PORT)?,
+                password: SecretRef::of(pod::label(pod, names::INSTANCE)?, super::credentials::PATRONI),
             })
         };
         pods.filter(|pod| may_answer(pod)).filter_map(patroni).collect()

@@ -54,7 +54,7 @@ fn the_secret_has_every_key_once() {
     let count = keys.len();
     keys.sort();
     keys.dedup();
-    assert_eq!((keys.len(), count), (17, 17));
+    assert_eq!((keys.len(), count), (18, 18));
 }
 
 #[test]
