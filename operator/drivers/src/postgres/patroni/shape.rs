@@ -50,13 +50,16 @@ const INHERITED: [&str; 5] = [
     "max_worker_processes",
 ];
 
-/// Without those that no rolling restart would lower. More than was asked for does no harm.
+/// Without those that no rolling restart would lower. More than was asked for does no harm. And without those that
+/// were taken back before the restart: PostgreSQL goes on marking them.
 fn pending_restart(reasons: Map<String, Value>) -> Vec<String> {
     let is_lowered = |change: &Value| {
         let number = |key| change[key].as_str()?.parse::<u64>().ok();
         number("new_value") < number("old_value")
     };
-    let helps = |(name, change): &(String, Value)| !(INHERITED.contains(&name.as_str()) && is_lowered(change));
+    let helps = |(name, change): &(String, Value)| {
+        change["new_value"] != change["old_value"] && !(INHERITED.contains(&name.as_str()) && is_lowered(change))
+    };
     reasons.into_iter().filter(helps).map(|(name, _)| name).collect()
 }
 
@@ -117,6 +120,7 @@ mod tests {
                 {"name": "demo-orders-0-1", "role": "sync_standby", "state": "streaming", "host": "198.18.112.5",
                  "port": 5432, "api_url": "http://198.18.112.5:8008/patroni", "timeline": 3, "lag": 16,
                  "pending_restart_reason": {"huge_pages": {"old_value": "try", "new_value": "on"},
+                    "track_activity_query_size": {"old_value": "1kB", "new_value": "1kB"},
                     "max_connections": {"old_value": "400", "new_value": "100"}}},
                 {"name": "demo-orders-0-2", "role": "replica", "state": "starting", "lag": "unknown"},
             ],
