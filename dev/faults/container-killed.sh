@@ -1,2 +1,2 @@
-# The worker of `recommendation` crashes.
-signal KILL "$(uid "$(pod recommendation-work)")"
+# A worker of `inventory` crashes.
+signal KILL "$(uid "$(pod inventory-work)")"

@@ -1,4 +1,4 @@
-# `reconciliation` answers no more while 1,500 requests come: first without a connection to it, then with one.
+# `reconciliation` answers no more while 1,500 requests come: first it takes no connections, then it stands still.
 address=$(gateway) victims=$(for pod in $(pods reconciliation); do uid "$pod"; echo; done)
 hang() {
     for uid in $victims; do
@@ -18,7 +18,9 @@ defer heal
 hang
 ask 1500
 heal
-ask 1
-hang
+for uid in $victims; do
+    defer signal CONT "$uid"
+    signal STOP "$uid"
+done
 ask 1500
-heal
+for uid in $victims; do signal CONT "$uid"; done
