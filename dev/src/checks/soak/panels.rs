@@ -13,10 +13,12 @@ use crate::verbs::dashboards::Target;
 use crate::wait;
 
 const LOAD: &[&str] = &["--for", "1h", "--until-eof", "--rate", "10", "--users", "20"];
-const LIMIT: Duration = Duration::from_secs(300);
+const LIMIT: Duration = Duration::from_secs(200);
+/// Until counters were scraped once: what they have counted before has not moved.
+const FIRST_SCRAPE: Duration = Duration::from_secs(40);
 
 /// A fault with its arguments, and the metrics that it has to move. Those of a group last at the same time. All other
-/// metrics move under load.
+/// metrics move under load, or while the shop recovers.
 const GROUPS: &[&[(&str, &str)]] = &[
     &[
         ("order-refunded", "shop_refunds_minor_total shop_webhooks_total"),
@@ -30,18 +32,19 @@ const GROUPS: &[&[(&str, &str)]] = &[
             "redis_evicted_keys_total redis_is_primary redis_master_link_up",
         ),
         ("service-hangs-in-a-rush", "envoy_cluster_upstream_"),
+        ("primary-deleted", "patroni_primary patroni_sync_standby"),
         ("leader-deleted", "shop_operator_leader"),
     ],
     &[
         (
             "inventory-worker-loses-broker",
-            "shop_reconciliation_ rabbitmq_queue_messages_ready",
+            "shop_reconciliation_violations rabbitmq_queue_messages_ready",
         ),
         ("user-worker-loses-databases", "shop_queue_retries_total"),
         ("recommendation-worker-loses-broker", ""),
         ("queue-full", "shop_outbox_refused_total"),
         ("webhook-hangs", "shop_operator_queue_"),
-        ("stock-locked", "pg_locks_waiting"),
+        ("stock-locked", "pg_locks_waiting shop:journey_slow"),
     ],
     &[
         (
@@ -51,6 +54,7 @@ const GROUPS: &[&[(&str, &str)]] = &[
         ("broker-short-of-memory", "rabbitmq_alarms_memory_"),
         ("broker-volume-filled", "rabbitmq_alarms_free_disk_"),
         ("part-frozen payments-0-pooler", "pgbouncer_up"),
+        ("part-frozen redis", "redis_up"),
         ("primary-stopped-in-maintenance", "patroni_"),
         ("standby-loses-primary", "shop_replication_"),
     ],
@@ -62,6 +66,7 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
     let begun = Instant::now();
     let unmoved = || dashboards::unmoved(round.place, &Target::demo(), begun.elapsed());
     under_load(round, LOAD, |_| {
+        std::thread::sleep(FIRST_SCRAPE);
         for group in GROUPS {
             let faults = group.iter().map(|(fault, _)| inject(round, fault));
             let faults = faults.collect::<Result<Vec<_>>>()?;
@@ -73,7 +78,8 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
                 Ok(())
             });
             faults.into_iter().rev().try_for_each(Injected::undo)?;
-            moved?;
+            // What is still missing in the end fails the round.
+            moved.or_else(|error| round.note(&format!("{error:#}")))?;
             round.wait_until_settled()?;
             screen_line!(" {:>7}  {}", human(begun.elapsed()), wanted.join(" "));
         }
