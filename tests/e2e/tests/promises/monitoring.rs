@@ -17,8 +17,9 @@ use uuid::Uuid;
 const PORTS: [&str; 3] = ["admin", "patroni", "metrics"];
 /// What the kubelet exports, not the shop.
 const KUBELET: &str = "kubelet_volume_stats_";
-/// The scraper makes the first; the second appears with what it counts, which a shop like the demo does not have.
-const OF_OTHERS: [&str; 2] = ["up", "shop_managed_elsewhere"];
+/// The scraper makes the first. The others appear with what they count: the demo is not managed elsewhere, and
+/// `observability` has a client leave.
+const OF_OTHERS: [&str; 3] = ["up", "shop_managed_elsewhere", "envoy_journey_abandoned"];
 
 fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
