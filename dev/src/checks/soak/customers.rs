@@ -32,6 +32,8 @@ pub struct Impact {
     pub from: String,
     /// Requests without an answer or with one that blames the shop.
     pub failed: u64,
+    /// Their steps and answers.
+    pub failures: Vec<String>,
 }
 
 /// `arguments` are those of `shop-load load`; with `--until-eof` customers come as long as `happen` takes.
@@ -96,19 +98,27 @@ fn complaints(kube: &Kube) -> Result<String> {
 fn impact(what: String, report: &str) -> Result<Impact> {
     let report: Value = serde_json::from_str(report).context("the report of shop-load is not JSON")?;
     let pause = &report["pause"];
+    let failures = failures(&report);
     Ok(Impact {
         what,
         pause: pause["seconds"].as_f64().unwrap_or(f64::INFINITY),
         from: pause["from"].as_str().unwrap_or_default().to_owned(),
-        failed: failed(&report),
+        failed: failures.values().sum(),
+        failures: failures.into_keys().collect(),
     })
 }
 
-fn failed(report: &Value) -> u64 {
-    let steps = report["steps"].as_array().into_iter().flatten();
-    let answers = steps.filter_map(|step| step["answers"].as_object()).flatten();
-    let failed = answers.filter(|(answer, _)| answer.starts_with('5') || *answer == "lost");
-    failed.filter_map(|(_, count)| count.as_u64()).sum()
+fn failures(report: &Value) -> BTreeMap<String, u64> {
+    let mut failures = BTreeMap::new();
+    for step in report["steps"].as_array().into_iter().flatten() {
+        for (answer, count) in step["answers"].as_object().into_iter().flatten() {
+            if answer.starts_with('5') || answer == "lost" {
+                let name = step["step"].as_str().unwrap_or_default();
+                failures.insert(format!("{name} {answer}"), count.as_u64().unwrap_or_default());
+            }
+        }
+    }
+    failures
 }
 
 impl Impact {
@@ -117,7 +127,13 @@ impl Impact {
         let Impact {
             what, pause, failed, ..
         } = self;
-        format!("orders, stock and payments agree after {what} (longest pause {pause:.1} s, {failed} requests failed)")
+        let which = match self.failures.len() {
+            1..=3 => format!(": {}", self.failures.join(", ")),
+            _ => String::new(),
+        };
+        format!(
+            "orders, stock and payments agree after {what} (longest pause {pause:.1} s, {failed} requests failed{which})"
+        )
     }
 }
 
@@ -153,12 +169,14 @@ mod tests {
     #[test]
     fn a_shop_in_which_nobody_bought_was_down_all_the_while() {
         let of = |report: &str| impact("a drain".into(), report).unwrap();
-        let answers = r#"{"answers": {"ok": 7, "409 out_of_stock": 1, "503 unavailable": 2, "lost": 1}}"#;
+        let answers =
+            r#"{"step": "buy", "answers": {"ok": 7, "409 out_of_stock": 1, "503 unavailable": 2, "lost": 1}}"#;
         let pause = r#"{"seconds": 2.14, "from": "10:00:01"}"#;
         let short = of(&format!(r#"{{"pause": {pause}, "steps": [{answers}]}}"#));
         assert_eq!(
             short.line(),
-            "orders, stock and payments agree after a drain (longest pause 2.1 s, 3 requests failed)"
+            "orders, stock and payments agree after a drain (longest pause 2.1 s, 3 requests failed: \
+             buy 503 unavailable, buy lost)"
         );
         assert!(of(r#"{"pause": null}"#).pause > 1e9);
     }

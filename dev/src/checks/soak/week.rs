@@ -42,12 +42,7 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
         impact.what
     );
     let may_fail = round.is_check || acts.iter().any(|act| !act.is_planned);
-    ensure!(
-        impact.failed == 0 || may_fail,
-        "{} requests failed during {}; none may",
-        impact.failed,
-        impact.what
-    );
+    ensure!(impact.failed == 0 || may_fail, "no request may fail: {}", impact.line());
     Ok(impact.line())
 }
 

@@ -25,7 +25,7 @@ data:
     .:1053 {
         errors
         health {
-            lameduck 2s
+            lameduck 5s
         }
         ready
         kubernetes cluster.local in-addr.arpa ip6.arpa {

@@ -12,6 +12,7 @@ mod deletion;
 mod deletion_leftovers;
 mod failover_loses_nothing;
 mod faults_leave_the_books_right;
+mod gateway_leaves_quietly;
 mod hard_days;
 mod interrupted_bootstrap;
 mod leaves_others_alone;

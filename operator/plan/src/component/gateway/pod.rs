@@ -10,8 +10,8 @@ use crate::component::fragment::{env, security};
 use crate::component::workload::Pod;
 use crate::names;
 use crate::topology::placement;
-use k8s_openapi::api::core::v1::{Container, Lifecycle, LifecycleHandler, PodSpec, SleepAction};
-use shop_contract::port::{GATEWAY, SERVICE_ADMIN};
+use k8s_openapi::api::core::v1::{Container, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
+use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, SERVICE_ADMIN};
 
 const CONFIG: &str = "/etc/envoy";
 /// Where the kernel has no IPv6, Envoy would not start.
@@ -20,6 +20,17 @@ const START_SCRIPT: &str = r#"if [ ! -e /proc/net/if_inet6 ]; then
   CONFIG=/tmp/envoy.json
 fi
 exec /usr/bin/envoy -c "$CONFIG" "$@"
+"#;
+
+/// Envoy ends at once when it is told to. So first every answer closes its connection, while the Service stops sending new
+/// ones; then the requests under way get the time that a route allows them. Its argument is the admin port.
+const STOP_SCRIPT: &str = r#"port=$1
+ask() {
+  exec 3<>"/dev/tcp/127.0.0.1/$port" && printf '%s HTTP/1.1\r\nhost: admin\r\nconnection: close\r\n\r\n' "$1" >&3 && cat <&3
+}
+ask 'POST /healthcheck/fail'
+sleep 5
+while ((SECONDS < 22)) && [[ $(ask 'GET /stats?filter=public.downstream_rq_active') =~ active:\ [1-9] ]]; do sleep 0.2; done
 "#;
 
 /// `config` is Envoy's.
@@ -45,9 +56,11 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
     let gateway = &owner.shop.gateway;
     let health = ProbeAction::Http(route::HEALTH, GATEWAY);
     let args = ["--concurrency", "2", "--disable-hot-restart", "--log-level", "warning"];
-    // Envoy ends at once when told to; by then nobody may be sending new requests here.
+    let stop = ["/bin/bash", "-c", STOP_SCRIPT, "stop", &GATEWAY_ADMIN.to_string()].map(str::to_owned);
     let drain = LifecycleHandler {
-        sleep: Some(SleepAction { seconds: 5 }),
+        exec: Some(ExecAction {
+            command: Some(stop.into()),
+        }),
         ..LifecycleHandler::default()
     };
     Container {
