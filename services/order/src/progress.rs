@@ -1,5 +1,5 @@
-//! Tells that an order has reached a status, once that is committed: a count, and a line in the log if the order is
-//! cancelled or its trace is sampled.
+//! Tells that an order has reached a status, once that is committed: a count, and a line in the log, by which its number
+//! leads somewhere also when its trace is not sampled.
 
 use crate::store::change::StatusChange;
 use prometheus::{IntCounterVec, Registry};
@@ -53,15 +53,13 @@ impl Progress {
             self.0.with_label_values(&[&status]).inc();
         }
         let span = Scope::current().span_of_order(step.order);
-        if step.reason.is_some() || span.is_some_and(|span| span.sampled) {
-            tracing::info!(
-                trace_id = span.map(|span| span.trace_id()),
-                order_id = %step.order,
-                shard = step.shard,
-                reason = step.reason.map(|reason| reason.to_string()),
-                synthetic = step.synthetic.then_some(true),
-                "order {status}"
-            );
-        }
+        tracing::info!(
+            trace_id = span.map(|span| span.trace_id()),
+            order_id = %step.order,
+            shard = step.shard,
+            reason = step.reason.map(|reason| reason.to_string()),
+            synthetic = step.synthetic.then_some(true),
+            "order {status}"
+        );
     }
 }

@@ -10,6 +10,7 @@ use crate::record::{LOG, Record, SPAN};
 use anyhow::ensure;
 use jiff::{SignedDuration, Span, SpanRelativeTo, Timestamp};
 use shop::{Shop, ShopArguments};
+use shop_contract::request_id::root_span;
 use uuid::Uuid;
 
 /// Of one order, the first ones: a customer may have looked at it any number of times.
@@ -18,7 +19,7 @@ const MAX_RECORDS: usize = 2000;
 
 #[derive(clap::Args)]
 pub struct TraceArguments {
-    /// The id of an order (a UUID with dashes) or of a trace (32 hexadecimal digits).
+    /// The id of an order or of a request (UUIDs with dashes), or of a trace (32 hexadecimal digits).
     #[arg(value_parser = id)]
     id: Id,
     #[command(flatten)]
@@ -27,7 +28,7 @@ pub struct TraceArguments {
 
 #[derive(clap::Args)]
 pub struct LogsArguments {
-    /// In LogsQL, such as `level:error part:payment` or `* | stats by (pod) count()`.
+    /// The id of an order, a request or a trace, or LogsQL such as `level:error part:payment` or `* | stats by (pod) count()`.
     #[arg(default_value = "*")]
     query: Vec<String>,
     /// How far to look back, such as `90s`, `2h` or `3d`.
@@ -83,7 +84,7 @@ pub async fn logs(arguments: LogsArguments) -> anyhow::Result<String> {
     } = arguments;
     let start = Timestamp::now().saturating_sub(since)?.max(Timestamp::UNIX_EPOCH);
     let parameters = [
-        ("query", &*query.join(" ")),
+        ("query", &*with_ids(query.join(" "))),
         ("extra_stream_filters", &format!("{{signal={LOG:?}}}")),
         ("start", &start.to_string()),
         ("limit", &limit.to_string()),
@@ -96,6 +97,15 @@ pub async fn logs(arguments: LogsArguments) -> anyhow::Result<String> {
         eprintln!("These are the latest {limit} lines; --limit prints more.");
     }
     Ok(print::lines(&lines))
+}
+
+/// A bare word is searched in the message only, where no id is.
+fn with_ids(query: String) -> String {
+    match id(&query) {
+        Ok(Id::Order(order)) => format!("order_id:=\"{order}\" or \"{order}\""),
+        Ok(Id::Trace(trace)) => format!("trace_id:=\"{trace:032x}\" or request_id:=\"{query}\""),
+        Err(_) => query,
+    }
 }
 
 fn not_found(id: Id, shop: &str) -> String {
@@ -113,9 +123,11 @@ fn not_found(id: Id, shop: &str) -> String {
 
 fn id(text: &str) -> Result<Id, &'static str> {
     match Uuid::try_parse(text) {
-        Ok(id) if text.contains('-') => Ok(Id::Order(id)),
+        Ok(id) if text.contains('-') && root_span(text).is_none() => Ok(Id::Order(id)),
         Ok(id) => Ok(Id::Trace(id.as_u128())),
-        Err(_) => Err("neither the id of an order (a UUID with dashes) nor of a trace (32 hexadecimal digits)"),
+        Err(_) => {
+            Err("neither the id of an order or request (a UUID with dashes) nor of a trace (32 hexadecimal digits)")
+        }
     }
 }
 

@@ -41,6 +41,10 @@ fn ids_and_durations_are_checked() {
     let uuid = Uuid::from_u128(0xab);
     assert_eq!(id(&uuid.to_string()), Ok(Id::Order(uuid)));
     assert_eq!(id(&format!("{:032X}", 0xab)), Ok(Id::Trace(0xab)));
+    let request = "11888ed0-6592-9764-aee1-9824fb5eac88";
+    assert_eq!(id(request), id(&request.replace('-', "")));
+    assert!(with_ids(uuid.to_string()).starts_with("order_id:="));
+    assert_eq!(with_ids("level:error".into()), "level:error");
     assert!(id("\" or *").is_err());
     assert_eq!(duration("2d"), Ok(SignedDuration::from_hours(48)));
     assert!(["15", "-1h", "0s"].iter().all(|text| duration(text).is_err()));

@@ -10,50 +10,43 @@ use opentelemetry_proto::tonic::trace::v1::{
     ResourceSpans, ScopeSpans, Span, Status, span::SpanKind, status::StatusCode,
 };
 use prost::Message;
-use shop_plan::component::observability::collector::{ABANDONED_AFTER_MILLIS, DURATION_MILLIS};
+use shop_contract::request_id::{RootSpan, root_span};
+use shop_plan::component::observability::collector::{
+    ABANDONED_AFTER_MILLIS, DURATION_MICROS, METHOD, REQUEST_ID, ROUTE, STATUS_CODE,
+};
 
 /// The fields that tell where a span comes from.
 pub const STREAM: [&str; 2] = ["signal", "service"];
 const URLS: [&str; 5] = ["http.url", "http.target", "url.full", "url.original", "url.path"];
 const QUERY: &str = "url.query";
 
-/// Envoy also tells the customer's address, and URL and user agent, which anybody can fill with anything.
-const OF_GATEWAY: [&str; 8] = [
-    "guid:x-request-id",
-    "http.method",
-    "http.protocol",
-    "http.status_code",
-    "request_size",
-    "response_flags",
-    "response_size",
-    "upstream_cluster",
-];
-
-/// Of one batch of the gateway's access log, which it sends every second.
+const GATEWAY: &str = "gateway";
+/// Of the requests that are not sampled in one batch of the gateway's access log, which it sends every second.
 const MAX_FAILURES: usize = 50;
 
 pub fn decode(body: &[u8]) -> Result<Export, prost::DecodeError> {
     let mut export = Export::decode(body)?;
     for group in &mut export.resource_spans {
-        let is_gateway = service(group) == "gateway";
+        // Envoy's tracer, which a shop has until its upgrade, tells the customer's address, URL and user agent.
+        let is_gateway = service(group) == GATEWAY;
         for span in group.scope_spans.iter_mut().flat_map(|scope| &mut scope.spans) {
-            span.attributes
-                .retain(|attribute| !is_gateway || OF_GATEWAY.contains(&attribute.key.as_str()));
+            span.attributes.retain(|_| !is_gateway);
             cut_queries(span);
-            if is_gateway && was_abandoned(span) {
-                span.status = Some(failed());
-            }
         }
     }
     Ok(export)
 }
 
 /// Log records of anybody but the gateway are left out: containers' logs are read where they are written.
-pub fn decode_failures(body: &[u8]) -> Result<Export, prost::DecodeError> {
+pub fn decode_access_log(body: &[u8]) -> Result<Export, prost::DecodeError> {
     let as_spans = |group: ResourceLogs| {
         let records = group.scope_logs.into_iter().flat_map(|scope| scope.log_records);
+        let mut failures = 0..MAX_FAILURES;
+        let taken = records
+            .filter_map(gateway_span)
+            .filter(|(root, _)| root.sampled || failures.next().is_some());
         let scope = ScopeSpans {
-            spans: records.take(MAX_FAILURES).map(failed_span).collect(),
+            spans: taken.map(|(_, span)| span).collect(),
             ..ScopeSpans::default()
         };
         ResourceSpans {
@@ -63,41 +56,37 @@ pub fn decode_failures(body: &[u8]) -> Result<Export, prost::DecodeError> {
         }
     };
     let groups = ExportLogsServiceRequest::decode(body)?.resource_logs.into_iter();
-    let resource_spans = Vec::from_iter(groups.map(as_spans).filter(|group| service(group) == "gateway"));
+    let resource_spans = Vec::from_iter(groups.map(as_spans).filter(|group| service(group) == GATEWAY));
     Ok(Export { resource_spans })
 }
 
-fn failed_span(record: LogRecord) -> Span {
-    let is_duration = |attribute: &KeyValue| attribute.key == DURATION_MILLIS;
-    let (duration, attributes): (Vec<_>, Vec<_>) = record.attributes.into_iter().partition(is_duration);
-    let millis = duration
-        .first()
-        .and_then(|it| text(it.value.as_ref()?).parse::<u32>().ok());
-    let nanos = u64::from(millis.unwrap_or_default()) * 1_000_000;
-    Span {
-        trace_id: record.trace_id,
-        span_id: record.span_id,
-        name: record.body.as_ref().map(text).unwrap_or_default(),
+/// `None` for a request without a route: if it was refused early, its id is still the client's.
+fn gateway_span(mut record: LogRecord) -> Option<(RootSpan, Span)> {
+    let get = |key: &str| {
+        let attribute = record.attributes.iter().find(|attribute| attribute.key == key)?;
+        attribute.value.as_ref().map(text)
+    };
+    let root = root_span(&get(REQUEST_ID)?)?;
+    let name = format!("{} {}", get(METHOD)?, get(ROUTE).filter(|it| it.starts_with('/'))?);
+    let micros: u64 = get(DURATION_MICROS)?.split(' ').find_map(|word| word.parse().ok())?;
+    let code: u16 = get(STATUS_CODE)?.parse().ok()?;
+    let has_failed = code >= 500 || (code == 0 && micros / 1000 >= u64::from(ABANDONED_AFTER_MILLIS));
+    record.attributes.retain(|attribute| attribute.key != DURATION_MICROS);
+    let span = Span {
+        trace_id: root.trace.to_be_bytes().into(),
+        span_id: root.span.to_be_bytes().into(),
+        name,
         kind: SpanKind::Server.into(),
         start_time_unix_nano: record.time_unix_nano,
-        end_time_unix_nano: record.time_unix_nano.saturating_add(nanos),
-        attributes,
-        status: Some(failed()),
+        end_time_unix_nano: record.time_unix_nano.saturating_add(micros.saturating_mul(1000)),
+        attributes: record.attributes,
+        status: has_failed.then(|| Status {
+            code: StatusCode::Error.into(),
+            ..Status::default()
+        }),
         ..Span::default()
-    }
-}
-
-fn failed() -> Status {
-    Status {
-        code: StatusCode::Error.into(),
-        ..Status::default()
-    }
-}
-
-/// To Envoy's tracer that is no error.
-fn was_abandoned(span: &Span) -> bool {
-    let millis = span.end_time_unix_nano.saturating_sub(span.start_time_unix_nano) / 1_000_000;
-    millis >= ABANDONED_AFTER_MILLIS.into() && span.attributes.contains(&attribute("http.status_code", "0"))
+    };
+    Some((root, span))
 }
 
 /// For a trace store that several shops share.

@@ -31,7 +31,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 const PATH: &str = "/v1/traces";
-/// Takes the gateway's access log of failures that it did not sample.
+/// Takes the gateway's access log, of which its spans are made.
 const LOGS_PATH: &str = "/v1/logs";
 const PROTOBUF: &str = "application/x-protobuf";
 const MAX_REQUEST_BYTES: usize = 1 << 20;
@@ -96,7 +96,7 @@ async fn receive(State(context): State<Arc<Context>>, request: Request) -> Resul
             .into());
     }
     let decode = match request.uri().path() {
-        LOGS_PATH => convert::decode_failures,
+        LOGS_PATH => convert::decode_access_log,
         _ => convert::decode,
     };
     let reading = async {

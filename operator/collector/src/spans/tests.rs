@@ -1,8 +1,12 @@
 use super::*;
+use opentelemetry_proto::tonic::collector::logs::v1::ExportLogsServiceRequest;
+use opentelemetry_proto::tonic::logs::v1::{LogRecord, ResourceLogs, ScopeLogs};
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, span::SpanKind};
 use serde_json::json;
-use shop_plan::component::observability::collector::{HEADERS, Otlp};
+use shop_plan::component::observability::collector::{
+    DURATION_MICROS, HEADERS, METHOD, Otlp, REQUEST_ID, ROUTE, STATUS_CODE,
+};
 
 fn export(service: &str, attributes: &[(&str, &str)]) -> Vec<u8> {
     let attribute = |&(key, value): &(&str, &str)| convert::attribute(key, value);
@@ -49,15 +53,10 @@ fn a_span_becomes_a_record_without_what_the_customer_typed() {
 
 #[test]
 fn the_gateway_tells_nothing_of_the_client_and_every_span_names_its_shop() {
-    let told = [
-        ("http.url", "/me@example.com"),
-        ("user_agent", "a"),
-        ("peer.address", "b"),
-        ("http.method", "GET"),
-    ];
+    let told = [("http.url", "/me@example.com"), ("peer.address", "b")];
     let mut export = convert::decode(&export("gateway", &told)).unwrap();
     let (_, span) = convert::spans(&export).next().unwrap();
-    assert_eq!(span.attributes, [convert::attribute("http.method", "GET")]);
+    assert_eq!(span.attributes, []);
     convert::name_shop(&mut export, "staging", "demo");
     let resource = export.resource_spans[0].resource.as_ref().unwrap();
     assert!(
@@ -67,19 +66,57 @@ fn the_gateway_tells_nothing_of_the_client_and_every_span_names_its_shop() {
     );
 }
 
+const SAMPLED: &str = "11888ed0-6592-9764-aee1-9824fb5eac88";
+const UNSAMPLED: &str = "11888ed0-6592-4764-aee1-9824fb5eac88";
+
+/// Of requests with this id, route, status and duration.
+fn gateway_spans(requests: &[[&str; 4]]) -> Vec<Record> {
+    let record = |values: &[&str; 4]| {
+        let told = [REQUEST_ID, ROUTE, STATUS_CODE, DURATION_MICROS]
+            .into_iter()
+            .zip(*values);
+        let told = told.chain([(METHOD, "GET")]);
+        LogRecord {
+            attributes: told.map(|(key, value)| convert::attribute(key, value)).collect(),
+            ..LogRecord::default()
+        }
+    };
+    let resource_logs = vec![ResourceLogs {
+        resource: Some(Resource {
+            attributes: vec![convert::attribute("service.name", "gateway")],
+            ..Resource::default()
+        }),
+        scope_logs: vec![ScopeLogs {
+            log_records: requests.iter().map(record).collect(),
+            ..ScopeLogs::default()
+        }],
+        ..ResourceLogs::default()
+    }];
+    let export = convert::decode_access_log(&ExportLogsServiceRequest { resource_logs }.encode_to_vec()).unwrap();
+    let records = convert::spans(&export).filter_map(|(service, span)| convert::record(service, span));
+    records.collect()
+}
+
 #[test]
-fn a_request_that_was_left_after_a_long_wait_has_failed() {
-    for (status, nanos, is_error) in [
-        ("0", 2_000_000_000, true),
-        ("0", 0, false),
-        ("200", 2_000_000_000, false),
+fn a_request_has_failed_with_5xx_or_when_it_was_left_after_a_long_wait() {
+    for (code, duration, micros, status) in [
+        ("0", "- 2000000", "2000000", "error"),
+        ("0", "- 0000", "0", "unset"),
+        ("404", "2000123 2000000", "2000123", "unset"),
+        ("503", "123 0000", "123", "error"),
     ] {
-        let mut sent = Export::decode(&*export("gateway", &[("http.status_code", status)])).unwrap();
-        sent.resource_spans[0].scope_spans[0].spans[0].end_time_unix_nano += nanos;
-        let export = convert::decode(&sent.encode_to_vec()).unwrap();
-        let (_, span) = convert::spans(&export).next().unwrap();
-        assert_eq!(span.status.is_some(), is_error, "{status} {nanos}");
+        let span = gateway_spans(&[[SAMPLED, "/a", code, duration]]).remove(0);
+        let told = ["_msg", "trace_id", "span_id", "duration_us", "status"].map(|field| span.get(field));
+        let trace = SAMPLED.replace('-', "");
+        assert_eq!(told, ["GET /a", &trace, &trace[16..], micros, status]);
     }
+}
+
+#[test]
+fn an_outage_is_no_flood_and_a_client_writes_no_span() {
+    let [failed, sampled] = [UNSAMPLED, SAMPLED].map(|id| [[id, "/a", "503", "1"]; 60]);
+    assert_eq!(gateway_spans(&[failed, sampled].concat()).len(), 50 + 60);
+    assert_eq!(gateway_spans(&[[SAMPLED, "-", "400", "1"]]), []);
 }
 
 #[test]

@@ -65,7 +65,7 @@ async fn handle(State(layer): State<HttpLayer>, mut request: Request, next: Next
     let route = matched.unwrap_or_else(|| "unmatched".to_owned());
     let id = request_id(request.headers());
     request.extensions_mut().insert(RequestId(id.clone()));
-    let span = span::start(request.headers(), method, &route);
+    let span = span::start(request.headers(), &id, method, &route);
     // One process may run all services.
     let service = shop_contract::service::of_path(&route).unwrap_or(layer.service);
     let scope = Scope::request(service, id.clone(), route.clone(), span.context());

@@ -6,9 +6,9 @@ use shop_contract::problem::Problem;
 use shop_kit_telemetry::redact;
 use shop_kit_telemetry::trace::{Span, SpanContext, SpanKind, TRACEPARENT};
 
-pub(crate) fn start(headers: &HeaderMap, method: &'static str, route: &String) -> Span {
+pub(crate) fn start(headers: &HeaderMap, request_id: &str, method: &'static str, route: &String) -> Span {
     let parent = headers.get(TRACEPARENT).and_then(|value| value.to_str().ok());
-    let parent = parent.and_then(SpanContext::parse);
+    let parent = SpanContext::of_request(request_id, parent);
     Span::start(SpanKind::Server, parent, format_args!("{method} {route}"))
         .with("http.request.method", method)
         .with("http.route", route)

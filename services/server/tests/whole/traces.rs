@@ -84,6 +84,7 @@ async fn of_a_trace_that_is_not_sampled_only_the_errors_are_exported() -> Result
     shop.execute(ORDERS, "alter table order_history add check (false)")
         .await?;
     let order = customer.buy(product, FLAKY).await?.id.to_string();
+    assert_eq!(shop.process.log_line("order placed").await?["order_id"], order);
     for (name, error) in [("authorize payment", "no_answer"), ("process order.work", "failed")] {
         let span = collector.span(root, name).await?;
         assert_eq!((span.get("error.type"), span.get("order_id")), (error, &*order));

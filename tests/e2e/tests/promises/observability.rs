@@ -5,14 +5,17 @@ use anyhow::{Context, Result, bail, ensure};
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::Path;
+use axum::http::HeaderMap;
 use axum::routing::post;
-use k8s_openapi::api::core::v1::Secret;
+use k8s_openapi::api::core::v1::{Secret, Service};
+use k8s_openapi::api::discovery::v1::EndpointSlice;
 use kube::api::{Api, DeleteParams, Patch, PatchParams};
 use serde_json::{Value, json};
 use shop_api::condition::DEGRADED;
 use shop_client::payment_token::PAYS;
 use shop_contract::api::RegisterUser;
 use shop_contract::port::{ALERTMANAGER, SERVICE_ADMIN, VICTORIA_LOGS};
+use shop_contract::request_id::root_span;
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::with_demo_shop;
 use shop_e2e::pod::address_of;
@@ -188,8 +191,9 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
             all.iter()
                 .any(|(at, body)| at == path && body.contains(&format!("runbook-of-{severity}")))
         };
+        let run = Uuid::now_v7();
         eventually(SOON, "each receiver gets its alerts", || async {
-            fire(&demo).await?;
+            fire(&demo, run).await?;
             for (path, severity) in [
                 ("pager", "critical"),
                 ("slack", "critical"),
@@ -238,7 +242,9 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
 async fn external_mode_forwards_traces_and_names_missing_crds() {
     with_demo_shop(|demo| async move {
         let (here, received) = receive(&demo).await.expect("a port");
-        demo.edit(json!({"observability": {"mode": "external", "traces": {"otlp": {"endpoint": here}}}}))
+        let observability = json!({"mode": "external", "traces": {"otlp": {"endpoint": here}}});
+        let mine = json!({"image": "registry.example/none:1", "port": 8080, "route": "/mine"});
+        demo.edit(json!({"observability": observability, "services": {"mine": mine}}))
             .await;
         demo.until_condition(DEGRADED, "True", &["no CRD for PodMonitor"]).await;
         eventually(SOON, "the trace of a synthetic order arrives", || async {
@@ -247,16 +253,46 @@ async fn external_mode_forwards_traces_and_names_missing_crds() {
             Ok(())
         })
         .await;
+        eventually(SOON, "a custom service is told the trace", || gets_traceparent(&demo)).await;
         demo.becomes_ready().await;
     })
     .await;
 }
 
-/// As vmalert does; `./shop soak --what alerts` has the rules fire.
-async fn fire(shop: &Shop) -> Result<()> {
+/// This machine takes the place of the pods of `mine`, and answers with the header.
+async fn gets_traceparent(shop: &Shop) -> Result<()> {
+    let service: Service = shop.cluster.api(shop.namespace()).get("demo-mine").await?;
+    let listener = listen(shop).await?;
+    let address = listener.local_addr()?;
+    let echo = async |headers: HeaderMap| format!("{:?}", headers.get("traceparent"));
+    tokio::spawn(axum::serve(listener, Router::new().fallback(echo)).into_future());
+    let owner = json!({"apiVersion": "v1", "kind": "Service", "name": "demo-mine", "uid": service.metadata.uid});
+    let slice = Patch::Apply(json!({
+        "apiVersion": "discovery.k8s.io/v1",
+        "kind": "EndpointSlice",
+        "metadata": {"labels": {"kubernetes.io/service-name": "demo-mine"}, "ownerReferences": [owner]},
+        "addressType": if address.is_ipv6() { "IPv6" } else { "IPv4" },
+        "endpoints": [{"addresses": [address.ip()]}],
+        "ports": [{"name": "http", "port": address.port()}],
+    }));
+    let slices: Api<EndpointSlice> = shop.cluster.api(shop.namespace());
+    slices.patch("e2e-mine", &PatchParams::apply("e2e"), &slice).await?;
+    let gateway = self::address(shop, "gateway", shop_contract::port::GATEWAY).await?;
+    let answer = reqwest::get(format!("{gateway}/mine")).await?.error_for_status()?;
+    let root = root_span(answer.headers()["x-request-id"].to_str()?).context("not the gateway's id")?;
+    let wanted = format!("00-{:032x}-{:016x}-0{}", root.trace, root.span, u8::from(root.sampled));
+    let told = answer.text().await?;
+    ensure!(told.contains(&wanted), "{told} is not {wanted}");
+    Ok(())
+}
+
+/// As vmalert does; `./shop soak --what alerts` has the rules fire. Alertmanager remembers for hours what it has sent, so
+/// each `run` has alerts of its own.
+async fn fire(shop: &Shop, run: Uuid) -> Result<()> {
     let alert = |(name, shop, severity, runbook): (&str, &str, &str, &str)| {
         let annotations = json!({"summary": "A test", "runbook_url": format!("http://runbook-of-{runbook}")});
-        json!({"labels": {"alertname": name, "shop": shop, "severity": severity}, "annotations": annotations})
+        let labels = json!({"alertname": name, "shop": shop, "severity": severity, "rehearsal": run});
+        json!({"labels": labels, "annotations": annotations})
     };
     let alerts = [
         ("Warning", "a", "warning", "warning"),

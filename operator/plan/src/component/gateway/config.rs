@@ -123,7 +123,6 @@ fn access_log() -> Value {
                 "time": "%START_TIME%",
                 "level": "error",
                 "message": "%REQ(:METHOD)% %ROUTE_NAME% answered %RESPONSE_CODE%",
-                "trace_id": "%TRACE_ID%",
                 "method": "%REQ(:METHOD)%",
                 // Not the path, which may hold a mail address.
                 "route": "%ROUTE_NAME%",

@@ -24,7 +24,9 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
     }
     // Envoy takes the first match: the longest prefix has to come first.
     prefixes.sort_by(|(a, _), (b, _)| b.len().cmp(&a.len()).then(a.cmp(b)));
-    let both = |(prefix, service)| [get(prefix, service), other(prefix, service)];
+    let both = |(prefix, service)| {
+        [get(prefix, service), other(prefix, service)].map(|route| telemetry::propagating(route, shop, service))
+    };
     [health(), internal]
         .into_iter()
         .chain(checkout(shop))
@@ -51,8 +53,7 @@ fn checkout(shop: &ValidatedShop) -> Option<Value> {
     let has_token = json!({"name": "authorization", "present_match": true});
     route["match"] = json!({"path": CHECKOUT, "headers": [is_post, has_token]});
     route["tracing"] = telemetry::sampled(sampling(shop)?.checkouts);
-    route["decorator"]["operation"] = json!(format!("POST {CHECKOUT}"));
-    Some(route)
+    Some(telemetry::propagating(route, shop, service))
 }
 
 fn get(prefix: &str, service: &Service) -> Value {
@@ -84,7 +85,6 @@ fn route(when: Value, service: &Service, retry_on: &str, retries: u32) -> Value 
     let name = when["path_separated_prefix"].as_str().unwrap_or("/");
     json!({
         "name": name,
-        "decorator": {"operation": name, "propagate": false},
         "match": when,
         "route": {
             "cluster": cluster::name(service),

@@ -3,14 +3,16 @@
 //! See docs/decisions/observability.md.
 
 use super::cluster;
-use crate::component::observability::{self, Sampling};
-use crate::shop::ValidatedShop;
+use crate::component::observability::{self, Sampling, collector, sampling};
+use crate::shop::{Service, ValidatedShop};
 use serde_json::{Value, json};
 use shop_contract::port::OTLP_HTTP;
+use shop_contract::request_id::SAMPLED;
 use shop_contract::service::{ALL, INVENTORY, PRODUCT, USER};
 
 pub const CHECKOUT: &str = "/api/v1/orders";
 const COLLECTOR: &str = "collector";
+const TRACEPARENT_FILTER: &str = "traceparent";
 
 /// Envoy's virtual clusters, one name for each journey. The first that matches counts; the rest is called `other`.
 pub fn journeys() -> Vec<Value> {
@@ -50,7 +52,7 @@ fn abandoned() -> Value {
     json!({"and_filter": {"filters": [
         {"response_flag_filter": {"flags": ["DC", "DR"]}},
         compare("status_code_filter", "EQ", 0),
-        compare("duration_filter", "GE", observability::collector::ABANDONED_AFTER_MILLIS),
+        compare("duration_filter", "GE", collector::ABANDONED_AFTER_MILLIS),
         // Envoy adds it when the request is complete: until then it is the client that is slow.
         {"header_filter": {"header": {"name": "x-envoy-expected-rq-timeout-ms", "present_match": true}}},
     ]}})
@@ -74,71 +76,109 @@ pub fn count_abandoned() -> Value {
     })
 }
 
-fn otlp(shop: &ValidatedShop, signal: &str) -> Value {
-    let uri = format!("http://{}:{OTLP_HTTP}/v1/{signal}", observability::collector_host(shop));
-    json!({"http_uri": {"uri": uri, "cluster": COLLECTOR, "timeout": "2s"}})
+/// A filter of access logs. The regular expression decides; what comes before spares most requests its cost.
+fn is_sampled(sampling: Sampling) -> Value {
+    let header =
+        |name: &str, matcher: Value| json!({"header_filter": {"header": {"name": name, "string_match": matcher}}});
+    // It draws by the request's id, as sampling does.
+    let drawn =
+        json!({"runtime_filter": {"runtime_key": "shop.sampled", "percent_sampled": fraction(sampling.others)}});
+    json!({"and_filter": {"filters": [
+        {"or_filter": {"filters": [drawn, header(":path", json!({"prefix": CHECKOUT}))]}},
+        header("x-request-id", json!({"safe_regex": {"regex": format!(".{{14}}{SAMPLED}.*")}})),
+    ]}})
 }
 
-/// Envoy exports no span that it did not sample at the beginning. So the collector makes one of this access log.
-fn unsampled_failures(shop: &ValidatedShop) -> Value {
-    // Envoy notes its decision in the place of the UUID's version.
-    let unsampled = json!({"name": "x-request-id", "string_match": {"safe_regex": {"regex": ".{14}4.*"}}});
+fn fraction(of_ten_thousand: u16) -> Value {
+    json!({"numerator": of_ten_thousand, "denominator": "TEN_THOUSAND"})
+}
+
+/// An access log of the requests that are sampled or have failed. The collector makes a span of each.
+fn spans(shop: &ValidatedShop, sampling: Sampling) -> Value {
+    // The first is missing without an answer.
+    let duration = "%COMMON_DURATION(DS_RX_BEG:DS_TX_END:us)% %DURATION%000";
     let attributes = [
-        (observability::collector::DURATION_MILLIS, "%DURATION%"),
-        ("guid:x-request-id", "%REQ(X-REQUEST-ID)%"),
-        ("http.method", "%REQ(:METHOD)%"),
-        ("http.status_code", "%RESPONSE_CODE%"),
+        (collector::DURATION_MICROS, duration),
+        (collector::REQUEST_ID, "%REQ(X-REQUEST-ID)%"),
+        (collector::METHOD, "%REQ(:METHOD)%"),
+        (collector::ROUTE, "%ROUTE_NAME%"),
+        (collector::STATUS_CODE, "%RESPONSE_CODE%"),
         ("response_flags", "%RESPONSE_FLAGS%"),
-        ("upstream_cluster", "%UPSTREAM_CLUSTER%"),
+        ("tier", "%UPSTREAM_CLUSTER%"),
     ];
     let attributes = attributes.map(|(key, value)| json!({"key": key, "value": {"string_value": value}}));
+    let uri = format!("http://{}:{OTLP_HTTP}/v1/logs", observability::collector_host(shop));
     json!({
         "name": "envoy.access_loggers.open_telemetry",
-        "filter": {"and_filter": {"filters": [failed(), {"header_filter": {"header": unsampled}}]}},
+        "filter": {"or_filter": {"filters": [failed(), is_sampled(sampling)]}},
         "typed_config": {
             "@type": "type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig",
-            "http_service": otlp(shop, "logs"),
-            // The collector takes a few of each batch, so that an outage is no flood.
+            "http_service": {"http_uri": {"uri": uri, "cluster": COLLECTOR, "timeout": "2s"}},
+            // The collector takes a few failures of each batch, so that an outage is no flood.
             "buffer_size_bytes": 256 << 10,
-            "log_name": "failures",
+            "log_name": "spans",
             "disable_builtin_labels": true,
             "resource_attributes": {"values": [{"key": "service.name", "value": {"string_value": super::NAME}}]},
-            "body": {"string_value": "%ROUTE_NAME%"},
             "attributes": {"values": attributes},
         },
     })
 }
 
-/// Makes the connection manager begin traces.
+/// Makes the connection manager begin traces. It has no tracer, which would build a span for every request: it only notes
+/// in the request's id whether that is sampled. See docs/decisions/traces.md.
 pub fn trace(manager: &mut Value, shop: &ValidatedShop, sampling: Sampling) {
-    if let Some(logs) = manager["access_log"].as_array_mut() {
-        logs.push(unsampled_failures(shop));
-    }
     manager["tracing"] = json!({
         "random_sampling": {"value": f64::from(sampling.others) / 100.0},
-        "provider": {
-            "name": "envoy.tracers.opentelemetry",
-            "typed_config": {
-                "@type": "type.googleapis.com/envoy.config.trace.v3.OpenTelemetryConfig",
-                "service_name": super::NAME,
-                "http_service": otlp(shop, "traces"),
-            },
-        },
+        "client_sampling": {"value": 0},
     });
-    // No client decides what is sampled, or adds spans to somebody else's trace.
-    let theirs = ["traceparent", "tracestate", "x-client-trace-id", "x-envoy-force-trace"];
-    manager["early_header_mutation_extensions"] = json!([{
-        "name": "envoy.http.early_header_mutation.header_mutation",
+    if let Some(logs) = manager["access_log"].as_array_mut() {
+        logs[0]["typed_config"]["log_format"]["json_format"]["trace_id"] =
+            json!(r"%CEL(re.extract(request.id, r'(\w+)-(\w+)-(\w+)-(\w+)-(\w+)', r'\1\2\3\4\5'))%");
+        logs.push(spans(shop, sampling));
+    }
+    let is_needed = shop.services.iter().any(|service| gets_traceparent(shop, service));
+    if let Some(filters) = manager["http_filters"].as_array_mut().filter(|_| is_needed) {
+        filters.insert(0, traceparent_filter());
+    }
+}
+
+/// Built-in services read the request's id.
+fn gets_traceparent(shop: &ValidatedShop, service: &Service) -> bool {
+    service.built_in.is_none() && sampling(shop).is_some()
+}
+
+/// Writes what `shop_contract::request_id` reads.
+fn traceparent_filter() -> Value {
+    let script = format!(
+        r#"function envoy_on_request(request)
+  local id = request:headers():get("x-request-id"):gsub("-", "")
+  local flags = id:sub(13, 13) == "{SAMPLED}" and "01" or "00"
+  request:headers():replace("traceparent", table.concat({{"00", id, id:sub(17), flags}}, "-"))
+  request:headers():remove("tracestate")
+end"#
+    );
+    json!({
+        "name": TRACEPARENT_FILTER,
+        "disabled": true,
         "typed_config": {
-            "@type": "type.googleapis.com/envoy.extensions.http.early_header_mutation.header_mutation.v3.HeaderMutation",
-            "mutations": theirs.map(|header| json!({"remove": header})),
+            "@type": "type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua",
+            "default_source_code": {"inline_string": script},
         },
-    }]);
+    })
+}
+
+/// A route that hands the trace on as its service understands it.
+pub fn propagating(mut route: Value, shop: &ValidatedShop, service: &Service) -> Value {
+    if gets_traceparent(shop, service) {
+        let enabled = json!({"@type": "type.googleapis.com/envoy.config.route.v3.FilterConfig", "config": {}});
+        route["typed_per_filter_config"] = json!({TRACEPARENT_FILTER: enabled});
+    }
+    route
 }
 
 /// For a route whose requests are sampled otherwise than the rest.
 pub fn sampled(of_ten_thousand: u16) -> Value {
-    json!({"random_sampling": {"numerator": of_ten_thousand, "denominator": "TEN_THOUSAND"}})
+    json!({"random_sampling": fraction(of_ten_thousand), "client_sampling": fraction(0)})
 }
 
 /// The gateway starts without it, and drops the spans that it does not take.

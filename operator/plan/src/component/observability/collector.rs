@@ -3,8 +3,13 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The attribute by which a record of the gateway's access log can become a span.
-pub const DURATION_MILLIS: &str = "duration_ms";
+/// Attributes of the gateway's access log, by which a record becomes a span. The duration is the first word that is a number.
+pub const DURATION_MICROS: &str = "duration_us";
+pub const REQUEST_ID: &str = "request_id";
+pub const METHOD: &str = "http.request.method";
+pub const ROUTE: &str = "http.route";
+/// 0 without an answer.
+pub const STATUS_CODE: &str = "http.response.status_code";
 /// A client that leaves after so long without an answer has found the shop slow, on any journey.
 pub const ABANDONED_AFTER_MILLIS: u32 = 1000;
 /// The environment variable that holds [`Config`] as JSON.

@@ -1,5 +1,6 @@
 //! What a span hands on to its children, written as the `traceparent` of W3C Trace Context.
 
+use shop_contract::request_id::{RootSpan, root_span};
 use std::fmt;
 
 pub const TRACEPARENT: &str = "traceparent";
@@ -27,6 +28,17 @@ impl SpanContext {
         let valid = version != 0xff && trace != 0 && span != 0 && (version > 0 || parts.next().is_none());
         let sampled = flags & 1 == 1;
         valid.then_some(Self { trace, span, sampled })
+    }
+
+    /// The parent of a request's span. Behind the gateway the request's id names the trace, and a `traceparent` of another
+    /// trace is a client's, who has no say.
+    pub fn of_request(id: &str, traceparent: Option<&str>) -> Option<Self> {
+        let told = traceparent.and_then(Self::parse);
+        let Some(RootSpan { trace, span, sampled }) = root_span(id) else {
+            return told;
+        };
+        told.filter(|told| told.trace == trace)
+            .or(Some(Self { trace, span, sampled }))
     }
 
     /// Of a new trace.
@@ -80,6 +92,19 @@ mod tests {
                 .unwrap()
                 .sampled
         );
+    }
+
+    #[test]
+    fn a_client_does_not_choose_its_trace_and_a_service_hands_it_on() {
+        let id = "11888ed0-6592-4764-aee1-9824fb5eac88";
+        let parent = |id, trace: &str| {
+            let found = SpanContext::of_request(id, Some(&format!("00-{trace}-{SPAN}-01")));
+            found.unwrap().to_string()
+        };
+        let trace = id.replace('-', "");
+        assert_eq!(parent(id, TRACE), format!("00-{trace}-{}-00", &trace[16..]));
+        assert_eq!(parent(id, &trace), format!("00-{trace}-{SPAN}-01"));
+        assert_eq!(parent("not-the-gateways", TRACE), format!("00-{TRACE}-{SPAN}-01"));
     }
 
     #[test]
