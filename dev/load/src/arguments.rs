@@ -70,11 +70,11 @@ pub struct Overhead {
     /// The same of the shop with observability.
     #[arg(long, value_delimiter = ',')]
     pub on: Vec<String>,
-    /// How long each pair lasts.
-    #[arg(long = "for", value_parser = duration, default_value = "10s")]
+    /// How long each pair lasts; two seconds more are one interval of scrapes.
+    #[arg(long = "for", value_parser = duration, default_value = "28s")]
     pub lasting: Duration,
-    /// Customers and connections.
-    #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u32).range(1..=500))]
+    /// Customers and connections. With more than the machine has cores, latency is mostly the wait for one.
+    #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=500))]
     pub users: u32,
 }
 

@@ -28,7 +28,7 @@ pub fn run(place: &Place, Overhead { trace_all, passed }: &Overhead) -> Result<(
     }
     owner::running(place)?;
     let (kube, program) = (Cluster::kube(place)?, load::program(place)?);
-    screen_line!("Two shops start in the namespace {NAMESPACE}; this takes about ten minutes in all.");
+    screen_line!("Two shops start in the namespace {NAMESPACE}; this takes about 15 minutes in all.");
     let namespace = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}});
     let mut observed = shop("embedded");
     if !trace_all {

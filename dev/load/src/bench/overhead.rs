@@ -1,5 +1,6 @@
 //! `shop-load overhead`: what `spec.observability` costs. Customers ask two shops that differ in nothing else in turn,
-//! request by request, so that both have the same load and the same machine at every moment. CPU is that of all their pods.
+//! request by request, so that both have the same load and the same machine at every moment. CPU is that of all their pods,
+//! with collector and stores.
 
 use super::pairs::Comparison;
 use super::processes;
@@ -25,14 +26,17 @@ const PAIRS: usize = 10;
 const GOAL_PERCENT: f64 = 5.0;
 /// After the last request, for mails and analytics, and for the last spans to be stored.
 const SETTLE: Duration = Duration::from_secs(2);
-/// How the names of the processes of collector and stores begin. Much of their work is the same under any load.
-const STORES: [&str; 4] = ["shop-operator", "victoria-", "vmalert", "alertmanager"];
+/// Every rule is evaluated twice in this time.
+const REST: Duration = Duration::from_secs(120);
 
 pub async fn run(flags: &Overhead) -> Result<bool> {
     let shops = [
         Shop::open(&flags.off, flags).await?,
         Shop::open(&flags.on, flags).await?,
     ];
+    let rest = at_rest(&shops).await;
+    let [off, on] = rest;
+    println!("Without customers: off {off:.0}, on {on:.0} millicores.");
     println!("Medians of {PAIRS} pairs; in brackets the 98 % confidence interval of what is added.");
     for (name, request) in [("cached read", Request::Read), ("checkout", Request::Checkout)] {
         let mut pairs = Vec::new();
@@ -40,9 +44,18 @@ pub async fn run(flags: &Overhead) -> Result<bool> {
             pairs.push(pair(&shops, request, flags.lasting).await?);
         }
         // The first fills caches and opens connections.
-        print(name, &pairs[1..]);
+        print(name, &pairs[1..], rest);
     }
     Ok(true)
+}
+
+/// Millicores, off and on: probes, synthetic orders, scrapes and rules.
+async fn at_rest(shops: &[Shop<'_>; 2]) -> [f64; 2] {
+    let used = |shop: &Shop<'_>| processes::cpu_in(shop.pods);
+    let before = shops.each_ref().map(used);
+    tokio::time::sleep(REST).await;
+    let by_process = |shop: usize| processes::per(&before[shop], &used(&shops[shop]), REST.as_secs_f64());
+    [0, 1].map(|shop| by_process(shop).values().sum())
 }
 
 #[derive(Clone, Copy)]
@@ -54,23 +67,27 @@ enum Request {
 /// Milliseconds for a request.
 struct Cost {
     p50: f64,
+    requests: f64,
+    /// From the first look at the CPU to the second.
+    seconds: f64,
     /// By process.
     cpu: BTreeMap<String, f64>,
 }
 
 impl Cost {
-    fn without_stores(&self) -> f64 {
-        let is_store = |name: &str| STORES.iter().any(|store| name.starts_with(store));
-        self.cpu
-            .iter()
-            .filter(|(name, _)| !is_store(name))
-            .map(|(_, cpu)| cpu)
-            .sum()
+    fn total(&self) -> f64 {
+        self.cpu.values().sum()
+    }
+
+    /// What one more request costs: without the `millicores` that its shop takes anyway.
+    fn above(&self, millicores: f64) -> f64 {
+        self.total() - millicores * self.seconds / self.requests
     }
 }
 
 /// Off and on.
 async fn pair(shops: &[Shop<'_>; 2], request: Request, lasting: Duration) -> Result<[Cost; 2]> {
+    let begun = Instant::now();
     let before = shops.each_ref().map(|shop| processes::cpu_in(shop.pods));
     ensure!(!before[0].is_empty(), "the shop's pods do not run on this machine");
     let customers = (0..shops[0].customers.len()).map(|number| visit(shops, number, request, lasting));
@@ -80,6 +97,8 @@ async fn pair(shops: &[Shop<'_>; 2], request: Request, lasting: Duration) -> Res
         let millis = Vec::from_iter(times.iter().flat_map(|times| &times[shop]).copied());
         Cost {
             p50: median(&millis),
+            requests: millis.len() as f64,
+            seconds: begun.elapsed().as_secs_f64(),
             cpu: processes::per(&before[shop], &processes::cpu_in(shops[shop].pods), millis.len() as f64),
         }
     }))
@@ -119,14 +138,16 @@ async fn visit(shops: &[Shop<'_>; 2], number: usize, request: Request, lasting: 
     Ok(millis)
 }
 
-fn print(request: &str, costs: &[[Cost; 2]]) {
+fn print(request: &str, costs: &[[Cost; 2]], rest: [f64; 2]) {
     let pairs =
         |figure: &dyn Fn(&Cost) -> f64| -> Vec<_> { costs.iter().map(|[off, on]| (figure(off), figure(on))).collect() };
-    println!("{request}, ms");
+    let requests = median(&Vec::from_iter(costs.iter().map(|[off, _]| off.requests)));
+    println!("{request}, {requests:.0} to each shop in a pair, ms");
+    let above_rest = costs.iter().map(|[off, on]| (off.above(rest[0]), on.above(rest[1])));
     for (name, pairs) in [
         ("p50", pairs(&|cost| cost.p50)),
-        ("CPU", pairs(&Cost::without_stores)),
-        ("CPU with the stores", pairs(&|cost| cost.cpu.values().sum())),
+        ("CPU above rest", above_rest.collect()),
+        ("CPU in all", pairs(&Cost::total)),
     ] {
         println!("{}", Comparison::new(name.to_owned(), &pairs, GOAL_PERCENT));
     }

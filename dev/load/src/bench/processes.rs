@@ -95,9 +95,10 @@ fn read(folder: &Path) -> Option<Process> {
     if name == "pause" {
         return None;
     }
-    // After the name, which may hold anything: the 12th and 13th fields are user and system time.
-    let fields: Vec<&str> = stat.rsplit_once(')')?.1.split_whitespace().collect();
-    let ticks = fields.get(11)?.parse::<f64>().ok()? + fields.get(12)?.parse::<f64>().ok()?;
+    // After the name, which may hold anything: the 12th to 15th fields are user and system time, its own and that of its
+    // children that have ended, such as PostgreSQL's sessions.
+    let times = stat.rsplit_once(')')?.1.split_whitespace().skip(11).take(4);
+    let ticks: f64 = times.map(|ticks| ticks.parse::<f64>().ok()).sum::<Option<f64>>()?;
     let pages: f64 = text("statm")?.split_whitespace().nth(1)?.parse().ok()?;
     Some(Process {
         cgroup,
