@@ -1,8 +1,9 @@
 # `reconciliation` answers no more while 1,500 requests come: first it takes no connections, then it stands still.
+# In between it takes connections but no data, so that one request outlasts the timeout of its route.
 address=$(gateway) victims=$(for pod in $(pods reconciliation); do uid "$pod"; echo; done)
 hang() {
     for uid in $victims; do
-        firewall "$uid" 'table inet fault { chain input { type filter hook input priority 0; tcp dport 8080 drop; }; }'
+        firewall "$uid" "table inet fault { chain input { type filter hook input priority 0; tcp dport 8080 $* drop; }; }"
     done
 }
 heal() { for uid in $victims; do firewall "$uid" 'add table inet fault; delete table inet fault'; done; }
@@ -17,6 +18,9 @@ for client in clients: client.recv(1)' "$address" "$1"
 defer heal
 hang
 ask 1500
+heal
+hang 'tcp flags & psh == psh'
+ask 1
 heal
 for uid in $victims; do
     defer signal CONT "$uid"

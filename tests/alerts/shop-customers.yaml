@@ -12,6 +12,8 @@ tests:
         values: 0x4 1+1x10 11x10
       - series: shop_synthetic_order_failure{namespace="shops", shop="demo", tier="postgres/orders/1"}
         values: 0x4 1x10 0x10
+      - series: shop_component_state{namespace="shops", shop="demo", component="postgres", part="orders", state="Unavailable"}
+        values: _x5 1x10 stale
       - series: shop_synthetic_order_failure{namespace="shops", shop="suspended", tier="gateway"}
         values: 1x25
       # It starts: no synthetic order is placed yet.
@@ -34,6 +36,7 @@ tests:
               summary: Customers of shops/demo cannot buy
               description: >-
                 Synthetic orders fail at postgres/orders/1. Those of customers probably fail as well, at least in one shard.
+                postgres/orders is Unavailable.
               dashboard_url: http://localhost:3000/d/shop-overview?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotReady.md
       - {eval_time: 20m, alertname: ShopNotReady}

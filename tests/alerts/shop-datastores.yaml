@@ -212,3 +212,24 @@ tests:
               dashboard_url: http://localhost:3000/d/shop-databases?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLongTransaction.md
       - {eval_time: 30m, alertname: ShopLongTransaction}
+
+  # In shard 0 a month begins.
+  - name: ShopPartitionsRunOut
+    interval: 1m
+    input_series:
+      - series: shop_orders_months_ahead{namespace="shops", shop="demo", shard="0"}
+        values: 3x4 2x50
+      - series: shop_orders_months_ahead{namespace="shops", shop="demo", shard="1"}
+        values: 2x4 1x24 3x25
+    alert_rule_test:
+      - {eval_time: 19m, alertname: ShopPartitionsRunOut}
+      - eval_time: 25m
+        alertname: ShopPartitionsRunOut
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, shard: "1", severity: warning}
+            exp_annotations:
+              summary: Shard 1 of shops/demo runs out of partitions
+              description: "Months with a partition after this one: 1. Then its customers cannot buy."
+              dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPartitionsRunOut.md
+      - {eval_time: 31m, alertname: ShopPartitionsRunOut}

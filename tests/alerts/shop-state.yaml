@@ -2,12 +2,12 @@ rule_files: [../../charts/shop-operator/files/alerts.yaml]
 evaluation_interval: 1m
 
 tests:
-  # `other` is corrected within minutes.
+  # `other` is corrected within minutes. The operator restarts in the 14th minute.
   - name: ShopSpecRefused
     interval: 1m
     input_series:
       - series: shop_condition{namespace="shops", shop="demo", condition="Valid"}
-        values: 1x4 0x14 1x10
+        values: 1x4 0x8 stale 0x4 1x10
       - series: shop_condition{namespace="shops", shop="other", condition="Valid"}
         values: 1x4 0x3 1x21
     alert_rule_test:
@@ -21,7 +21,7 @@ tests:
               description: The last edit has no effect. Customers are served by the spec that was accepted before.
               dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSpecRefused.md
-      - {eval_time: 20m, alertname: ShopSpecRefused}
+      - {eval_time: 24m, alertname: ShopSpecRefused}
 
   # `refused` has an alert of its own.
   - name: ShopStalled
@@ -46,7 +46,7 @@ tests:
               description: Pods cannot start, or the spec cannot be carried out. Customers usually notice nothing yet.
               dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopStalled.md
-      - {eval_time: 30m, alertname: ShopStalled}
+      - {eval_time: 34m, alertname: ShopStalled}
 
   # The worker goes from one state to another and stays degraded. `new` starts for the first time.
   - name: ShopDegraded
@@ -103,3 +103,24 @@ tests:
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRedundant.md
       - {eval_time: 65m, alertname: ShopNotRedundant}
+
+  # A pod of `other` is restarted twice.
+  - name: ShopContainerRestarts
+    interval: 1m
+    input_series:
+      - series: shop_container_restarts_total{namespace="shops", shop="demo", part="logs", pod="demo-logs-0", container="store"}
+        values: 0x69 1x14 2x14 3x100
+      - series: shop_container_restarts_total{namespace="shops", shop="other", part="logs", pod="other-logs-0", container="store"}
+        values: 0x69 1x14 2x115
+    alert_rule_test:
+      - {eval_time: 99m, alertname: ShopContainerRestarts}
+      - eval_time: 110m
+        alertname: ShopContainerRestarts
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, part: logs, pod: demo-logs-0, container: store, severity: warning}
+            exp_annotations:
+              summary: demo-logs-0 of shops/demo keeps crashing
+              description: Its container store was restarted 3 times in an hour. Each time, single customers may get an error.
+              dashboard_url: http://localhost:3000/d/shop-capacity?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopContainerRestarts.md
+      - {eval_time: 135m, alertname: ShopContainerRestarts}

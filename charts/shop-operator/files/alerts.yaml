@@ -1,7 +1,8 @@
 # Alerts for Prometheus and VictoriaMetrics. Each has a page in runbooks/ and a test in tests/alerts/.
 #
 # `critical` wakes somebody: customers are affected, or will be within hours. `warning` is for this working day.
-# A shop that is suspended wakes nobody.
+# A shop that is suspended wakes nobody. An operator that restarts says nothing for a while, which is no recovery: alerts
+# that rest on its word keep firing for three minutes.
 #
 # A description says what customers notice. Seconds are written as minutes `* 60`, by which a rehearsal finds and shortens
 # them. See docs/decisions/objectives.md and docs/decisions/rehearsals.md.
@@ -108,7 +109,6 @@ groups:
           and on (namespace, shop) increase(shop_synthetic_orders_total{outcome="failed"}[5m]) > 0
           unless on (namespace, shop) shop_component_state{state="Suspended"}
         for: 2m
-        # An operator that restarts says nothing for a while, which is no recovery.
         keep_firing_for: 3m
         labels: {severity: critical}
         annotations:
@@ -117,6 +117,8 @@ groups:
             Synthetic orders fail
             {{- range printf "shop_synthetic_order_failure{namespace='%s',shop='%s'} > 0" $labels.namespace $labels.shop | query }}
             at {{ .Labels.tier }}{{ end }}. Those of customers probably fail as well, at least in one shard.
+            {{- range printf "shop_component_state{namespace='%s',shop='%s',state=~'Unavailable|Progressing',component!='observability'}" $labels.namespace $labels.shop | query }}
+            {{ .Labels.component }}{{ with .Labels.part }}/{{ . }}{{ end }} is {{ .Labels.state }}.{{ end }}
           dashboard_url: >-
             http://localhost:3000/d/shop-overview?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotReady.md
@@ -127,6 +129,7 @@ groups:
           count by (namespace, shop) (shop_component_state{state!="Suspended"})
           unless on (namespace, shop) shop_condition{condition="Ready"}
         for: 5m
+        keep_firing_for: 3m
         labels: {severity: critical}
         annotations:
           summary: Nobody knows whether customers of {{ $labels.namespace }}/{{ $labels.shop }} can buy
@@ -318,6 +321,7 @@ groups:
       - alert: ShopSpecRefused
         expr: min by (namespace, shop) (shop_condition{condition="Valid"}) == 0
         for: 5m
+        keep_firing_for: 3m
         labels: {severity: warning}
         annotations:
           summary: The spec of {{ $labels.namespace }}/{{ $labels.shop }} is refused
@@ -332,6 +336,7 @@ groups:
           max by (namespace, shop) (shop_condition{condition="Stalled"}) == 1
           unless on (namespace, shop) shop_condition{condition="Valid"} == 0
         for: 15m
+        keep_firing_for: 3m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.shop }} waits for a person"
@@ -348,6 +353,7 @@ groups:
           )
           and on (namespace, shop) shop_condition{condition="Degraded"} == 1
         for: 30m
+        keep_firing_for: 3m
         labels: {severity: warning}
         annotations:
           summary: >-
@@ -365,6 +371,7 @@ groups:
           and max by (namespace, shop) (max_over_time(shop_condition{condition="Redundant"}[7d])) == 1
           unless on (namespace, shop) shop_component_state{state="Suspended"}
         for: 30m
+        keep_firing_for: 3m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.shop }} is no longer redundant"
@@ -372,6 +379,22 @@ groups:
           dashboard_url: >-
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRedundant.md
+
+      # It is ready in between, so no other alert's wait ever ends. Not `increase`: a new collector begins new series.
+      - alert: ShopContainerRestarts
+        expr: |
+          max by (namespace, shop, part, pod, container) (shop_container_restarts_total)
+            - min by (namespace, shop, part, pod, container) (min_over_time(shop_container_restarts_total[1h])) > 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} keeps crashing"
+          description: >-
+            Its container {{ $labels.container }} was restarted {{ $value }} times in an hour.
+            Each time, single customers may get an error.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-capacity?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopContainerRestarts.md
 
   - name: shop-datastores
     rules:
@@ -432,6 +455,18 @@ groups:
           dashboard_url: >-
             http://localhost:3000/d/shop-databases?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLongTransaction.md
+
+      # The worker keeps three months ahead, and two for a minute when a month begins.
+      - alert: ShopPartitionsRunOut
+        expr: min by (namespace, shop, shard) (shop_orders_months_ahead) < 2
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shop }} runs out of partitions
+          description: "Months with a partition after this one: {{ $value }}. Then its customers cannot buy."
+          dashboard_url: >-
+            http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPartitionsRunOut.md
 
       # Below 5 % a database refuses writes; below 100 MB, a tenth of its smallest volume, RabbitMQ takes no events.
       # Logs can wait until the morning.

@@ -1,7 +1,7 @@
 // Compares the metrics that panels name with those in the store.
 
 import { type Dashboard, labelQuery, panelsOf } from "../dashboards/kit/model";
-import { ABSENT_AT_FIRST, CONSTANT } from "../dashboards/metrics";
+import { ABSENT_AT_FIRST, APPEARING, CONSTANT } from "../dashboards/metrics";
 import type { Stores } from "../stores";
 import { parse } from "./promql";
 
@@ -41,7 +41,7 @@ export async function unmoved(stores: Stores, dashboards: Dashboard[], seconds: 
   for (const metric of new Set(used.map((use) => use.metric))) {
     if (metric in CONSTANT) continue;
     const [highest, lowest] = ["max", "min"].map((end) => `${end}_over_time(${metric}[${seconds}s])`);
-    const appeared = ABSENT_AT_FIRST.includes(metric) ? ` or (${highest} > 0 unless ${metric} offset ${seconds}s)` : "";
+    const appeared = APPEARING.includes(metric) ? ` or (${highest} > 0 unless ${metric} offset ${seconds}s)` : "";
     const moved = await stores.instant(`count(${highest} > ${lowest}${appeared})`);
     if (moved.length === 0) found.push(`${metric} (${used.find((use) => use.metric === metric)!.place})`);
   }

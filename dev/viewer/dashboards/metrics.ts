@@ -1,13 +1,10 @@
 // What the checks may not expect of a metric, and why.
 
 /** These have no series until the first event. */
-export const ABSENT_AT_FIRST = [
-  "ALERTS",
-  "ALERTS_FOR_STATE",
-  "shop_drift_total",
-  "shop_primary_changes_total",
-  "shop_synthetic_order_failure",
-];
+export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total"];
+
+/** An event may show as a new series of these, rather than as a changed value. */
+export const APPEARING = [...ABSENT_AT_FIRST, "shop_drift_total", "shop_synthetic_order_failure"];
 
 /** No load and no fault changes the value of these. */
 export const CONSTANT: Record<string, string> = {

@@ -21,7 +21,11 @@ pub async fn maintain(pool: &Pool, now: Timestamp, keep: Option<u32>) -> Result<
             tracing::warn!(tier, %month, "partitions not detached: an order in them is open");
         }
     }
-    let existing = partition::list(pool).await?;
+    months_ahead(pool, now).await
+}
+
+pub async fn months_ahead(pool: &Pool, now: Timestamp) -> Result<i32, StoreError> {
+    let (current, existing) = (Month::of(now), partition::list(pool).await?);
     let ahead = (1..).take_while(|months| existing.contains(&current.plus(*months)));
     Ok(ahead.last().unwrap_or_default())
 }

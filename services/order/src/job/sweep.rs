@@ -1,7 +1,7 @@
 //! Every minute, in every shard: deletes the operator's test orders and old idempotency keys, maintains the partitions and
 //! updates the metrics of orders.
 
-use crate::job::partitions::maintain;
+use crate::job::partitions::{maintain, months_ahead};
 use crate::metrics::OrderMetrics;
 use crate::store::{IDEMPOTENCY, order};
 use futures::future::join_all;
@@ -31,7 +31,12 @@ pub async fn sweep(shard: &Shard, now: Timestamp, keep_months: Option<u32>, metr
     let orders = order::delete_synthetic(pool).await.map(drop);
     let keys = shop_kit_idempotency::purge(pool, IDEMPOTENCY).await.map(drop);
     let months = maintain(pool, now, keep_months).await;
-    metrics.set_months_ahead(shard.index, months.as_ref().ok().copied());
+    let ahead = match months {
+        Ok(ahead) => Some(ahead),
+        // That is when it matters.
+        Err(_) => months_ahead(pool, now).await.ok(),
+    };
+    metrics.set_months_ahead(shard.index, ahead);
     let unpaid = order::count_unpaid(pool).await;
     metrics.set_unpaid(shard.index, unpaid.as_ref().ok());
     [orders, keys, months.map(drop), unpaid.map(drop)]

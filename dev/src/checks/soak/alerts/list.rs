@@ -45,10 +45,14 @@ pub const GROUPS: &[&[Rehearsal]] = &[
     ],
     &[
         idle("ShopReadyUnknown"),
+        idle("ShopPartitionsRunOut").about("shard", "1"),
         idle("ShopDeadLetters").about("queue", "analytics.work"),
     ],
     &[loaded("ShopCheckoutErrorBudgetBurn"), idle("ShopSpecRefused")],
-    &[loaded("ShopJourneyFails").about("journey", "cart")],
+    &[
+        loaded("ShopJourneyFails").about("journey", "cart"),
+        idle("ShopContainerRestarts").about("part", "inventory-work"),
+    ],
     &[loaded("ShopReadErrorBudgetBurn"), idle("ShopStalled")],
     &[
         loaded("ShopLatencyBudgetBurn").about("journey", "checkout"),
