@@ -1,7 +1,7 @@
 //! Postgres as the rest of the operator sees it.
 
 use super::view::{Cluster, Patroni, View};
-use super::{NAME, account, client, credentials};
+use super::{NAME, Postgres, account, client, credentials};
 use crate::component::{self, Target};
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
@@ -74,6 +74,13 @@ impl contract::Engine for Engine {
         let instances = u32::try_from(stateful_set.spec.as_ref()?.replicas?).ok()?;
         let scope = stateful_set.metadata.name.as_deref()?;
         Some(component::View::Postgres(View::healthy(scope, instances, 0)))
+    }
+
+    fn exposure(&self, shop: &ValidatedShop, seen: &Observed) -> Option<String> {
+        let databases = shop.datastores.databases.iter();
+        let mut shards = databases.flat_map(|database| Postgres::of(database).shards(shop));
+        let paused = shards.find(|shard| shard.view(seen).known().is_some_and(|view| view.paused))?;
+        Some(format!("{} would not fail over: Patroni is paused", paused.words()))
     }
 
     fn restart_order(&self) -> &'static str {

@@ -77,6 +77,19 @@ fn what_only_a_person_can_do_for_a_member_is_named() {
 }
 
 #[test]
+fn a_shop_is_not_redundant_while_failover_is_off() {
+    let exposure = |change| {
+        let (shop, seen) = world(change);
+        crate::contract::Engine::exposure(&crate::component::postgres::engine::Engine, &shop, &seen)
+    };
+    assert_eq!(exposure(|_| {}), None);
+    assert_eq!(
+        exposure(|view| view.paused = true).as_deref(),
+        Some("orders would not fail over: Patroni is paused")
+    );
+}
+
+#[test]
 fn a_drain_waits_for_a_standby_that_could_take_over() {
     let may_go = |change: fn(&mut View)| {
         let (shop, seen) = world(change);
