@@ -615,6 +615,42 @@ spec:
                 minLength: 3
                 pattern: ^[a-z0-9-]+/[a-z0-9.-]+$
                 type: string
+              networkPolicy:
+                default:
+                  enabled: true
+                  monitoringNamespaces:
+                  - monitoring
+                description: "Who may connect to the pods of the shop; default: only its own parts, each where it needs to. A change restarts nothing."
+                properties:
+                  enabled:
+                    default: true
+                    description: |-
+                      Each workload gets a NetworkPolicy that admits only the parts of the shop that need it, and the operator.
+                      Default true. To let others in, add a NetworkPolicy of your own: what any policy allows is allowed.
+                    type: boolean
+                  gatewayNamespaces:
+                    description: |-
+                      Namespaces whose pods may call the gateway, such as that of your Ingress controller; default: anybody may, also from
+                      outside the cluster. At most 16.
+                    items:
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                      type: string
+                    maxItems: 16
+                    type: array
+                  monitoringNamespaces:
+                    default:
+                    - monitoring
+                    description: |-
+                      Namespaces whose pods may read the shop's metrics and use its stores of metrics, logs and alerts: those of your
+                      Prometheus and Grafana. Default `[monitoring]`. At most 16.
+                    items:
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                      type: string
+                    maxItems: 16
+                    type: array
+                type: object
               observability:
                 default:
                   alerts:

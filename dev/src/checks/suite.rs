@@ -31,7 +31,7 @@ type Verdict = (&'static str, bool);
 
 /// `ci`: nobody is watching, so another checkout's cluster is stopped and ours is not kept.
 pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
-    let screen = Screen::new(if flags.fast { 5 } else { 12 });
+    let screen = Screen::new(if flags.fast { 5 } else { 13 });
     let mut verdicts: Vec<Verdict> = vec![
         ("format", screen.step("format", |_| cargo::format(place)).is_ok()),
         (
@@ -84,6 +84,8 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
         let kept = screen.step("promises", |step| cargo::end_to_end(place, step));
         verdicts.push(("promises", kept.is_ok()));
         verdicts.extend(beside_rehearsals(place, screen));
+        let closed = screen.step("isolation", |step| soak::check(place, step, RoundKind::Isolation, &[]));
+        verdicts.push(("isolation", closed.is_ok()));
         let ordinary = screen.step("week", |step| soak::check(place, step, RoundKind::Week, WEEK));
         verdicts.push(("week", ordinary.is_ok()));
         let back = screen.step("power cut", |step| soak::check(place, step, RoundKind::Power, &[]));

@@ -23,7 +23,7 @@ export async function query(cluster: Cluster, url: URL): Promise<Answer> {
   if ([200, 400, 422, 429].includes(answer.status)) return answer;
   if (answer.status === 403)
     return { status: 403, body: `You need permission to get services/proxy in the namespace ${namespace}.` };
-  const down = `${service} is not answering. Customers are not affected by that. See: kubectl describe pod -n ${namespace} ${service}-0`;
+  const down = `${service} is not answering. Customers are not affected by that. See: kubectl describe pod -n ${namespace} ${service}-0. If it runs, a NetworkPolicy may keep the API server out: see docs/network.md.`;
   return { status: 503, body: (await whyNoStores(cluster, { namespace, shop })) ?? down };
 }
 

@@ -5,6 +5,7 @@ pub mod component;
 pub mod condition;
 mod crd;
 pub mod maintenance;
+pub mod network;
 pub mod quantity;
 pub mod rule;
 pub mod spec;

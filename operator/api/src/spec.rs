@@ -15,6 +15,7 @@ pub use crate::component::resources::{ResourceList, Resources, Storage};
 pub use crate::component::service::{Autoscaling, Service};
 pub use crate::component::storage::{ExternalStorage, ObjectStorage, StorageSecretRef};
 pub use crate::maintenance::{Day, MaintenanceWindow};
+pub use crate::network::NetworkPolicy;
 pub use crate::quantity::{Count, Quantity};
 use crate::rule;
 use crate::status::ShopDeploymentStatus;
@@ -103,6 +104,8 @@ pub struct ShopDeploymentSpec {
     pub storage: Option<ObjectStorage>,
     /// Metrics, logs, traces and alerts; default: nothing collects them.
     pub observability: Observability,
+    /// Who may connect to the pods of the shop; default: only its own parts, each where it needs to. A change restarts nothing.
+    pub network_policy: NetworkPolicy,
     /// The built-in services by name (`user`, `product`, `order`, `inventory`, `payment`, `recommendation`, `reconciliation`), and
     /// custom services (with `image` and `port`). A built-in service runs whether or not it is named here. At most 32.
     #[schemars(extend("maxProperties" = 32))]
@@ -146,6 +149,7 @@ impl ShopDeploymentSpec {
     /// Takes out what of datastores and Services changes while their pods run.
     pub fn clear_live_settings(&mut self) {
         self.volumes_mut().for_each(|volume| *volume = Storage::default());
+        self.network_policy = NetworkPolicy::default();
         let Self { postgres, redis, .. } = self;
         for database in [
             &mut postgres.catalog,
@@ -185,6 +189,7 @@ impl Default for ShopDeploymentSpec {
             email: None,
             storage: None,
             observability: Observability::default(),
+            network_policy: NetworkPolicy::default(),
             services: BTreeMap::new(),
             maintenance_windows: Vec::new(),
             suspend: false,

@@ -89,6 +89,14 @@ pub const KINDS: &[Kind] = &[
         Keep::Whole,
         Use::Made,
     ),
+    kind(
+        "networking.k8s.io",
+        "v1",
+        "NetworkPolicy",
+        "networkpolicies",
+        Keep::Whole,
+        Use::Made,
+    ),
     kind("apps", "v1", "StatefulSet", "statefulsets", Keep::Whole, Use::Made),
     kind("apps", "v1", "Deployment", "deployments", Keep::Whole, Use::Made),
     kind(

@@ -1,5 +1,5 @@
 //! The table of contents of the operator: every component's plan, joined and finished the same way.
-//! Adds what no component should have to think of: owner, annotations, digests, suspension, restarts, the synthetic order.
+//! Adds what no component should have to think of: owner, annotations, digests, isolation, suspension, restarts, the synthetic order.
 
 use crate::component;
 use crate::contract::{Component, ComponentPlan, PlanError};
@@ -9,7 +9,8 @@ use crate::names;
 use crate::object::{Body, ComponentId, Object, Plan, Waiting, Wave};
 use crate::observed::{Observed, Seen};
 use crate::policy::{
-    autoscale, former_pods, lost_volume, migrate_from_single_process, rollout, synthetic_order, template, volumes,
+    autoscale, former_pods, isolation, lost_volume, migrate_from_single_process, rollout, synthetic_order, template,
+    volumes,
 };
 use crate::shop::{Release, ValidatedShop};
 use crate::task::Task;
@@ -39,6 +40,8 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         let only_watches = component::only_watches(&id.0);
         let shop = if only_watches { &at_any_time } else { shop };
         let mut part = component.plan(shop, seen)?;
+        let policies = isolation::policies(shop, &part.objects, &component.listeners(shop));
+        part.objects.extend(policies);
         part.objects.iter_mut().for_each(|object| add_metadata(object, shop));
         let mut left_out = Vec::new();
         if let Some(health) = health.get_mut(&id) {

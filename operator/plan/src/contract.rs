@@ -12,6 +12,7 @@ use k8s_openapi::api::core::v1::{EnvVar, Pod};
 use serde::{Deserialize, Serialize};
 use shop_contract::service::Uses;
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 pub trait Component {
     fn id(&self) -> ComponentId;
@@ -21,6 +22,8 @@ pub trait Component {
     /// Objects (always all of them) and tasks. `plan()` adds owner reference, component annotation, template digest,
     /// suspension and restarts.
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError>;
+    /// The connections that its pods accept. All others are refused.
+    fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener>;
     /// Unknown stays Unknown. `plan()` replaces it while the shop is suspended.
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health;
 }
@@ -96,6 +99,43 @@ pub struct Rollout {
     /// The pods that are primaries, each with the task that makes another one primary in its place, if one can take over.
     /// `None` while nobody knows who is.
     pub primaries: Option<BTreeMap<String, Option<Task>>>,
+}
+
+/// Who may connect to TCP ports of some pods.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Listener {
+    /// Their label `name`.
+    pub pods: String,
+    pub ports: RangeInclusive<u16>,
+    pub callers: Vec<Caller>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Caller {
+    /// Anybody, or `spec.networkPolicy.gatewayNamespaces`.
+    Customers,
+    Operator,
+    Gateway,
+    Collector,
+    /// The shop's store of metrics, and `spec.networkPolicy.monitoringNamespaces`.
+    Monitoring,
+    /// The built-in services that use this, with their workers.
+    UsersOf(Uses),
+    CustomServices,
+    /// Built in or not.
+    AllServices,
+    /// Pods with the same label `component` and this label `name`.
+    Own(String),
+}
+
+impl Listener {
+    pub fn new(pods: &str, port: u16, callers: impl IntoIterator<Item = Caller>) -> Self {
+        Self {
+            pods: pods.into(),
+            ports: port..=port,
+            callers: callers.into_iter().collect(),
+        }
+    }
 }
 
 /// A component that cannot be planned; nothing of the shop is changed then.

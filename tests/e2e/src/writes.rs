@@ -121,8 +121,9 @@ pub async fn write_requests(cluster: &Cluster) -> Result<BTreeMap<String, f64>> 
         .collect())
 }
 
-const WRITTEN: [&str; 11] = [
+const WRITTEN: [&str; 12] = [
     "shopdeployments",
+    "networkpolicies",
     "configmaps",
     "secrets",
     "services",

@@ -5,6 +5,7 @@
 mod accidents;
 pub mod alerts;
 mod customers;
+mod isolation;
 mod panels;
 mod stores;
 mod week;
@@ -26,6 +27,7 @@ use crate::owner;
 use crate::place::Place;
 use crate::screen::{self, Step};
 use crate::shop::act;
+use crate::shop::fault::Injected;
 
 #[derive(clap::Args, Debug)]
 pub struct Soak {
@@ -38,7 +40,7 @@ pub struct Soak {
     /// What a round consists of
     #[arg(long, value_enum, default_value_t = RoundKind::All)]
     pub what: RoundKind,
-    /// Rounds at most [default: as many as the time allows, and one of acts, alerts, stores or panels]
+    /// Rounds at most [default: as many as the time allows, and one of acts, alerts, stores, panels or isolation]
     #[arg(long)]
     pub rounds: Option<u64>,
     /// An act for --what week instead of random ones; may be repeated, the seed still chooses on what
@@ -48,6 +50,9 @@ pub struct Soak {
     #[arg(long = "alert", value_name = "ALERT", conflicts_with = "acts")]
     #[arg(value_parser = PossibleValuesParser::new(alerts::names()))]
     pub alerts: Vec<String>,
+    /// Enforce NetworkPolicies meanwhile, as the embedded cluster does not by itself
+    #[arg(long)]
+    pub enforce: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -68,6 +73,8 @@ pub enum RoundKind {
     Stores,
     /// Load and faults until every metric of the dashboards has moved
     Panels,
+    /// Load while NetworkPolicies are enforced, then every port of every part is tried from every other
+    Isolation,
 }
 
 /// Promises that choose moments or victims at random, beside those that are too long for each run.
@@ -96,7 +103,11 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
         ([], alerts) => (RoundKind::Alerts, alerts),
         (acts, _) => (RoundKind::Week, acts),
     };
-    let once = !names.is_empty() || matches!(what, RoundKind::Alerts | RoundKind::Stores | RoundKind::Panels);
+    let once = !names.is_empty()
+        || matches!(
+            what,
+            RoundKind::Alerts | RoundKind::Stores | RoundKind::Panels | RoundKind::Isolation
+        );
     let rounds = flags.rounds.or(once.then_some(1));
     let begun = Instant::now();
     let first = flags.seed.unwrap_or_else(|| u64::from(std::process::id()));
@@ -106,8 +117,11 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
         screen_text!(" seed {seed:<10} ");
         let _ = std::io::stdout().flush();
         let (log, began) = (place.log(&format!("soak-{seed}")), Instant::now());
-        let told = Round::new(place, seed, what, names, log)?.go();
-        let told = told.inspect_err(|_| screen_line!("failed"))?;
+        let round = Round::new(place, seed, what, names, log)?;
+        let is_enforced = flags.enforce && what != RoundKind::Isolation;
+        let enforced = is_enforced.then(|| isolation::enforce(&round)).transpose()?;
+        let told = round.go().inspect_err(|_| screen_line!("failed"))?;
+        enforced.map(Injected::undo).transpose()?;
         screen_line!("{told} {}", screen::human(began.elapsed()));
         seed += 1;
     }
@@ -154,6 +168,7 @@ impl<'a> Round<'a> {
             RoundKind::Alerts => alerts::table(self),
             RoundKind::Stores => stores::round(self),
             RoundKind::Panels => panels::round(self),
+            RoundKind::Isolation => isolation::round(self),
         };
         told.map_err(|error| Failure::of(&error).way_out(self.again()).log(&self.log).into())
     }

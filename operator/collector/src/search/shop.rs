@@ -1,13 +1,20 @@
-//! Finds the shop that is meant, and asks its log store through the API server: the caller's kubeconfig is all it takes.
+//! Finds the shop that is meant, and asks its log store through a forwarded port: the caller's kubeconfig is all it takes,
+//! and no NetworkPolicy is in the way, as it would be of the API server's proxy.
 
 use crate::record::Record;
 use crate::{client, store};
 use anyhow::{Context as _, bail, ensure};
+use http::{Request, StatusCode, header::HOST};
+use http_body_util::BodyExt;
+use hyper::client::conn::http1;
+use hyper_util::rt::TokioIo;
+use k8s_openapi::api::core::v1::Pod;
 use kube::api::{ApiResource, DynamicObject, ListParams};
 use kube::{Api, ResourceExt};
 use shop_api::ShopDeployment;
 use shop_contract::port::VICTORIA_LOGS;
 use shop_plan::component::observability::{LOGS, object_name};
+use shop_plan::names;
 use std::time::Duration;
 
 /// Longer than the store works on a query.
@@ -41,21 +48,34 @@ impl Shop {
     }
 
     pub async fn query(&self, parameters: &[(&str, &str)]) -> anyhow::Result<Vec<Record>> {
-        let Self { name, namespace, kube } = self;
-        let service = object_name(name, LOGS);
-        let proxy = format!("/api/v1/namespaces/{namespace}/services/{service}:{VICTORIA_LOGS}/proxy");
-        let request = http::Request::get(client::url(&proxy, store::QUERY, parameters)).body(Vec::new())?;
-        let cause = match tokio::time::timeout(DEADLINE, kube.request_text(request)).await {
-            Ok(Ok(lines)) => return Record::from_lines(&lines).context("the log store's answer is unreadable"),
-            Ok(Err(kube::Error::Api(status))) => match status.code {
-                400 | 422 => bail!("the log store refuses the query: {}", status.message.trim()),
-                403 => bail!("you need the permission to get services/proxy of {service} in namespace {namespace}"),
-                _ => status.message.trim().to_owned(),
+        let Self { name, namespace, .. } = self;
+        let pod = names::pod(&object_name(name, LOGS), 0);
+        let path = client::url("", store::QUERY, parameters);
+        let cause = match tokio::time::timeout(DEADLINE, self.get(&pod, &path)).await {
+            Ok(Ok((status, text))) => match status.as_u16() {
+                200 => return Record::from_lines(&text).context("the log store's answer is unreadable"),
+                400 | 422 => bail!("the log store refuses the query: {}", text.trim()),
+                _ => text.trim().to_owned(),
             },
             Ok(Err(error)) => error.to_string(),
             Err(_) => format!("no answer within {} s", DEADLINE.as_secs()),
         };
-        bail!("the log store {service} cannot be asked ({cause}): see kubectl describe shop {name} -n {namespace}")
+        bail!(
+            "the log store {pod} cannot be asked ({cause}): that takes the permission to get and create pods/portforward; \
+             else see kubectl describe shop {name} -n {namespace}"
+        )
+    }
+
+    async fn get(&self, pod: &str, path: &str) -> anyhow::Result<(StatusCode, String)> {
+        let pods = Api::<Pod>::namespaced(self.kube.clone(), &self.namespace);
+        let mut forwarded = pods.portforward(pod, &[VICTORIA_LOGS]).await?;
+        let stream = forwarded.take_stream(VICTORIA_LOGS).context("no port is forwarded")?;
+        let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
+        tokio::spawn(connection);
+        let request = Request::get(path).header(HOST, pod).body(String::new())?;
+        let (head, body) = sender.send_request(request).await?.into_parts();
+        let body = body.collect().await?.to_bytes();
+        Ok((head.status, String::from_utf8_lossy(&body).into_owned()))
     }
 }
 

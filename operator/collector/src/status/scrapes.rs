@@ -54,7 +54,8 @@ pub fn problem(kinds: &[String], waited: Duration) -> Option<String> {
     (waited >= DISCOVERY_TIMEOUT).then(|| {
         format!(
             "{what}: set the chart's values podMonitor.enabled, serviceMonitor.enabled, alerts.enabled and \
-             dashboards.enabled, with the labels that your Prometheus selects"
+             dashboards.enabled, with the labels that your Prometheus selects, and name its namespace in \
+             spec.networkPolicy.monitoringNamespaces"
         )
     })
 }

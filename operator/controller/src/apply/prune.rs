@@ -12,6 +12,9 @@ use std::collections::HashSet;
 /// Objects to delete, the last wave first. Pure.
 fn surplus(plan: &Plan, owner: &str, entries: Vec<(ObjectKey, Entry)>) -> Vec<(ObjectKey, Entry, ComponentId)> {
     let wanted: HashSet<ObjectKey> = plan.objects.iter().filter_map(key_of).collect();
+    // Whoever switches them off is locked out now, and cannot wait for an upgrade.
+    let is_policy = |key: &ObjectKey| kind_at(key.0).kind == "NetworkPolicy";
+    let has_policies = wanted.iter().any(is_policy);
     let mut surplus: Vec<_> = entries
         .into_iter()
         .filter(|(key, entry)| {
@@ -25,7 +28,7 @@ fn surplus(plan: &Plan, owner: &str, entries: Vec<(ObjectKey, Entry)>) -> Vec<(O
             let component = component_of(&entry);
             (key, entry, component)
         })
-        .filter(|(_, _, component)| !plan.keep.contains(component))
+        .filter(|(key, _, component)| !plan.keep.contains(component) || (is_policy(key) && !has_policies))
         .collect();
     surplus.sort_by(|one, other| other.0.cmp(&one.0));
     surplus
@@ -147,5 +150,21 @@ mod tests {
             ..Plan::default()
         };
         assert!(names(&keep, cache("Deployment", "demo-old", Some("shop"))).is_empty());
+    }
+
+    #[test]
+    fn policies_that_are_switched_off_go_also_from_kept_components() {
+        let mut plan = Plan {
+            keep: vec![ComponentId("service/old".into())],
+            ..Plan::default()
+        };
+        let old = || cache("NetworkPolicy", "demo-old", Some("shop"));
+        assert_eq!(names(&plan, old()), ["demo-old"]);
+        plan.objects.push(Object {
+            component: "gateway".into(),
+            wave: shop_plan::object::Wave::Network,
+            body: Body::Applied(json!({"kind": "NetworkPolicy", "metadata": {"name": "demo-gateway"}})),
+        });
+        assert!(names(&plan, old()).is_empty());
     }
 }

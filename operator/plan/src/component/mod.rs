@@ -6,13 +6,13 @@
 
 mod common_objects;
 mod fragment;
-mod gateway;
+pub(crate) mod gateway;
 pub mod observability;
 pub mod postgres;
 mod prerequisites;
 pub mod rabbitmq;
 pub mod redis;
-mod service;
+pub(crate) mod service;
 pub mod storage;
 #[cfg(test)]
 mod tests;

@@ -2,6 +2,7 @@
 
 pub mod autoscale;
 pub mod former_pods;
+pub mod isolation;
 pub mod lost_volume;
 pub mod maintenance;
 pub mod migrate_from_single_process;

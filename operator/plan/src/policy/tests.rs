@@ -50,6 +50,9 @@ impl Component for Toy {
     fn needs(&self) -> Vec<ComponentId> {
         vec![]
     }
+    fn listeners(&self, _: &ValidatedShop) -> Vec<crate::contract::Listener> {
+        vec![]
+    }
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
         let name = self.stateful_set();
         let labels = names::labels(&shop.name, "postgres", self.database);
@@ -680,10 +683,11 @@ fn suspension_scales_to_zero_and_keeps_the_rest() {
     world.shop.suspend = true;
     world.want("new");
     let plan = world.plan();
-    let set = plan.objects[0].applied().expect("the set");
+    let object = plan.objects.last().expect("the set");
+    let set = object.applied().expect("applied");
     assert_eq!(set["spec"]["replicas"], 0);
     assert_eq!(set["metadata"]["annotations"][names::REPLICAS_ANNOTATION], "3");
-    assert_eq!(plan.held_field(&plan.objects[0]), Some("/spec/template"));
+    assert_eq!(plan.held_field(object), Some("/spec/template"));
     assert!(plan.tasks.is_empty());
 }
 
@@ -751,7 +755,8 @@ fn a_stateful_set_that_is_deleted_while_its_change_waits_does_not_get_it() {
         pod.metadata.deletion_timestamp = Some(Time(fixtures::inputs().now));
     }
     let plan = world.plan();
-    assert!(plan.objects.is_empty(), "it waits for its former pods");
+    let has_set = plan.objects.iter().any(|object| object.kind() == "StatefulSet");
+    assert!(!has_set, "it waits for its former pods");
     assert_eq!(
         plan.held[0].field, "/spec/template",
         "and with it the files that it reads"

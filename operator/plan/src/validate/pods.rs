@@ -51,6 +51,7 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
         email: _,
         storage,
         observability,
+        network_policy: _,
         services,
         maintenance_windows: _,
         suspend: _,

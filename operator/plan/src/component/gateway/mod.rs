@@ -14,7 +14,7 @@ mod tests;
 use super::common_objects::{Backends, Owner};
 use super::workload::deployment;
 use super::workload_status::stateless;
-use crate::contract::{Component, ComponentPlan, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
 use crate::health::Health;
 use crate::names;
 use crate::object::{ComponentId, Object};
@@ -23,9 +23,9 @@ use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use shop_api::spec::{GatewayServiceType, IpFamilyPolicy};
-use shop_contract::port::GATEWAY;
+use shop_contract::port::{GATEWAY, SERVICE_ADMIN};
 
-const NAME: &str = "gateway";
+pub const NAME: &str = "gateway";
 /// The port of its Service.
 const PUBLIC_PORT: i32 = 80;
 
@@ -52,6 +52,17 @@ impl Component for Gateway {
             objects: objects(&owner),
             ..ComponentPlan::default()
         })
+    }
+
+    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
+        vec![
+            Listener::new(
+                NAME,
+                GATEWAY,
+                [Caller::Customers, Caller::Operator, Caller::CustomServices],
+            ),
+            Listener::new(NAME, SERVICE_ADMIN, [Caller::Monitoring]),
+        ]
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

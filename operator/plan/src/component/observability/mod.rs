@@ -16,7 +16,7 @@ mod tests;
 
 use super::common_objects::Owner;
 use super::workload_status::stateless;
-use crate::contract::{Component, ComponentPlan, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
 use crate::health::{Health, State};
 use crate::names;
 use crate::object::ComponentId;
@@ -24,11 +24,11 @@ use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub use engine::Engine;
 pub use settings::{Sampling, Settings, Store};
-use shop_contract::port::OTLP_HTTP;
+use shop_contract::port::{self, OTLP_HTTP};
 
 pub const NAME: &str = "observability";
-const COLLECTOR: &str = "collector";
-const METRICS: &str = "metrics";
+pub const COLLECTOR: &str = "collector";
+pub const METRICS: &str = "metrics";
 pub const LOGS: &str = "logs";
 const ALERTMANAGER: &str = "alertmanager";
 /// Their objects are called `<shop>-<part>`.
@@ -120,6 +120,26 @@ impl Component for Part {
             Part::Logs(store) => logs::server(shop, store).plan(&owner, store, seen),
             Part::Alertmanager(store) => alertmanager::server(shop, store).plan(&owner, store, seen),
         })
+    }
+
+    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
+        let listener = |port, callers: &[Caller]| Listener::new(self.name(), port, callers.to_vec());
+        let readers = [Caller::Monitoring, Caller::Collector];
+        match self {
+            Part::Collector(_) => vec![
+                listener(OTLP_HTTP, &[Caller::Gateway, Caller::AllServices]),
+                listener(port::SERVICE_ADMIN, &[Caller::Monitoring, Caller::Operator]),
+            ],
+            Part::Metrics(_) => vec![
+                listener(port::VICTORIA_METRICS, &readers),
+                listener(port::VMALERT, &[Caller::Monitoring]),
+            ],
+            Part::Logs(_) => vec![listener(port::VICTORIA_LOGS, &readers)],
+            Part::Alertmanager(_) => vec![
+                listener(port::ALERTMANAGER, &readers),
+                listener(port::FREE_SPACE, &[Caller::Collector]),
+            ],
+        }
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

@@ -13,6 +13,12 @@ use k8s_openapi::api::core::v1::{EnvVar, Pod};
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use shop_contract::service::Uses;
 
+pub(super) const DATABASES: [(Uses, &str); 3] = [
+    (Uses::Catalog, CATALOG),
+    (Uses::Orders, ORDERS),
+    (Uses::Payments, PAYMENTS),
+];
+
 pub struct Engine;
 
 impl contract::Engine for Engine {
@@ -21,12 +27,7 @@ impl contract::Engine for Engine {
     }
 
     fn provides(&self, uses: Uses) -> Option<ComponentId> {
-        let databases = [
-            (Uses::Catalog, CATALOG),
-            (Uses::Orders, ORDERS),
-            (Uses::Payments, PAYMENTS),
-        ];
-        let found = databases.iter().find(|(of, _)| *of == uses);
+        let found = DATABASES.iter().find(|(of, _)| *of == uses);
         found.map(|(_, database)| super::component(database))
     }
 

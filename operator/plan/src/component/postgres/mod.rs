@@ -25,7 +25,7 @@ mod tests;
 mod view;
 
 use super::common_objects::Owner;
-use crate::contract::{Component, ComponentPlan, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
 use crate::health::Health;
 use crate::names::pod as pod_name;
 use crate::object::{ComponentId, Waiting};
@@ -41,6 +41,7 @@ pub use rollout::rollout;
 pub(super) use settings::databases;
 pub use settings::{Database, Pooler};
 pub use shards::ShardId;
+use shop_contract::port::PGBOUNCER;
 pub use tasks::Task;
 pub use view::{Cluster, Member, Patroni, View};
 
@@ -100,6 +101,10 @@ impl Component for Postgres {
             }
         }
         Ok(plan)
+    }
+
+    fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
+        self.shards(shop).iter().flat_map(Shard::listeners).collect()
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
@@ -164,6 +169,24 @@ impl Shard<'_> {
             name: upstream.label(self),
             ..self.owner()
         }
+    }
+
+    fn listeners(&self) -> Vec<Listener> {
+        let (label, ports) = (self.label(), shards::ports(&self.id));
+        let members = Caller::Own(label.clone());
+        let uses = engine::DATABASES.iter().filter(|(_, name)| *name == self.id.database);
+        // Services migrate past the pooler, and members pause it.
+        let mut clients = Vec::from_iter(uses.map(|(uses, _)| Caller::UsersOf(*uses)));
+        clients.extend([members.clone(), Caller::Collector]);
+        // Also a pooler that the spec no longer has: it may still run.
+        let poolers = [Upstream::Primary, Upstream::Standbys].map(|upstream| upstream.label(self));
+        let direct = poolers.iter().cloned().map(Caller::Own).chain([Caller::Operator]);
+        let mut listeners = vec![
+            Listener::new(&label, ports.postgres, clients.iter().cloned().chain(direct)),
+            Listener::new(&label, ports.patroni, [members, Caller::Operator, Caller::Monitoring]),
+        ];
+        listeners.extend(poolers.map(|pooler| Listener::new(&pooler, PGBOUNCER, clients.clone())));
+        listeners
     }
 
     /// `orders shard 1`, or just `catalog`.

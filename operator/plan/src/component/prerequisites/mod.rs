@@ -9,7 +9,7 @@ use super::common_objects::Owner;
 use super::postgres::shards;
 use super::{ENGINES, service};
 use crate::accepted;
-use crate::contract::{Component, ComponentPlan, PlanError};
+use crate::contract::{Component, ComponentPlan, Listener, PlanError};
 use crate::health::{Health, State};
 use crate::names::{self, key};
 use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Waiting, Wave};
@@ -55,6 +55,10 @@ impl Component for Prerequisites {
             }),
         }
         Ok(plan)
+    }
+
+    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
+        Vec::new()
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

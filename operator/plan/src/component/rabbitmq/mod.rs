@@ -13,7 +13,7 @@ mod view;
 
 use super::common_objects::{Backends, Owner, port};
 use super::workload::{Stateful, stateful_set};
-use crate::contract::{Component, ComponentPlan, PlanError, Rollout};
+use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError, Rollout};
 use crate::health::Health;
 use crate::names;
 use crate::object::{ComponentId, Object, Waiting};
@@ -22,6 +22,7 @@ use crate::shop::ValidatedShop;
 pub use engine::Engine;
 pub use settings::Settings;
 use shop_contract::port::{AMQP, RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_MANAGEMENT, RABBITMQ_METRICS};
+use shop_contract::service::Uses;
 pub use tasks::Task;
 pub use view::{Broker, View};
 
@@ -34,6 +35,9 @@ pub const USER: &str = "shop";
 const ADMIN_PASSWORD: &str = "rabbitmq-admin";
 const USER_PASSWORD: &str = "rabbitmq-shop";
 const ERLANG_COOKIE: &str = "erlang-cookie";
+
+/// Where `rabbitmqctl` listens for the answers of other nodes (RabbitMQ's guide "Networking").
+const TOOL_PORTS: std::ops::RangeInclusive<u16> = 35672..=35682;
 
 pub struct RabbitMq;
 
@@ -80,6 +84,21 @@ impl Component for RabbitMq {
             }),
         }
         Ok(plan)
+    }
+
+    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
+        vec![
+            Listener::new(NAME, AMQP, [Caller::UsersOf(Uses::RabbitMq)]),
+            Listener::new(NAME, RABBITMQ_MANAGEMENT, [Caller::Operator]),
+            Listener::new(NAME, RABBITMQ_METRICS, [Caller::Monitoring, Caller::Collector]),
+            Listener::new(NAME, RABBITMQ_EPMD, [Caller::Own(NAME.into())]),
+            Listener::new(NAME, RABBITMQ_CLUSTER, [Caller::Own(NAME.into())]),
+            Listener {
+                pods: NAME.into(),
+                ports: TOOL_PORTS,
+                callers: vec![Caller::Own(NAME.into())],
+            },
+        ]
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

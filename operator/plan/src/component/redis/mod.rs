@@ -15,7 +15,7 @@ mod view;
 
 use super::common_objects::{Backends, Owner, port};
 use super::workload::{Stateful, stateful_set};
-use crate::contract::{Component, ComponentPlan, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
 use crate::health::Health;
 use crate::names;
 use crate::object::{ComponentId, Object, Waiting};
@@ -25,7 +25,8 @@ use crate::task::SecretRef;
 pub use engine::Engine;
 use servers::servers;
 pub use settings::Settings;
-use shop_contract::port::{REDIS, REDIS_BUS};
+use shop_contract::port::{FREE_SPACE, REDIS, REDIS_BUS};
+use shop_contract::service::Uses;
 pub use tasks::Task;
 pub use view::{Cluster, Member, SLOTS, Server, Shape, View};
 
@@ -88,6 +89,21 @@ impl Component for Redis {
             None => plan.rollouts.push(rollout::rollout(shop, seen)),
         }
         Ok(plan)
+    }
+
+    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
+        let members = Caller::Own(NAME.into());
+        let clients = [
+            Caller::UsersOf(Uses::Redis),
+            Caller::Operator,
+            Caller::Collector,
+            members.clone(),
+        ];
+        vec![
+            Listener::new(NAME, REDIS, clients),
+            Listener::new(NAME, REDIS_BUS, [members]),
+            Listener::new(NAME, FREE_SPACE, [Caller::Collector]),
+        ]
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

@@ -9,13 +9,14 @@ mod tests;
 
 use super::provider;
 use super::workload_status::{deployment, stateless};
-use crate::contract::{Component, ComponentPlan, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
 use crate::health::{Health, State};
 use crate::names;
 use crate::object::ComponentId;
 use crate::observed::Observed;
 use crate::shop::{self, Replicas, ValidatedShop};
-use shop_contract::service::BuiltIn;
+use shop_contract::port::SERVICE_ADMIN;
+use shop_contract::service::{BuiltIn, INVENTORY, PRODUCT, Uses};
 
 /// Label value of everything here.
 pub const NAME: &str = "service";
@@ -58,6 +59,20 @@ impl Component for Service {
             objects: objects.collect(),
             ..ComponentPlan::default()
         })
+    }
+
+    fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
+        let Ok(service) = self.of(shop) else { return Vec::new() };
+        let callers = match self.built_in {
+            None => Some(Caller::CustomServices),
+            Some(built_in) if *built_in == PRODUCT => Some(Caller::UsersOf(Uses::Product)),
+            Some(built_in) if *built_in == INVENTORY => Some(Caller::UsersOf(Uses::Inventory)),
+            Some(_) => None,
+        };
+        let api = Listener::new(&self.name, service.port, callers.into_iter().chain([Caller::Gateway]));
+        let admin = |program: Program<'_>| Listener::new(&program.label(), SERVICE_ADMIN, [Caller::Monitoring]);
+        let scraped = programs(shop, service).into_iter().filter(|_| self.built_in.is_some());
+        scraped.map(admin).chain([api]).collect()
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

@@ -12,7 +12,7 @@ mod view;
 
 use super::common_objects::{Backends, Owner, port};
 use super::workload::{Stateful, stateful_set};
-use crate::contract::{Component, ComponentPlan, PlanError, Rollout};
+use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError, Rollout};
 use crate::health::Health;
 use crate::names;
 use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Waiting, Wave};
@@ -20,7 +20,7 @@ use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub use engine::Engine;
 pub use settings::{Server, Settings};
-use shop_contract::port::STORAGE;
+use shop_contract::port::{FREE_SPACE, STORAGE};
 pub use tasks::Task;
 pub use view::{ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Store, View, secret_key};
 
@@ -56,6 +56,13 @@ impl Component for Storage {
             }),
         }
         Ok(plan)
+    }
+
+    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
+        vec![
+            Listener::new(NAME, STORAGE, [Caller::Operator, Caller::CustomServices]),
+            Listener::new(NAME, FREE_SPACE, [Caller::Collector]),
+        ]
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

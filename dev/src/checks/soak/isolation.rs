@@ -1,0 +1,44 @@
+//! `./shop soak --what isolation`: while NetworkPolicies are enforced customers buy, no part of the shop is refused what it
+//! tries, and every other connection between two parts is.
+
+use std::process::Command;
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+
+use super::Round;
+use super::customers::under_load;
+use crate::choice;
+use crate::shop::fault::{self, Injected};
+
+const LOAD: &[&str] = &["--for", "1h", "--until-eof", "--rate", "5", "--users", "5"];
+/// Until every pod was scraped, and asked by the operator.
+const ALL_HAVE_CALLED: Duration = Duration::from_secs(60);
+
+/// Lasts until it is dropped.
+pub(super) fn enforce(round: &Round<'_>) -> Result<Injected> {
+    Injected::new(round.place, "policies-enforced", &[], &round.log)
+}
+
+pub(super) fn round(round: &Round<'_>) -> Result<String> {
+    round.wait_until_settled()?;
+    let enforced = enforce(round)?;
+    under_load(round, LOAD, |_| {
+        std::thread::sleep(if round.is_check {
+            Duration::ZERO
+        } else {
+            ALL_HAVE_CALLED
+        });
+        Ok(vec!["policies came into force".into()])
+    })?;
+    let mut probe = Command::new("/usr/bin/python3");
+    probe
+        .arg("-B")
+        .arg(round.place.checkout.join("dev/network/policies.py"));
+    probe.arg("probe").envs(fault::environment(round.place));
+    probe.env("HOST_ADDRESS", choice::family(round.place).host());
+    let probed = probe.output().context("cannot start python3")?;
+    ensure!(probed.status.success(), "{}", String::from_utf8_lossy(&probed.stderr));
+    enforced.undo()?;
+    Ok(String::from_utf8_lossy(&probed.stdout).trim().to_owned())
+}

@@ -1,0 +1,34 @@
+//! The section `spec.networkPolicy`.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+const NAMESPACE: &str = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$";
+
+/// Who may connect to the pods of a shop. A change restarts nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct NetworkPolicy {
+    /// Each workload gets a NetworkPolicy that admits only the parts of the shop that need it, and the operator.
+    /// Default true. To let others in, add a NetworkPolicy of your own: what any policy allows is allowed.
+    pub enabled: bool,
+    /// Namespaces whose pods may call the gateway, such as that of your Ingress controller; default: anybody may, also from
+    /// outside the cluster. At most 16.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), inner(length(max = 63), regex(pattern = NAMESPACE)))]
+    pub gateway_namespaces: Vec<String>,
+    /// Namespaces whose pods may read the shop's metrics and use its stores of metrics, logs and alerts: those of your
+    /// Prometheus and Grafana. Default `[monitoring]`. At most 16.
+    #[schemars(length(max = 16), inner(length(max = 63), regex(pattern = NAMESPACE)))]
+    pub monitoring_namespaces: Vec<String>,
+}
+
+impl Default for NetworkPolicy {
+    fn default() -> Self {
+        Self {
+            enabled: true,
+            gateway_namespaces: Vec::new(),
+            monitoring_namespaces: vec!["monitoring".into()],
+        }
+    }
+}
