@@ -49,6 +49,10 @@ fn shorten(mut rule: Value) -> Result<Value> {
 }
 
 fn expression(text: &str) -> Result<String> {
+    // The kubelet's back-off does not run faster, and the alert ends with its pod.
+    if text.contains("shop_container_restarts_total") {
+        return Ok(text.to_owned());
+    }
     let text = Regex::new(r"\[([0-9]+)([mhd])")?.replace_all(text, |range: &Captures<'_>| {
         let unit = match &range[2] {
             "m" => 60,
