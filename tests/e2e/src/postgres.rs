@@ -1,9 +1,10 @@
 //! SQL on the primaries of a shop, past its services. Pod addresses have to be reachable from where the tests run.
 
 use anyhow::{Context, Result};
-use k8s_openapi::api::core::v1::{ConfigMap, Endpoints};
+use k8s_openapi::api::core::v1::{ConfigMap, Endpoints, Pod};
 use kube::api::Api;
 use shop_contract::database;
+use shop_contract::port::PGBOUNCER;
 use shop_contract::shard_map::{FILE, ShardMap};
 use sqlx::postgres::{PgConnectOptions, PgConnection, PgSslMode};
 use sqlx::{ConnectOptions, Connection};
@@ -14,15 +15,25 @@ use crate::Shop;
 /// A connection to the primary of one shard, with the services' own role.
 pub async fn connect(shop: &Shop, database: &str, shard: u16) -> Result<PgConnection> {
     let (host, port) = primary_address(shop, database, shard).await?;
+    let connection = log_in(shop, database, &host, port).await;
+    connection.with_context(|| format!("primary of {database} shard {shard}"))
+}
+
+/// The same through one pod of a pooler.
+pub async fn through(shop: &Shop, database: &str, pooler: &Pod) -> Result<PgConnection> {
+    let address = pooler.status.as_ref().and_then(|status| status.pod_ip.as_deref());
+    log_in(shop, database, address.context("the pooler has no address")?, PGBOUNCER).await
+}
+
+async fn log_in(shop: &Shop, database: &str, host: &str, port: u16) -> Result<PgConnection> {
     let options = PgConnectOptions::new()
-        .host(&host)
+        .host(host)
         .port(port)
         .username(database)
         .password(&shop.secret(&format!("{database}-password")).await?)
         .database(database)
         .ssl_mode(PgSslMode::Prefer);
-    let what = || format!("primary of {database} shard {shard}");
-    options.connect().await.with_context(what)
+    Ok(options.connect().await?)
 }
 
 /// How many rows an order has in a shard.

@@ -115,14 +115,18 @@ impl Connections {
         warm
     }
 
-    /// An error of the server is an answer, too. Without one the connection is lost, and so may be the others that lead
-    /// through the same pooler: the next statement gets one that was tested.
+    /// An error of the server is an answer, too. Without one the connection is lost.
     pub(crate) fn failed(&self, error: &sqlx::Error) {
         if error.as_database_error().is_some() {
             self.acquire_timeout().answered();
         } else {
-            self.idle().warm.clear();
+            self.test_the_others();
         }
+    }
+
+    /// One was lost or refused, and so may be the others that lead through the same pooler.
+    pub(crate) fn test_the_others(&self) {
+        self.idle().warm.clear();
     }
 
     fn acquire_timeout(&self) -> MutexGuard<'_, AcquireTimeout> {

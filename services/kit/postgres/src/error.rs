@@ -4,9 +4,10 @@ use crate::database::shard_of_tier;
 use shop_kit_http::ApiError;
 use std::sync::Arc;
 
-/// What PgBouncer says to a client for whom it has no server. The code, 08P01, does not tell: a server that was lost in
-/// the middle of a statement has the same one.
-const NO_SERVER: [&str; 3] = [
+/// What PgBouncer says to a client that has no server. The code, 08P01, does not tell: a server that was lost in the middle
+/// of a statement has the same one.
+const NO_SERVER: [&str; 4] = [
+    "client_idle_timeout",
     "server login has been failing",
     "query_wait_timeout",
     "server shutting down",

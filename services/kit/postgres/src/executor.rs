@@ -59,6 +59,7 @@ impl Pool {
                 connection.close();
                 attempts.again().await
             } else {
+                self.refused();
                 let again = attempts.again().await;
                 connection.close();
                 again

@@ -81,6 +81,11 @@ impl Pool {
         self.connections.failed(error);
     }
 
+    /// After a statement that was not executed.
+    pub(crate) fn refused(&self) {
+        self.connections.test_the_others();
+    }
+
     pub(crate) fn limit(&self) -> Duration {
         self.limit
     }

@@ -36,6 +36,7 @@ impl Transaction {
             let Err(error) = this.execute(statement.clone()).await else {
                 return Ok(this);
             };
+            pool.refused();
             if !error.is_unavailable() || !attempts.again().await {
                 return Err(error);
             }

@@ -2,9 +2,10 @@
 
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{Api, DeleteParams};
+use shop_contract::database::ORDERS;
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::with_demo_shop;
-use shop_e2e::{SOON, TIMEOUT, eventually};
+use shop_e2e::{SOON, TIMEOUT, eventually, postgres};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -25,10 +26,18 @@ async fn a_pooler_that_stops_fails_no_request() {
         let names = eventually(TIMEOUT, "none is left of another promise", || both_without("")).await;
         let replace = async {
             for name in names {
+                let pod = pods.get(&name).await.expect("it is there");
+                let mut idle = eventually(SOON, "a client logs in", || postgres::through(&demo, ORDERS, &pod)).await;
                 pods.delete(&name, &DeleteParams::default())
                     .await
                     .expect("it can be deleted");
                 eventually(TIMEOUT, "it has a successor and is gone", || both_without(&name)).await;
+                // Without it, a client cannot know whether what it was just sending has been executed.
+                let word = sqlx::raw_sql("select 1")
+                    .execute(&mut idle)
+                    .await
+                    .expect_err("nobody is there");
+                assert!(word.as_database_error().is_some(), "an idle client is not told: {word}");
             }
             done.store(true, Ordering::Relaxed);
         };

@@ -191,13 +191,14 @@ const START: &str = r#"umask 077
 printf '"%s" "%s"\n' "$ROLE" "$PASSWORD" "$ADMIN" "$ADMIN_PASSWORD" "$MONITOR" "$MONITOR_PASSWORD" > "$USERS"
 exec /usr/sbin/pgbouncer "$0""#;
 
-/// First, Services need a moment to stop sending new clients here. SIGTERM would wait for clients that never leave. After
-/// SIGINT it refuses new transactions, which services send again, and ends with the last one, without a word to those who
-/// are just sending. So one is kept open until every client was refused, or has been idle so long that it tests first.
+/// First, Services need a moment to stop sending new clients here. SIGTERM would wait for clients that never leave. This
+/// shutdown refuses new transactions and ends with the last one, but without a word to clients that are idle or wait for a
+/// server: they could not tell whether what they sent was executed. A timeout tells them, and services send it again.
 const STOP: &str = r#"sleep 2
-PGPASSWORD=$PASSWORD timeout 8 psql --no-psqlrc --host /tmp --port "$0" --username "$ROLE" --set ON_ERROR_STOP=1 \
-  --command begin --command '\! kill -INT 1; sleep 2' || kill -INT 1
-sleep 5"#;
+PGPASSWORD=$ADMIN_PASSWORD timeout 8 psql --no-psqlrc --host /tmp --port "$0" --username "$ADMIN" pgbouncer \
+  --command "SET client_idle_timeout = '0.000001'" --command "SET query_wait_timeout = '0.000001'" \
+  --command 'SHUTDOWN WAIT_FOR_SERVERS' || kill -INT 1
+sleep 10"#;
 
 fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
     let stop = ExecAction {
