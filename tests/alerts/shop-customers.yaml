@@ -93,6 +93,33 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentProviderFails.md
       - {eval_time: 45m, alertname: ShopPaymentProviderFails}
 
+  # `busy` has as many declined cards among many good ones; in `quiet` one customer keeps trying.
+  - name: ShopPaymentsDeclined
+    interval: 1m
+    input_series:
+      - series: shop_payment_calls_total{namespace="shops", shop="demo", operation="authorize", answer="declined"}
+        values: 0+9x30 270x30
+      - series: shop_payment_calls_total{namespace="shops", shop="demo", operation="authorize", answer="done"}
+        values: 0+1x60
+      - series: shop_payment_calls_total{namespace="shops", shop="busy", operation="authorize", answer="declined"}
+        values: 0+9x60
+      - series: shop_payment_calls_total{namespace="shops", shop="busy", operation="authorize", answer="done"}
+        values: 0+90x60
+      - series: shop_payment_calls_total{namespace="shops", shop="quiet", operation="authorize", answer="declined"}
+        values: 0+1x60
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ShopPaymentsDeclined}
+      - eval_time: 30m
+        alertname: ShopPaymentsDeclined
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, severity: critical}
+            exp_annotations:
+              summary: The payment provider of shops/demo declines most payments
+              description: 90% of the payments are declined, and those customers' orders cancelled.
+              dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentsDeclined.md
+      - {eval_time: 45m, alertname: ShopPaymentsDeclined}
+
   # The server of `demo` is back after an hour; that of `busy` defers some mails; that of `quiet` defers a single one.
   - name: ShopMailsNotSent
     interval: 1m

@@ -301,6 +301,23 @@ groups:
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentProviderFails.md
 
+      # A provider that answers, but refuses everybody: no request fails, and nothing is sold.
+      - alert: ShopPaymentsDeclined
+        expr: |
+          sum by (namespace, shop) (increase(shop_payment_calls_total{operation="authorize", answer="declined"}[10m]))
+            / sum by (namespace, shop) (increase(shop_payment_calls_total{operation="authorize", answer!="unknown"}[10m]))
+            > 0.8
+          and sum by (namespace, shop) (increase(shop_payment_calls_total{operation="authorize", answer="declined"}[10m])) > 20
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The payment provider of {{ $labels.namespace }}/{{ $labels.shop }} declines most payments
+          description: >-
+            {{ $value | humanizePercentage }} of the payments are declined, and those customers' orders cancelled.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentsDeclined.md
+
       # While the mail server cannot be reached, a waiting mail is tried every 10 s. One mail that the server defers is
       # tried about five times in 30 minutes.
       - alert: ShopMailsNotSent

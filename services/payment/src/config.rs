@@ -11,6 +11,8 @@ use std::time::Duration;
 // Set in the spec of a shop, not by the operator, whose names begin with SHOP_.
 /// Calls in a hundred that the test provider never answers. For fault runs; default 0.
 pub const TEST_TIMEOUT_PERCENT: &str = "PAYMENT_TEST_TIMEOUT_PERCENT";
+/// Authorizations in a hundred that the test provider declines, whatever their token. For fault runs; default 0.
+pub const TEST_DECLINE_PERCENT: &str = "PAYMENT_TEST_DECLINE_PERCENT";
 /// Milliseconds the test provider takes for each call. For measurements; default 0.
 pub const TEST_DELAY_MS: &str = "PAYMENT_TEST_DELAY_MS";
 
@@ -55,22 +57,22 @@ impl WorkConfig {
 }
 
 fn test_settings(env: &Env) -> Option<TestSettings> {
-    let (percent, delay) = (
-        env.parsed_or(TEST_TIMEOUT_PERCENT, 0_u8),
-        env.parsed_or(TEST_DELAY_MS, 0_u64),
-    );
-    let timeout_percent = percent?;
-    if timeout_percent > 100 {
-        env.problem(
-            TEST_TIMEOUT_PERCENT,
-            format!("is {timeout_percent}: must be at most 100"),
-        );
-        return None;
-    }
+    let (timeouts, declines) = (percent(env, TEST_TIMEOUT_PERCENT), percent(env, TEST_DECLINE_PERCENT));
+    let delay = env.parsed_or(TEST_DELAY_MS, 0_u64);
     Some(TestSettings {
-        timeout_percent,
+        timeout_percent: timeouts?,
+        decline_percent: declines?,
         delay: Duration::from_millis(delay?),
     })
+}
+
+fn percent(env: &Env, name: &'static str) -> Option<u8> {
+    let percent = env.parsed_or(name, 0_u8)?;
+    if percent > 100 {
+        env.problem(name, format!("is {percent}: must be at most 100"));
+        return None;
+    }
+    Some(percent)
 }
 
 #[cfg(test)]

@@ -117,7 +117,11 @@ impl<P: Provider> Calls<P> {
         let outcome = outcome.unwrap_or_else(|_| Outcome::Unknown("no answer in time".to_owned()));
         let answer = match &outcome {
             Outcome::Done => "done",
-            Outcome::Declined(_) => "declined",
+            Outcome::Declined(reason) => {
+                let (trace_id, order_id) = (span.trace_id(), charge.order_id);
+                tracing::info!(trace_id, %order_id, "{operation} declined: {reason}");
+                "declined"
+            }
             Outcome::Pending => "pending",
             Outcome::Unknown(why) => {
                 span.fail("no_answer", why);

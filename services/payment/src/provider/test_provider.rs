@@ -15,6 +15,8 @@ use std::time::Duration;
 pub struct TestSettings {
     /// Calls in a hundred that are never answered; half of them take effect.
     pub timeout_percent: u8,
+    /// Authorizations in a hundred that are declined, whatever their token.
+    pub decline_percent: u8,
     /// Added to every call.
     pub delay: Duration,
 }
@@ -58,7 +60,9 @@ impl Provider for TestProvider {
         if !charge.synthetic {
             tokio::time::sleep(self.settings.delay + behaviour.delay).await;
         }
-        let silent = !charge.synthetic && rand::rng().random_range(0..100) < self.settings.timeout_percent;
+        let happens = |percent| !charge.synthetic && rand::rng().random_range(0..100) < percent;
+        let silent = happens(self.settings.timeout_percent);
+        let declined = operation == Operation::Authorize && happens(self.settings.decline_percent);
         if silent && rand::random() {
             return std::future::pending().await;
         }
@@ -66,7 +70,9 @@ impl Provider for TestProvider {
             key: key.to_owned(),
             operation,
             charge: charge.clone(),
-            declined: behaviour.declined,
+            declined: behaviour
+                .declined
+                .or(declined.then_some("the merchant account is closed")),
             needed_attempts: behaviour.effective_attempt,
         };
         match self.ledger.record(entry).await {

@@ -65,6 +65,7 @@ async fn with_a_third_of_the_calls_unanswered_each_confirmed_order_is_captured_o
     let shop = Shop::start().await;
     let settings = TestSettings {
         timeout_percent: 30,
+        decline_percent: 0,
         delay: Duration::from_millis(2),
     };
     let provider = TestProvider::new(shop.pool.clone(), settings);

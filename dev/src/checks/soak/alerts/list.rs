@@ -62,6 +62,7 @@ pub const GROUPS: &[&[Rehearsal]] = &[
         loaded("ShopPaymentProviderFails"),
         idle("ShopDegraded").about("part", "recommendation"),
     ],
+    &[loaded("ShopPaymentsDeclined")],
     &[loaded("ShopMailsNotSent"), idle("ShopReplicationLag")],
     &[
         loaded("ShopPoolerSaturated").about("part", "orders-0-pooler"),
