@@ -12,6 +12,7 @@ pub struct Progress(IntCounterVec);
 
 struct Step {
     order: Uuid,
+    user: Uuid,
     shard: u16,
     synthetic: bool,
     status: OrderStatus,
@@ -29,6 +30,7 @@ impl Progress {
     pub fn placed(&self, order: &Order, synthetic: bool) {
         self.tell(Step {
             order: order.id,
+            user: order.user_id,
             shard: order.shard,
             synthetic,
             status: OrderStatus::Placed,
@@ -40,6 +42,7 @@ impl Progress {
         let stored = &change.order;
         self.tell(Step {
             order: stored.order.id,
+            user: stored.order.user_id,
             shard: stored.order.shard,
             synthetic: stored.synthetic,
             status: change.to.status(),
@@ -56,6 +59,7 @@ impl Progress {
         tracing::info!(
             trace_id = span.map(|span| span.trace_id()),
             order_id = %step.order,
+            user_id = %step.user,
             shard = step.shard,
             reason = step.reason.map(|reason| reason.to_string()),
             synthetic = step.synthetic.then_some(true),
