@@ -15,6 +15,7 @@ pub mod operator;
 pub mod pod;
 pub mod postgres;
 pub mod rabbitmq;
+pub mod receiver;
 pub mod seed;
 pub mod shop;
 pub mod spec;

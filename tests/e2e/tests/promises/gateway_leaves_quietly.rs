@@ -11,7 +11,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 /// More than the notice that every pod has.
-const UPLOAD: Duration = Duration::from_secs(9);
+const SLOW_UPLOAD_TIME: Duration = Duration::from_secs(9);
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
@@ -29,7 +29,7 @@ async fn a_gateway_that_stops_answers_what_it_has_begun() {
         let pods: Api<Pod> = demo.cluster.api(demo.namespace());
         let deleted = pods.delete(&gateway.name_any(), &DeleteParams::default()).await;
         deleted.expect("it can be deleted");
-        tokio::time::sleep(UPLOAD).await;
+        tokio::time::sleep(SLOW_UPLOAD_TIME).await;
 
         client.write_all(b"}").await.expect("it still listens");
         let mut answer = String::new();

@@ -19,7 +19,7 @@ const PORTS: [&str; 3] = ["admin", "patroni", "metrics"];
 const KUBELET: &str = "kubelet_volume_stats_";
 /// The scraper makes the first. The others appear with what they count: the demo is not managed elsewhere, and
 /// `observability` has a client leave.
-const OF_OTHERS: [&str; 3] = ["up", "shop_managed_elsewhere", "envoy_journey_abandoned"];
+const NOT_ALWAYS_EXPORTED: [&str; 3] = ["up", "shop_managed_elsewhere", "envoy_journey_abandoned"];
 
 fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -198,7 +198,8 @@ async fn every_metric_that_an_alert_names_is_exported() {
         .iter()
         .filter_map(|rule| Some(rule["record"].as_str()?.to_owned()))
         .collect();
-    let is_ours = |name: &str| !recorded.contains(name) && !name.starts_with(KUBELET) && !OF_OTHERS.contains(&name);
+    let is_ours =
+        |name: &str| !recorded.contains(name) && !name.starts_with(KUBELET) && !NOT_ALWAYS_EXPORTED.contains(&name);
     with_demo_shop(|demo| async move {
         let storefront = demo.storefront().await;
         let customer: Customer = eventually(SOON, "a customer registers", || storefront.register()).await;

@@ -3,10 +3,7 @@
 
 use anyhow::{Context, Result, bail, ensure};
 use axum::Router;
-use axum::body::Bytes;
-use axum::extract::Path;
 use axum::http::HeaderMap;
-use axum::routing::post;
 use k8s_openapi::api::core::v1::{Secret, Service};
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use kube::api::{Api, DeleteParams, Patch, PatchParams};
@@ -19,13 +16,10 @@ use shop_contract::request_id::root_span;
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::with_demo_shop;
 use shop_e2e::pod::address_of;
+use shop_e2e::receiver::{listen, receive, receive_mails};
 use shop_e2e::{SOON, Shop, eventually, postgres};
 use std::collections::BTreeSet;
-use std::net::UdpSocket;
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
-use tokio::net::{TcpListener, TcpStream};
 use uuid::Uuid;
 
 const SECRET: &str = "e2e-receivers";
@@ -152,7 +146,9 @@ async fn names_every_hop(shop: &Shop, order: Uuid) -> Result<()> {
         all("parent_span_id").is_subset(&all("span_id")),
         "a span's parent is missing: {spans:?}"
     );
-    let confirmed = |line: &Value| line["_msg"].to_string().contains("confirmed") && line["shard"].is_string();
+    let confirmed = |line: &Value| {
+        line["_msg"].to_string().contains("confirmed") && line["shard"].is_string() && line["user_id"].is_string()
+    };
     ensure!(lines.iter().any(confirmed), "its log: {lines:?}");
     Ok(())
 }
@@ -186,11 +182,7 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
         demo.edit(json!({"email": email, "observability": {"alerts": alerts, "traces": traces}}))
             .await;
 
-        let got = |path: &str, severity: &str| {
-            let all = received.lock().expect("no panic while held");
-            all.iter()
-                .any(|(at, body)| at == path && body.contains(&format!("runbook-of-{severity}")))
-        };
+        let got = |path: &str, severity: &str| received.has(path, &format!("runbook-of-{severity}"));
         let run = Uuid::now_v7();
         eventually(SOON, "each receiver gets its alerts", || async {
             fire(&demo, run).await?;
@@ -217,13 +209,7 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
             shop_e2e::TIMEOUT,
             "the heartbeat passes store, rules and Alertmanager",
             || async {
-                ensure!(
-                    received
-                        .lock()
-                        .expect("no panic while held")
-                        .iter()
-                        .any(|(at, _)| at == "beat")
-                );
+                ensure!(received.has("beat", ""));
                 Ok(())
             },
         )
@@ -248,8 +234,7 @@ async fn external_mode_forwards_traces_and_names_missing_crds() {
             .await;
         demo.until_condition(DEGRADED, "True", &["no CRD for PodMonitor"]).await;
         eventually(SOON, "the trace of a synthetic order arrives", || async {
-            let all = received.lock().expect("no panic while held");
-            ensure!(all.iter().any(|(_, spans)| spans.contains("publish order.confirmed")));
+            ensure!(received.has("traces", "publish order.confirmed"));
             Ok(())
         })
         .await;
@@ -309,80 +294,6 @@ async fn fire(shop: &Shop, run: Uuid) -> Result<()> {
         .await?
         .error_for_status()?;
     Ok(())
-}
-
-/// Path and body of each request.
-type Received = Arc<Mutex<Vec<(String, String)>>>;
-
-/// At the address by which this machine reaches the nodes.
-async fn listen(shop: &Shop) -> Result<TcpListener> {
-    let node = shop.cluster.node_address().await?;
-    let route = UdpSocket::bind(if node.contains(':') { "[::]:0" } else { "0.0.0.0:0" })?;
-    route.connect(format!("{node}:9"))?;
-    Ok(TcpListener::bind((route.local_addr()?.ip(), 0)).await?)
-}
-
-/// A mail server that agrees to everything, and its section of a spec. Each mail is received at the path `mail`.
-async fn receive_mails(shop: &Shop, received: &Received) -> Result<Value> {
-    let (listener, received) = (listen(shop).await?, received.clone());
-    let address = listener.local_addr()?;
-    tokio::spawn(async move {
-        while let Ok((client, _)) = listener.accept().await {
-            tokio::spawn(take_mails(client, received.clone()));
-        }
-    });
-    Ok(json!({"host": address.ip(), "port": address.port(), "tls": "none", "from": "shop@example.com"}))
-}
-
-async fn take_mails(mut client: TcpStream, received: Received) -> Result<()> {
-    let (lines, mut answers) = client.split();
-    let mut lines = BufReader::new(lines).lines();
-    answers.write_all(b"220 here\r\n").await?;
-    while let Some(command) = lines.next_line().await? {
-        if command == "DATA" {
-            answers.write_all(b"354 go on\r\n").await?;
-            let mut mail = String::new();
-            while let Some(line) = lines.next_line().await?.filter(|line| line != ".") {
-                // Quoted-printable breaks long lines.
-                mail += line.trim_end_matches('=');
-            }
-            received
-                .lock()
-                .expect("no panic while held")
-                .push(("mail".into(), mail));
-        }
-        answers
-            .write_all(if command == "QUIT" {
-                b"221 ok\r\n"
-            } else {
-                b"250 ok\r\n"
-            })
-            .await?;
-    }
-    Ok(())
-}
-
-/// A web server, and its URL.
-async fn receive(shop: &Shop) -> Result<(String, Received)> {
-    let listener = listen(shop).await?;
-    let (url, received) = (format!("http://{}", listener.local_addr()?), Received::default());
-    let all = received.clone();
-    let keep = move |Path(path): Path<String>, body: Bytes| async move {
-        all.lock()
-            .expect("no panic while held")
-            .push((path, String::from_utf8_lossy(&body).into_owned()));
-        "ok"
-    };
-    tokio::spawn(
-        axum::serve(
-            listener,
-            Router::new()
-                .route("/{path}", post(keep.clone()))
-                .route("/v1/{path}", post(keep)),
-        )
-        .into_future(),
-    );
-    Ok((url, received))
 }
 
 async fn search(shop: &Shop, query: &str) -> Result<Vec<Value>> {

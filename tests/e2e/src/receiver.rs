@@ -1,0 +1,96 @@
+//! Servers on this machine that a shop can send to: alerts, traces, mails.
+
+use anyhow::Result;
+use axum::Router;
+use axum::body::Bytes;
+use axum::extract::Path;
+use axum::routing::post;
+use serde_json::{Value, json};
+use std::net::UdpSocket;
+use std::sync::{Arc, Mutex};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::{TcpListener, TcpStream};
+
+use crate::Shop;
+
+/// Path and body of each request.
+#[derive(Clone, Default)]
+pub struct Received(Arc<Mutex<Vec<(String, String)>>>);
+
+impl Received {
+    /// Whether a request for this path had this text in its body.
+    pub fn has(&self, path: &str, text: &str) -> bool {
+        let all = self.0.lock().expect("no panic while held");
+        all.iter().any(|(at, body)| at == path && body.contains(text))
+    }
+
+    fn add(&self, path: String, body: String) {
+        self.0.lock().expect("no panic while held").push((path, body));
+    }
+}
+
+/// At the address by which this machine reaches the nodes.
+pub async fn listen(shop: &Shop) -> Result<TcpListener> {
+    let node = shop.cluster.node_address().await?;
+    let route = UdpSocket::bind(if node.contains(':') { "[::]:0" } else { "0.0.0.0:0" })?;
+    route.connect(format!("{node}:9"))?;
+    Ok(TcpListener::bind((route.local_addr()?.ip(), 0)).await?)
+}
+
+/// A mail server that agrees to everything, and its section of a spec. Each mail is received at the path `mail`.
+pub async fn receive_mails(shop: &Shop, received: &Received) -> Result<Value> {
+    let (listener, received) = (listen(shop).await?, received.clone());
+    let address = listener.local_addr()?;
+    tokio::spawn(async move {
+        while let Ok((client, _)) = listener.accept().await {
+            tokio::spawn(take_mails(client, received.clone()));
+        }
+    });
+    Ok(json!({"host": address.ip(), "port": address.port(), "tls": "none", "from": "shop@example.com"}))
+}
+
+async fn take_mails(mut client: TcpStream, received: Received) -> Result<()> {
+    let (lines, mut answers) = client.split();
+    let mut lines = BufReader::new(lines).lines();
+    answers.write_all(b"220 here\r\n").await?;
+    while let Some(command) = lines.next_line().await? {
+        if command == "DATA" {
+            answers.write_all(b"354 go on\r\n").await?;
+            let mut mail = String::new();
+            while let Some(line) = lines.next_line().await?.filter(|line| line != ".") {
+                // Quoted-printable breaks long lines.
+                mail += line.trim_end_matches('=');
+            }
+            received.add("mail".into(), mail);
+        }
+        answers
+            .write_all(if command == "QUIT" {
+                b"221 ok\r\n"
+            } else {
+                b"250 ok\r\n"
+            })
+            .await?;
+    }
+    Ok(())
+}
+
+/// A web server, and its URL.
+pub async fn receive(shop: &Shop) -> Result<(String, Received)> {
+    let listener = listen(shop).await?;
+    let (url, received) = (format!("http://{}", listener.local_addr()?), Received::default());
+    let all = received.clone();
+    let keep = move |Path(path): Path<String>, body: Bytes| async move {
+        all.add(path, String::from_utf8_lossy(&body).into_owned());
+        "ok"
+    };
+    tokio::spawn(
+        axum::serve(
+            listener,
+            Router::new()
+                .route("/{path}", post(keep.clone()))
+                .route("/v1/{path}", post(keep)),
+        )
+        .into_future(),
+    );
+    Ok((url, received))
+}
