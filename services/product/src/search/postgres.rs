@@ -18,8 +18,8 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// After which the server ends a search: sooner than other statements, because anybody may search for anything.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(3);
-/// For a permit.
-const WAIT: Duration = Duration::from_secs(1);
+/// As long as for a connection: while the primary changes, those who have the permits wait for one.
+const PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct PostgresSearch {
     reads: Reads,
@@ -59,7 +59,7 @@ impl PostgresSearch {
     }
 
     async fn permit(&self) -> Result<OwnedSemaphorePermit, StoreError> {
-        let permit = tokio::time::timeout(WAIT, self.permits.clone().acquire_owned()).await;
+        let permit = tokio::time::timeout(PERMIT_TIMEOUT, self.permits.clone().acquire_owned()).await;
         permit.ok().and_then(Result::ok).ok_or_else(|| StoreError::TimedOut {
             tier: TIER.into(),
             detail: "too many searches at the same time".to_owned(),

@@ -369,6 +369,20 @@ async fn a_search_that_takes_too_long_fails_alone() {
     assert_eq!(names(&shop, "").await, ["On the replica"], "it is avoided");
 }
 
+/// As while the poolers hold everybody back for a switchover.
+#[tokio::test]
+async fn searches_wait_for_a_database_that_pauses() {
+    let shop = Catalogue::uncached().await;
+    let held = futures::future::try_join_all((0..4).map(|_| shop.pool.begin())).await;
+    let resume = async {
+        tokio::time::sleep(Duration::from_millis(1_500)).await;
+        drop(held.unwrap());
+    };
+    let search = async |number: usize| shop.get(&format!("/api/v1/products?q=kettle{number}")).await.0;
+    let (statuses, ()) = tokio::join!(futures::future::join_all((0..4).map(search)), resume);
+    assert_eq!(statuses, [200; 4]);
+}
+
 /// Also when nobody waits for their answers any more.
 #[tokio::test]
 async fn slow_searches_leave_connections_for_everybody_else() {
