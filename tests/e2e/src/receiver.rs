@@ -6,6 +6,7 @@ use axum::body::Bytes;
 use axum::extract::Path;
 use axum::routing::post;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::net::UdpSocket;
 use std::sync::{Arc, Mutex};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
@@ -22,6 +23,14 @@ impl Received {
     pub fn has(&self, path: &str, text: &str) -> bool {
         let all = self.0.lock().expect("no panic while held");
         all.iter().any(|(at, body)| at == path && body.contains(text))
+    }
+
+    /// Of the PagerDuty events for this path that had this text, the incidents that they belong to.
+    pub fn incidents(&self, path: &str, text: &str) -> BTreeSet<String> {
+        let all = self.0.lock().expect("no panic while held");
+        let found = all.iter().filter(|(at, body)| at == path && body.contains(text));
+        let key = |body: &str| Some(serde_json::from_str::<Value>(body).ok()?["dedup_key"].to_string());
+        found.filter_map(|(_, body)| key(body)).collect()
     }
 
     fn add(&self, path: String, body: String) {

@@ -193,7 +193,9 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
                 ("hook", "warning"),
                 ("mail", "critical"),
                 ("hook", "cause"),
-                ("hook", "other-shop"),
+                ("hook", "outage"),
+                ("slack", "reads"),
+                ("slack", "checkouts"),
             ] {
                 ensure!(got(path, severity), "{path} got no {severity} alert");
             }
@@ -204,7 +206,10 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
             demo.until_condition(DEGRADED, "True", &[words]).await;
         }
         assert!(!got("pager", "warning"), "a warning woke somebody");
-        assert!(!got("hook", "symptom"), "one outage is two incidents");
+        let incidents = |runbook: &str| received.incidents("pager", &format!("runbook-of-{runbook}"));
+        let symptoms = &incidents("reads") | &incidents("checkouts");
+        assert_eq!(symptoms.len(), 1, "failed requests are one incident");
+        assert!(incidents("outage").is_disjoint(&incidents("other-shop")));
         eventually(
             shop_e2e::TIMEOUT,
             "the heartbeat passes store, rules and Alertmanager",
@@ -283,7 +288,9 @@ async fn fire(shop: &Shop, run: Uuid) -> Result<()> {
         ("Warning", "a", "warning", "warning"),
         ("Critical", "a", "critical", "critical"),
         ("ShopDatabaseWithoutPrimary", "a", "critical", "cause"),
-        ("ShopNotReady", "a", "critical", "symptom"),
+        ("ShopReadErrorBudgetBurn", "a", "critical", "reads"),
+        ("ShopCheckoutErrorBudgetBurn", "a", "critical", "checkouts"),
+        ("ShopNotReady", "a", "critical", "outage"),
         ("ShopNotReady", "b", "critical", "other-shop"),
     ];
     let url = format!("{}/api/v2/alerts", address(shop, "alertmanager", ALERTMANAGER).await?);

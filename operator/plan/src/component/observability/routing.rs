@@ -14,19 +14,14 @@ pub const WATCHDOG: &str = "Watchdog";
 const NOBODY: &str = "Nobody";
 const HEARTBEAT: &str = "Heartbeat";
 
-/// Alerts that name a cause, and those that are not sent while one of them fires: one outage is one incident.
-const SYMPTOMS: [(&str, &str); 2] = [
-    ("ShopDatabaseWithoutPrimary|ShopPublishersBlocked", "ShopNotReady"),
-    (
-        "ShopDatabaseWithoutPrimary|ShopNotReady",
-        "Shop.+BudgetBurn|ShopJourneyFails",
-    ),
-];
+/// Alerts about failed requests. An outage raises all of them, so they are sent as one. They are not inhibited instead:
+/// Alertmanager would not report the end of one that it has sent before, and send the others after the repair.
+const SYMPTOMS: &str = "Shop.+ErrorBudgetBurn|ShopJourneyFails";
 
 const TITLE: &str = "[{{ .Status | toUpper }}] {{ (index .Alerts 0).Annotations.summary }}";
 const TEXT: &str = "{{ range .Alerts }}{{ .Annotations.summary }} ({{ .Status }}, {{ .Labels.severity }}, since \
-    {{ .StartsAt.UTC.Format \"2 Jan 15:04 MST\" }})\n{{ .Annotations.description }}\n\n{{ end }}\
-    {{ with (index .Alerts 0).Annotations }}Runbook: {{ .runbook_url }}\nDashboard: {{ .dashboard_url }}{{ end }}";
+    {{ .StartsAt.UTC.Format \"2 Jan 15:04 MST\" }})\n{{ .Annotations.description }}\n\
+    Runbook: {{ .Annotations.runbook_url }}\n\n{{ end }}Dashboard: {{ (index .Alerts 0).Annotations.dashboard_url }}";
 
 /// YAML with one line of JSON for each section, so that another one can be appended.
 pub fn file(shop: &ValidatedShop) -> String {
@@ -53,20 +48,7 @@ pub fn file(shop: &ValidatedShop) -> String {
         "repeat_interval": "4h",
         "routes": routes,
     });
-    let inhibit_rules = json!(SYMPTOMS.map(inhibit_rule));
-    format!(
-        "route: {route}\nreceivers: {}\ninhibit_rules: {inhibit_rules}\n",
-        json!(receivers)
-    )
-}
-
-fn inhibit_rule((causes, symptoms): (&str, &str)) -> Value {
-    let matchers = |names: &str| [format!("alertname=~\"{names}\"")];
-    json!({
-        "source_matchers": matchers(causes),
-        "target_matchers": matchers(symptoms),
-        "equal": ["namespace", "shop", "rehearsal"],
-    })
+    format!("route: {route}\nreceivers: {}\n", json!(receivers))
 }
 
 fn route(receiver: &Receiver) -> Value {
@@ -78,7 +60,11 @@ fn route(receiver: &Receiver) -> Value {
         .map(|(_, word)| *word)
         .collect();
     let matcher = format!("severity=~\"{}\"", wanted.join("|"));
-    json!({"receiver": receiver.name, "matchers": [matcher], "continue": true})
+    let symptoms = json!({
+        "matchers": [format!("alertname=~\"{SYMPTOMS}\"")],
+        "group_by": ["namespace", "shop", "severity"],
+    });
+    json!({"receiver": receiver.name, "matchers": [matcher], "continue": true, "routes": [symptoms]})
 }
 
 fn receiver(shop: &ValidatedShop, receiver: &Receiver) -> Value {
