@@ -79,7 +79,7 @@ tests:
       - series: shop_payment_calls_total{namespace="shops", shop="busy", operation="authorize", answer="done"}
         values: 0+90x60
       - series: shop_payment_calls_total{namespace="shops", shop="quiet", operation="authorize", answer="unknown"}
-        values: 0+1x60
+        values: 0+2x60
     alert_rule_test:
       - {eval_time: 5m, alertname: ShopPaymentProviderFails}
       - eval_time: 30m

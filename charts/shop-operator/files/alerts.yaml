@@ -249,6 +249,30 @@ groups:
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
 
+      # What belongs to no journey: cancelling, refunds, the provider's webhooks, merchants, custom services.
+      - alert: ShopJourneyFails
+        expr: |
+          label_replace(
+            sum by (namespace, shop) (rate(
+              envoy_vhost_vcluster_upstream_rq_xx{envoy_virtual_cluster="other", envoy_response_code_class="5"}[15m]
+            )) / sum by (namespace, shop) (rate(envoy_vhost_vcluster_upstream_rq_xx{envoy_virtual_cluster="other"}[15m]))
+            > 0.05
+            and sum by (namespace, shop) (increase(
+              envoy_vhost_vcluster_upstream_rq_xx{shop!="", envoy_virtual_cluster="other", envoy_response_code_class="5"}[1h]
+            )) > 10,
+            "journey", "other", "", ""
+          )
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Requests of {{ $labels.namespace }}/{{ $labels.shop }} that belong to no journey fail
+          description: >-
+            {{ $value | humanizePercentage }} of them get an error. Customers can buy, but perhaps not cancel; merchants and
+            custom services may be affected.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
+
       # The objective of each journey: 99 % of its requests are answered in time.
       - alert: ShopLatencyBudgetBurn
         expr: |
@@ -283,14 +307,15 @@ groups:
         labels: {severity: warning, window: 3d}
         annotations: *latency
 
-      # Synthetic payments always succeed, so the shop stays Ready. A call without an answer is repeated at least once a
-      # minute. Stock is reserved for 15 minutes: an order that is paid later may find it sold.
+      # Synthetic payments always succeed, so the shop stays Ready. A call without an answer is repeated once or twice a
+      # minute, and one such payment pages nobody. Stock is reserved for 15 minutes: an order that is paid later may
+      # find it sold.
       - alert: ShopPaymentProviderFails
         expr: |
           sum by (namespace, shop) (increase(shop_payment_calls_total{answer="unknown"}[10m]))
             / sum by (namespace, shop) (increase(shop_payment_calls_total[10m]))
             > 0.5
-          and sum by (namespace, shop) (increase(shop_payment_calls_total{answer="unknown"}[10m])) > 10
+          and sum by (namespace, shop) (increase(shop_payment_calls_total{answer="unknown"}[10m])) > 25
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -425,7 +450,7 @@ groups:
             or max by (namespace, shop, part) (patroni_primary) == 1
           )
         for: 2m
-        # Longer than ShopNotReady, which it inhibits: that would be sent after the recovery.
+        # A repair that does not hold is the same incident.
         keep_firing_for: 5m
         labels: {severity: critical}
         annotations:
@@ -519,8 +544,8 @@ groups:
           max by (namespace, shop) (
             rabbitmq_alarms_free_disk_space_watermark + rabbitmq_alarms_memory_used_watermark
           ) > 0
-        # It begins no later than ShopNotReady, which it inhibits, and ends later.
         for: 2m
+        # RabbitMQ raises and clears its alarm in turn as it works off a queue.
         keep_firing_for: 5m
         labels: {severity: critical}
         annotations:
