@@ -120,7 +120,7 @@ export default dashboard(
         query: { "{{answer}}": perMinute(of("shop_payment_calls_total"), "answer") },
         unit: "suffix:/min",
         colors: { done: "green", declined: "blue", pending: "purple", unknown: "red" },
-        links: [runbook("ShopPaymentProviderFails")],
+        links: [runbook("ShopPaymentProviderFails"), runbook("ShopPaymentsDeclined")],
       }),
       graph("Revenue and refunds", {
         about: "Amounts captured and refunded, by currency. Normal: revenue follows the orders, with few refunds.",

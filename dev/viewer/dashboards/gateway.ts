@@ -20,7 +20,7 @@ export default dashboard(
       }),
       stat("Errors", {
         about:
-          "Share of requests answered with 5xx in the last five minutes. Normal: 0. Otherwise see below which service fails.",
+          "Share of the journeys' requests answered with 5xx in the last five minutes. Normal: 0. Below, the services also show those of merchants and of custom services.",
         query: share(sum(journeys("errors:rate5m")), all),
         ...FAILURES,
         click: traces("errors"),

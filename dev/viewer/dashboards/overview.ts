@@ -13,6 +13,7 @@ import {
 const ready = condition("Ready");
 const alerts = (metric: string, matcher: string) =>
   `(${of(metric, matcher)} or ${metric}{alertname=~"ShopOperator.+",${matcher}})`;
+const failure = max(of("shop_synthetic_order_failure"), "tier");
 const began = alerts("ALERTS_FOR_STATE", 'severity!="none"');
 const firing = alerts("ALERTS", 'alertstate="firing"');
 
@@ -49,10 +50,9 @@ export default dashboard(
       stat("Orders fail at", {
         about:
           "The part that the last synthetic order could not pass. If it is green below, its clients do not reach it: look at their logs.",
-        query: { "{{tier}}": `${max(of("shop_synthetic_order_failure"), "tier")} > 0` },
+        query: { "{{tier}}": `${failure} > 0 or label_replace(max(${failure}) == 0, "tier", "Nowhere", "", "")` },
         unit: "none",
-        states: { 1: ["fails", "red"] },
-        empty: "Nowhere",
+        states: { 0: ["passed", "green"], 1: ["fails", "red"] },
         click: runbook("ShopNotReady"),
         width: 3,
       }),
@@ -77,7 +77,7 @@ export default dashboard(
       }),
       table("Firing alerts", {
         about:
-          "The alerts of this shop and of the operator that are firing, and when their cause began. Each name leads to its runbook.",
+          "The alerts of this shop and of the operator that are firing, and when their cause began. Each name leads to its runbook. Empty, too, while no rules are evaluated: then the budgets above are unknown.",
         labels: {
           alertname: { title: "Alert", width: 270, click: runbook("${__value.raw}") },
           severity: { title: "Severity", states: { critical: ["critical", "red"], warning: ["warning", "orange"] } },

@@ -74,7 +74,7 @@ export const orders = graph("Orders", {
 
 export const unpaid = stat("Unpaid over 5 min", {
   about:
-    "Orders that have waited more than five minutes for their payment. Normal: 0. Otherwise payment, inventory or RabbitMQ is not keeping up.",
+    "Orders that have waited more than five minutes for their payment. Normal: 0. Otherwise payment, inventory or RabbitMQ is not keeping up. A shard that does not answer is left out.",
   query: sum(max(of("shop_orders_placed", 'age=~"under_15m|over_15m"'), "shard, age")),
   ...COUNT,
   thresholds: above(1, 10),
