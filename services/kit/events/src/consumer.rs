@@ -124,7 +124,7 @@ impl<H: Handler> Consumer<H> {
     /// Until told to stop, until the connection is lost, or until another subscription takes over. The old one is read
     /// to its end first: what is given back too often counts as undeliverable.
     async fn read_until_replaced(&self, current: &mut Subscription) -> Result<Option<Subscription>, BrokerError> {
-        let publisher = Publisher::new(current.connection.clone());
+        let publisher = Publisher::new(current.connection());
         let (mut successor, mut next) = (JoinSet::new(), None);
         successor.spawn(subscribe_again(
             self.broker.clone(),

@@ -13,26 +13,39 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 const TAG: &str = "shop";
 
 pub(crate) struct Subscription {
-    pub connection: Arc<Connection>,
+    connection: ClosedOnDrop,
     channel: Channel,
     pub deliveries: Deliveries,
+}
+
+/// lapin keeps a connection open for ever when it is dropped while it subscribes, and the messages that RabbitMQ gives it
+/// are handled by nobody.
+struct ClosedOnDrop(Arc<Connection>);
+
+impl Drop for ClosedOnDrop {
+    fn drop(&mut self) {
+        if let (true, Ok(runtime)) = (self.0.status().connected(), tokio::runtime::Handle::try_current()) {
+            let connection = self.0.clone();
+            runtime.spawn(async move { close(&connection).await });
+        }
+    }
 }
 
 impl Subscription {
     /// At the next node.
     pub async fn open(broker: &Broker, queue: &'static str, prefetch: u16) -> Result<Self, BrokerError> {
         let (connection, channel) = broker.open(&format!("consumer {queue}")).await?;
-        match answered(subscribe(&channel, queue, prefetch)).await {
-            Ok(deliveries) => Ok(Self {
-                connection: Arc::new(connection),
-                channel,
-                deliveries,
-            }),
-            Err(error) => {
-                close(&connection).await;
-                Err(lost(queue, error.to_string()))
-            }
-        }
+        let connection = ClosedOnDrop(Arc::new(connection));
+        let deliveries = answered(subscribe(&channel, queue, prefetch)).await;
+        Ok(Self {
+            deliveries: deliveries.map_err(|error| lost(queue, error.to_string()))?,
+            connection,
+            channel,
+        })
+    }
+
+    pub fn connection(&self) -> Arc<Connection> {
+        self.connection.0.clone()
     }
 
     /// Nothing new comes; what has arrived is still there, and its end after it.
@@ -43,7 +56,7 @@ impl Subscription {
 
     /// RabbitMQ takes back what was not acknowledged.
     pub async fn close(self) {
-        close(&self.connection).await;
+        close(&self.connection.0).await;
     }
 }
 

@@ -2,13 +2,18 @@
 
 use crate::place::{KIND, Noting, Place, Running};
 use lapin::BasicProperties;
-use lapin::options::{BasicGetOptions, BasicNackOptions, BasicPublishOptions, ExchangeDeleteOptions};
+use lapin::options::{
+    BasicGetOptions, BasicNackOptions, BasicPublishOptions, ExchangeDeleteOptions, QueueDeclareOptions,
+};
+use lapin::types::FieldTable;
 use prometheus::{Registry, TextEncoder};
 use shop_contract::event::{DELAYS, EXCHANGE, ORDER_WORK};
 use shop_kit_events::dead_letters::{list, replay};
 use shop_kit_events::{Consumer, EventMetrics, HandleError, Message};
 use shop_kit_testbroker::{TestBroker, Wire};
+use std::task::Poll;
 use std::time::Duration;
+use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 const EFFECTS: &str = "select count(*) from effects";
@@ -355,6 +360,44 @@ async fn a_busy_consumer_subscribes_again_too() {
     }
     place.until(0, EFFECTS, sent).await;
     consumer.stop().await;
+}
+
+/// As a successor is when its predecessor loses its connection. It would keep the messages that it is given.
+#[tokio::test]
+async fn a_subscription_that_is_abandoned_at_any_step_ends() {
+    let (place, broker) = start().await;
+    let handler = Noting::new(place.pool(0), |_| None);
+    for steps in 1..=12 {
+        let consumer = Consumer::new(
+            ORDER_WORK,
+            broker.broker.clone(),
+            handler.clone(),
+            CancellationToken::new(),
+        );
+        let (mut running, mut left) = (Box::pin(consumer.run()), steps);
+        let so_far = std::future::poll_fn(|context| {
+            left -= 1;
+            let state = running.as_mut().poll(context);
+            if left == 0 { Poll::Ready(()) } else { state }
+        });
+        // One that has subscribed takes no more steps.
+        let _ = tokio::time::timeout(Duration::from_millis(500), so_far).await;
+    }
+    let passive = QueueDeclareOptions {
+        passive: true,
+        ..QueueDeclareOptions::default()
+    };
+    let queue = || {
+        broker
+            .channel
+            .queue_declare(ORDER_WORK.name.into(), passive, FieldTable::default())
+    };
+    let all_ended = async {
+        while queue().await.unwrap().consumer_count() > 0 {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(30), all_ended).await.unwrap();
 }
 
 #[tokio::test]
