@@ -93,6 +93,28 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentProviderFails.md
       - {eval_time: 45m, alertname: ShopPaymentProviderFails}
 
+  # Two workers count the same orders of `quiet`; those of `busy` are young.
+  - name: ShopOrdersStuck
+    interval: 1m
+    input_series:
+      - {series: 'shop_orders_placed{namespace="shops", shop="demo", shard="0", age="under_5m"}', values: 6x30 0x30}
+      - {series: 'shop_orders_placed{namespace="shops", shop="demo", shard="1", age="over_15m"}', values: 6x30 0x30}
+      - {series: 'shop_orders_placed{namespace="shops", shop="quiet", shard="0", age="under_5m", pod="a"}', values: 6x60}
+      - {series: 'shop_orders_placed{namespace="shops", shop="quiet", shard="0", age="under_5m", pod="b"}', values: 6x60}
+      - {series: 'shop_orders_placed{namespace="shops", shop="busy", shard="0", age="under_1m"}', values: 90x60}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ShopOrdersStuck}
+      - eval_time: 30m
+        alertname: ShopOrdersStuck
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, severity: critical}
+            exp_annotations:
+              summary: Orders of shops/demo are stuck
+              description: 12 orders have been neither confirmed nor cancelled for more than a minute.
+              dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOrdersStuck.md
+      - {eval_time: 35m, alertname: ShopOrdersStuck}
+
   # `busy` has as many declined cards among many good ones; in `quiet` one customer keeps trying.
   - name: ShopPaymentsDeclined
     interval: 1m

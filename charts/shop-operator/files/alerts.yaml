@@ -326,6 +326,19 @@ groups:
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentProviderFails.md
 
+      # Whatever the cause. Synthetic orders pass when only some messages are stuck. Each worker counts all shards.
+      - alert: ShopOrdersStuck
+        expr: |
+          sum by (namespace, shop) (max by (namespace, shop, shard, age) (shop_orders_placed{age!="under_1m"})) > 10
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Orders of {{ $labels.namespace }}/{{ $labels.shop }} are stuck
+          description: "{{ $value }} orders have been neither confirmed nor cancelled for more than a minute."
+          dashboard_url: >-
+            http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOrdersStuck.md
+
       # A provider that answers, but refuses everybody: no request fails, and nothing is sold.
       - alert: ShopPaymentsDeclined
         expr: |

@@ -63,6 +63,7 @@ pub const GROUPS: &[&[Rehearsal]] = &[
         idle("ShopDegraded").about("part", "recommendation"),
     ],
     &[loaded("ShopPaymentsDeclined")],
+    &[loaded("ShopOrdersStuck")],
     &[loaded("ShopMailsNotSent"), idle("ShopReplicationLag")],
     &[
         loaded("ShopPoolerSaturated").about("part", "orders-0-pooler"),

@@ -14,9 +14,9 @@ pub const WATCHDOG: &str = "Watchdog";
 const NOBODY: &str = "Nobody";
 const HEARTBEAT: &str = "Heartbeat";
 
-/// Alerts about failed requests. An outage raises all of them, so they are sent as one. They are not inhibited instead:
+/// Alerts about failed requests and stuck orders. An outage raises all of them, so they are sent as one. They are not inhibited instead:
 /// Alertmanager would not report the end of one that it has sent before, and send the others after the repair.
-const SYMPTOMS: &str = "Shop.+ErrorBudgetBurn|ShopJourneyFails";
+const SYMPTOMS: &str = "Shop.+ErrorBudgetBurn|ShopJourneyFails|ShopOrdersStuck";
 
 const TITLE: &str = "[{{ .Status | toUpper }}] {{ (index .Alerts 0).Annotations.summary }}";
 const TEXT: &str = "{{ range .Alerts }}{{ .Annotations.summary }} ({{ .Status }}, {{ .Labels.severity }}, since \
