@@ -88,11 +88,14 @@ fn connection_manager(shop: &ValidatedShop) -> Value {
         "request_headers_timeout": "10s",
         "stream_idle_timeout": "30s",
         "common_http_protocol_options": {
-            "idle_timeout": "60s",
+            // Longer than clients and load balancers commonly keep one, 60 to 90 s: they close it, and lose no request.
+            "idle_timeout": "120s",
             // Long-lived connections move to new pods now and then.
             "max_connection_duration": "300s",
             "headers_with_underscores_action": "REJECT_REQUEST",
         },
+        // An old connection ends with an answer that says so. Closed while idle, it may have a request on its way.
+        "http1_safe_max_connection_duration": true,
         "access_log": [access_log(), telemetry::count_abandoned()],
         "local_reply_config": reply::local_replies(),
         "http_filters": [
