@@ -7,8 +7,9 @@ use crate::metrics::OutboxMetrics;
 use crate::pace::{Pace, SHORT};
 use crate::refill::Refill;
 use crate::relay::BATCH;
-use crate::{Broker, EventMetrics, RelayError, Tables, backlog, relay_batch, wake};
+use crate::{Broker, BrokerError, EventMetrics, RelayError, Tables, backlog, relay_batch, wake};
 use lapin::{Channel, Connection};
+use shop_contract::event::EXCHANGE;
 use shop_kit_postgres::{Pool, ShardedPool};
 use shop_kit_telemetry::Scope;
 use std::collections::BTreeMap;
@@ -132,7 +133,11 @@ impl Relay {
                 Err(error) => {
                     let (tier, shard) = (&**pool.tier(), pool.shard());
                     tracing::warn!(tier, shard, outbox = self.tables.outbox, "relay: {error}");
-                    if matches!(error, RelayError::Broker(_)) {
+                    // One that RabbitMQ blocks cannot be closed, and the next would be blocked as well.
+                    let is_blocked = broker
+                        .as_ref()
+                        .is_some_and(|(connection, _)| connection.status().blocked());
+                    if matches!(error, RelayError::Broker(_)) && !is_blocked {
                         broker = None;
                     }
                     retry = (retry * 2).min(RETRY.1);
@@ -169,6 +174,12 @@ impl Relay {
         let Some((connection, channel)) = broker.as_ref() else {
             return Ok(0);
         };
+        if connection.status().blocked() {
+            return Err(RelayError::Broker(BrokerError {
+                at: EXCHANGE.to_owned(),
+                detail: "takes no messages: a node is short of memory or disk space".to_owned(),
+            }));
+        }
         refill.run(connection, pool, &self.tables).await?;
         if !backlog::any_due(pool, &self.tables).await? {
             return Ok(0);
