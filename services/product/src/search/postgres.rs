@@ -18,12 +18,16 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// After which the server ends a search: sooner than other statements, because anybody may search for anything.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(3);
-/// As long as for a connection: while the primary changes, those who have the permits wait for one.
-const PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
+/// For a permit. Short, so that a flood of searches does not pile up.
+const PERMIT_TIMEOUT: Duration = Duration::from_secs(1);
+/// So many wait as long as for a connection instead: while the primary changes, no permit comes back.
+const PATIENT_SEARCHES: usize = 32;
+const PATIENT_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct PostgresSearch {
     reads: Reads,
     permits: Arc<Semaphore>,
+    patient: Semaphore,
 }
 
 impl PostgresSearch {
@@ -33,6 +37,7 @@ impl PostgresSearch {
         Self {
             reads,
             permits: Arc::new(Semaphore::new(permits)),
+            patient: Semaphore::new(PATIENT_SEARCHES),
         }
     }
 
@@ -59,7 +64,13 @@ impl PostgresSearch {
     }
 
     async fn permit(&self) -> Result<OwnedSemaphorePermit, StoreError> {
-        let permit = tokio::time::timeout(PERMIT_TIMEOUT, self.permits.clone().acquire_owned()).await;
+        let patient = self.patient.try_acquire();
+        let limit = if patient.is_ok() {
+            PATIENT_TIMEOUT
+        } else {
+            PERMIT_TIMEOUT
+        };
+        let permit = tokio::time::timeout(limit, self.permits.clone().acquire_owned()).await;
         permit.ok().and_then(Result::ok).ok_or_else(|| StoreError::TimedOut {
             tier: TIER.into(),
             detail: "too many searches at the same time".to_owned(),
