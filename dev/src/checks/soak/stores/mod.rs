@@ -16,7 +16,8 @@ use crate::shop::http;
 use crate::shop::stores::Stores;
 use crate::wait;
 
-const PARTS: [&str; 4] = ["collector", "metrics", "logs", "alertmanager"];
+/// Two at a time. The collector runs while the stores are gone, because it has most to hoard.
+const PAIRS: [[&str; 2]; 2] = [["collector", "alertmanager"], ["metrics", "logs"]];
 const LOAD: &[&str] = &["--for", "1h", "--until-eof", "--rate", "10", "--users", "20"];
 /// Each with the number of samples that it lasts for. A pod that hangs for longer is restarted by the kubelet.
 const FAULTS: [(&str, u32); 2] = [("part-frozen", 4), ("part-killed", 8)];
@@ -31,9 +32,10 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
     screen_line!();
     // A store that has just started is at its smallest.
     let mut most = footprint(round)?;
-    for part in PARTS {
+    for pair in PAIRS {
+        let parts = pair.join(" and ");
         let impact = under_load(round, LOAD, |_| {
-            let grown = outage(round, part)?;
+            let grown = outage(round, pair)?;
             let back = Instant::now();
             wait_until_recovered(round)?;
             Ok(vec![format!(
@@ -41,8 +43,8 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
                 human(back.elapsed())
             )])
         })?;
-        ensure!(impact.failed == 0, "{} requests failed without {part}", impact.failed);
-        screen_line!(" {part:<13} no request failed, {}", impact.what);
+        ensure!(impact.failed == 0, "{} requests failed without {parts}", impact.failed);
+        screen_line!(" {parts:<27} no request failed, {}", impact.what);
         most = most.max(footprint(round)?);
     }
     ensure!(
@@ -53,18 +55,19 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
 }
 
 /// Returns by how many MiB a sender still grew towards the end.
-fn outage(round: &Round<'_>, part: &str) -> Result<u64> {
+fn outage(round: &Round<'_>, pair: [&str; 2]) -> Result<u64> {
+    let parts = pair.join(",");
     let senders = format!(
         "app.kubernetes.io/component in (gateway,service,observability),\
-         app.kubernetes.io/name notin (metrics,logs,alertmanager,{part})"
+         app.kubernetes.io/name notin (metrics,logs,alertmanager,{parts})"
     );
     let (before, mut samples, mut faults) = (restarts(round, &senders)?, Vec::new(), Vec::new());
     for (fault, count) in FAULTS {
-        faults.push(Injected::new(round.place, fault, &[part], &round.log)?);
+        faults.push(Injected::new(round.place, fault, &pair, &round.log)?);
         for _ in 0..count {
             std::thread::sleep(SAMPLE_INTERVAL);
             let sample = patiently("memory is measured", || memory::of(&round.kube, &senders))?;
-            round.note(&format!("{fault} {part}: {sample:?}"))?;
+            round.note(&format!("{fault} {parts}: {sample:?}"))?;
             samples.push(sample);
         }
     }
@@ -72,9 +75,9 @@ fn outage(round: &Round<'_>, part: &str) -> Result<u64> {
     let after = restarts(round, &senders)?;
     ensure!(
         after == before,
-        "pods restarted without {part}: before {before}, now {after}"
+        "pods restarted without {parts}: before {before}, now {after}"
     );
-    memory::levels_off(&samples).with_context(|| format!("memory grows without {part}"))
+    memory::levels_off(&samples).with_context(|| format!("memory grows without {parts}"))
 }
 
 fn restarts(round: &Round<'_>, labels: &str) -> Result<String> {
@@ -114,7 +117,7 @@ fn wait_until_recovered(round: &Round<'_>) -> Result<()> {
 fn footprint(round: &Round<'_>) -> Result<u64> {
     patiently("the memory of all parts", || {
         let memory = memory::of(&round.kube, "app.kubernetes.io/component=observability")?;
-        ensure!(memory.len() == PARTS.len(), "only {memory:?}");
+        ensure!(memory.len() == PAIRS.as_flattened().len(), "only {memory:?}");
         round.note(&format!("MiB: {memory:?}"))?;
         Ok(memory.values().sum())
     })
