@@ -110,7 +110,7 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, severity: critical}
             exp_annotations:
               summary: Orders of shops/demo are stuck
-              description: 12 orders have been neither confirmed nor cancelled for more than a minute.
+              description: Customers have waited more than a minute for the confirmation of 12 orders.
               dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOrdersStuck.md
       - {eval_time: 35m, alertname: ShopOrdersStuck}

@@ -334,7 +334,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Orders of {{ $labels.namespace }}/{{ $labels.shop }} are stuck
-          description: "{{ $value }} orders have been neither confirmed nor cancelled for more than a minute."
+          description: Customers have waited more than a minute for the confirmation of {{ $value }} orders.
           dashboard_url: >-
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOrdersStuck.md

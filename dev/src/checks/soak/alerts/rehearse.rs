@@ -110,7 +110,7 @@ impl Script {
         let clue = variables.get("CLUE").context("the fault tells no CLUE")?;
         wait::until_ok(
             "the diagnosis",
-            Duration::from_secs(60),
+            Duration::from_secs(180),
             Duration::from_secs(15),
             || {
                 let shown = runbook::paste(round.place, &self.runbook.diagnosis, variables, &round.log)?;

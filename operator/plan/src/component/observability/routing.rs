@@ -14,14 +14,14 @@ pub const WATCHDOG: &str = "Watchdog";
 const NOBODY: &str = "Nobody";
 const HEARTBEAT: &str = "Heartbeat";
 
-/// Alerts about failed requests and stuck orders. An outage raises all of them, so they are sent as one. They are not inhibited instead:
+/// Alerts about failed and slow requests. An outage raises all of them, so they are sent as one. They are not inhibited instead:
 /// Alertmanager would not report the end of one that it has sent before, and send the others after the repair.
-const SYMPTOMS: &str = "Shop.+ErrorBudgetBurn|ShopJourneyFails|ShopOrdersStuck";
+const SYMPTOMS: &str = "Shop.+BudgetBurn|ShopJourneyFails";
 
-const TITLE: &str = "[{{ .Status | toUpper }}] {{ (index .Alerts 0).Annotations.summary }}";
+const TITLE: &str = "[{{ .Status | toUpper }}] {{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}";
 const TEXT: &str = "{{ range .Alerts }}{{ .Annotations.summary }} ({{ .Status }}, {{ .Labels.severity }}, since \
     {{ .StartsAt.UTC.Format \"2 Jan 15:04 MST\" }})\n{{ .Annotations.description }}\n\
-    Runbook: {{ .Annotations.runbook_url }}\n\n{{ end }}Dashboard: {{ (index .Alerts 0).Annotations.dashboard_url }}";
+    Runbook: {{ .Annotations.runbook_url }}\n\n{{ end }}Dashboard: {{ (index (or .Alerts.Firing .Alerts) 0).Annotations.dashboard_url }}";
 
 /// YAML with one line of JSON for each section, so that another one can be appended.
 pub fn file(shop: &ValidatedShop) -> String {
@@ -80,7 +80,7 @@ fn receiver(shop: &ValidatedShop, receiver: &Receiver) -> Value {
             "send_resolved": true,
         })
     });
-    let annotation = |name: &str| format!("{{{{ (index .Alerts 0).Annotations.{name} }}}}");
+    let annotation = |name: &str| format!("{{{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.{name} }}}}");
     let slack = receiver.slack.iter().map(|slack| {
         json!({
             "api_url_file": path(&slack.url_secret_ref),
