@@ -13,7 +13,8 @@ use crate::verbs::dashboards::Target;
 use crate::wait;
 
 const LOAD: &[&str] = &["--for", "1h", "--until-eof", "--rate", "10", "--users", "20"];
-const LIMIT: Duration = Duration::from_secs(200);
+/// Reconciliation repairs an order that has been stuck for four minutes.
+const LIMIT: Duration = Duration::from_secs(330);
 /// Until counters were scraped once: what they have counted before has not moved.
 const FIRST_SCRAPE: Duration = Duration::from_secs(40);
 
@@ -38,7 +39,7 @@ const GROUPS: &[&[(&str, &str)]] = &[
     &[
         (
             "inventory-worker-loses-broker",
-            "shop_reconciliation_violations rabbitmq_queue_messages_ready",
+            "shop_reconciliation_violations shop_reconciliation_repairs_total rabbitmq_queue_messages_ready",
         ),
         ("user-worker-loses-databases", "shop_queue_retries_total"),
         ("recommendation-worker-loses-broker", ""),
