@@ -249,30 +249,6 @@ groups:
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
 
-      # What belongs to no journey: cancelling, refunds, the provider's webhooks, merchants, custom services.
-      - alert: ShopJourneyFails
-        expr: |
-          label_replace(
-            sum by (namespace, shop) (rate(
-              envoy_vhost_vcluster_upstream_rq_xx{envoy_virtual_cluster="other", envoy_response_code_class="5"}[15m]
-            )) / sum by (namespace, shop) (rate(envoy_vhost_vcluster_upstream_rq_xx{envoy_virtual_cluster="other"}[15m]))
-            > 0.05
-            and sum by (namespace, shop) (increase(
-              envoy_vhost_vcluster_upstream_rq_xx{shop!="", envoy_virtual_cluster="other", envoy_response_code_class="5"}[1h]
-            )) > 10,
-            "journey", "other", "", ""
-          )
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: Requests of {{ $labels.namespace }}/{{ $labels.shop }} that belong to no journey fail
-          description: >-
-            {{ $value | humanizePercentage }} of them get an error. Customers can buy, but perhaps not cancel; merchants and
-            custom services may be affected.
-          dashboard_url: >-
-            http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
-          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
-
       # The objective of each journey: 99 % of its requests are answered in time.
       - alert: ShopLatencyBudgetBurn
         expr: |
