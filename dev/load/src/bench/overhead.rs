@@ -26,6 +26,8 @@ const PAIRS: usize = 10;
 const GOAL_PERCENT: f64 = 5.0;
 /// After the last request, for mails and analytics, and for the last spans to be stored.
 const SETTLE: Duration = Duration::from_secs(2);
+/// A connection stays with one of the gateway's threads, and it matters whether two share one. Many even that out.
+const REQUESTS_PER_CONNECTION: usize = 100;
 /// Every rule is evaluated twice in this time.
 const REST: Duration = Duration::from_secs(120);
 
@@ -116,6 +118,9 @@ async fn visit(shops: &[Shop<'_>; 2], number: usize, request: Request, lasting: 
     while begun.elapsed() < lasting {
         for shop in if rand::random() { [0, 1] } else { [1, 0] } {
             let ((client, connection, last_order), wanted) = (&mut visits[shop], &shops[shop].wanted);
+            if millis[shop].len() % REQUESTS_PER_CONNECTION == REQUESTS_PER_CONNECTION - 1 {
+                *connection = Connection::open(&shops[shop].gateway).await?;
+            }
             let since = Instant::now();
             match request {
                 Request::Read => {
