@@ -18,6 +18,8 @@ use std::time::{Duration, Instant};
 /// How long an answer counts.
 const HEALTHY_INTERVAL: Duration = Duration::from_secs(30);
 const UNHEALTHY_INTERVAL: Duration = Duration::from_secs(4);
+/// While pods come and go. In a drain they do so all the time, on nodes that are busy enough.
+const SHORTEST_INTERVAL: Duration = Duration::from_secs(1);
 /// One datastore may take this long; a slow one never delays the others.
 const DEADLINE: Duration = Duration::from_secs(10);
 
@@ -65,8 +67,12 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
 
 /// How much longer the last answers count.
 fn still_fresh(memory: &memory::Shop, interval: Duration) -> Option<Duration> {
-    let read = memory.datastores_read.filter(|_| !memory.pods_changed)?;
-    interval.checked_sub(read.elapsed())
+    let interval = if memory.pods_changed {
+        SHORTEST_INTERVAL
+    } else {
+        interval
+    };
+    interval.checked_sub(memory.datastores_read?.elapsed())
 }
 
 async fn ask(targets: &BTreeMap<String, Target>, memory: &Shared) -> BTreeMap<String, Seen<View>> {
@@ -126,13 +132,26 @@ mod tests {
         );
         let mut view = postgres::View::healthy("demo-orders-0", 2, 0);
         view.members[1].lag_bytes = None;
+        let mut without_primary = postgres::View::healthy("demo-orders-1", 2, 0);
+        without_primary.members.remove(0);
         let silent = Seen::Unknown("no answer within 10 s".to_owned());
         let datastores = [
             ("demo-orders-0", Seen::Known(View::Postgres(view))),
+            ("demo-orders-1", Seen::Known(View::Postgres(without_primary))),
             ("demo-catalog-0", silent),
         ];
         let datastores = datastores.map(|(name, view)| (name.to_owned(), view));
         assert_eq!(lag(&Seen::Known(datastores.into())), BTreeMap::new());
+    }
+
+    #[test]
+    fn changing_pods_shorten_the_interval_but_do_not_end_it() {
+        let mut memory = memory::Shop::default();
+        assert_eq!(still_fresh(&memory, HEALTHY_INTERVAL), None);
+        memory.datastores_read = Some(Instant::now() + Duration::from_secs(3600));
+        assert_eq!(still_fresh(&memory, HEALTHY_INTERVAL), Some(SHORTEST_INTERVAL));
+        memory.pods_changed = false;
+        assert_eq!(still_fresh(&memory, HEALTHY_INTERVAL), Some(HEALTHY_INTERVAL));
     }
 
     #[test]

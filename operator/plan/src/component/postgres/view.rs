@@ -149,10 +149,12 @@ impl View {
         u32::try_from(synchronous.count()).unwrap_or(u32::MAX)
     }
 
-    /// Of each standby whose lag is known.
+    /// Of each standby whose lag is known. Without a primary none is: Patroni then compares with the position that the last
+    /// one published, which was not its last.
     pub fn lag(&self) -> Vec<(&str, u64)> {
         let standbys = self.members.iter().filter(|member| !member.is_primary());
         standbys
+            .filter(|_| self.primary().is_some())
             .filter_map(|member| Some((member.name.as_str(), member.lag_bytes?)))
             .collect()
     }
