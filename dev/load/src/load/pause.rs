@@ -32,8 +32,8 @@ struct Placed {
 #[derive(Debug, Serialize)]
 pub struct Pause {
     pub seconds: f64,
-    /// When it began, by the clock, in UTC.
-    pub from: String,
+    /// When it began, by the clock.
+    pub from: Timestamp,
 }
 
 impl Pauses {
@@ -68,7 +68,7 @@ impl Pauses {
         let (from, lasted) = in_vain.chain([(from, lasted)]).max_by_key(|(_, lasted)| *lasted)?;
         Some(Pause {
             seconds: lasted.as_secs_f64(),
-            from: (Timestamp::now() - (now - from)).strftime("%H:%M:%S").to_string(),
+            from: Timestamp::now() - (now - from),
         })
     }
 

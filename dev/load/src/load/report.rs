@@ -34,7 +34,7 @@ pub fn print(run: &Run, outcome: &Outcome, seed: u64, output: Output) {
             println!("{}", Summary::HEADING);
             steps.iter().for_each(|step| println!("{}", step.line()));
             if let Some(Pause { seconds, from }) = &pause {
-                println!("longest time in which nobody of a shard could buy: {seconds:.1} s, from {from} UTC");
+                println!("longest time in which nobody of a shard could buy: {seconds:.1} s, from {from:.0}");
             }
             outcome.notes.iter().take(SHOWN).for_each(|note| println!("{note}"));
             if let Some((placed, units)) = outcome.hot {

@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context, Result, bail, ensure};
+use jiff::Timestamp;
 use serde_json::Value;
 
 use super::Round;
@@ -28,8 +29,8 @@ pub struct Impact {
     pub what: String,
     /// The longest time in which somebody wanted to buy and nobody could, in seconds; infinite when nobody ever could.
     pub pause: f64,
-    /// When it began, in UTC.
-    pub from: String,
+    /// When it began.
+    pub from: Timestamp,
     /// Requests without an answer or with one that blames the shop.
     pub failed: u64,
     /// Their steps and answers.
@@ -102,7 +103,7 @@ fn impact(what: String, report: &str) -> Result<Impact> {
     Ok(Impact {
         what,
         pause: pause["seconds"].as_f64().unwrap_or(f64::INFINITY),
-        from: pause["from"].as_str().unwrap_or_default().to_owned(),
+        from: pause["from"].as_str().map(str::parse).transpose()?.unwrap_or_default(),
         failed: failures.values().sum(),
         failures: failures.into_keys().collect(),
     })
@@ -171,7 +172,7 @@ mod tests {
         let of = |report: &str| impact("a drain".into(), report).unwrap();
         let answers =
             r#"{"step": "buy", "answers": {"ok": 7, "409 out_of_stock": 1, "503 unavailable": 2, "lost": 1}}"#;
-        let pause = r#"{"seconds": 2.14, "from": "10:00:01"}"#;
+        let pause = r#"{"seconds": 2.14, "from": "2026-01-01T10:00:01Z"}"#;
         let short = of(&format!(r#"{{"pause": {pause}, "steps": [{answers}]}}"#));
         assert_eq!(
             short.line(),

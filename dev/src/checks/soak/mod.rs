@@ -7,6 +7,7 @@ pub mod alerts;
 mod customers;
 mod isolation;
 mod panels;
+mod processors;
 mod stores;
 mod week;
 

@@ -18,11 +18,12 @@ pub struct Act {
     pub name: &'static str,
     /// No request may fail.
     pub is_planned: bool,
+    /// Also on a machine whose processors are saturated.
     pub longest_pause: Duration,
     run: fn(&mut Admin<'_>) -> Result<String>,
 }
 
-/// What is announced: others can take over before anything stops. Several databases can follow one another, on busy cores.
+/// What is announced: others can take over before anything stops.
 const fn planned(name: &'static str, run: fn(&mut Admin<'_>) -> Result<String>) -> Act {
     Act {
         name,
