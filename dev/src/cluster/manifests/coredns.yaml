@@ -56,6 +56,15 @@ spec:
   - {name: dns, port: 53, targetPort: dns, protocol: UDP}
   - {name: dns-tcp, port: 53, targetPort: dns-tcp, protocol: TCP}
 ---
+# Both can end up on one node, whose drain would leave the cluster without names.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: coredns, namespace: kube-system}
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector: {matchLabels: {k8s-app: kube-dns}}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
