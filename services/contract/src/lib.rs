@@ -11,6 +11,7 @@ pub mod event;
 pub mod port;
 pub mod probe;
 pub mod problem;
+pub mod redact;
 pub mod request_id;
 pub mod seed;
 pub mod service;

@@ -5,12 +5,16 @@ use crate::pods::Pod;
 use crate::record::{LOG, MESSAGE, Record, TIME};
 use jiff::Timestamp;
 use serde_json::{Map, Value};
+use shop_contract::redact::redact;
 use shop_plan::component;
 
 /// The fields that tell where a line comes from.
 pub const STREAM: [&str; 7] = ["signal", "namespace", "shop", "component", "part", "pod", "container"];
 /// The node's time counts, because reading is resumed by it.
 const OWN_TIMES: [&str; 3] = ["timestamp", "time", "ts"];
+/// Containers whose errors quote what they were given. Services redact their lines themselves, and what looks like a mail
+/// address in those of RabbitMQ and PgBouncer is a node or a client.
+const QUOTING: [&str; 2] = ["postgres", "alertmanager"];
 
 /// What all lines of a container have in common.
 pub fn stream(namespace: &str, Pod { instance, part, .. }: &Pod, container: &str) -> Record {
@@ -39,6 +43,8 @@ pub fn is_heartbeat(stream: &Record, line: &str) -> bool {
 
 pub fn record(stream: &Record, time: Timestamp, line: &str) -> Record {
     let mut record = stream.clone();
+    let redacted = QUOTING.contains(&stream.get("container")).then(|| redact(line));
+    let line = redacted.as_deref().unwrap_or(line);
     let mut fields: Map<String, Value> = serde_json::from_str(line).unwrap_or_default();
     let level = if fields.is_empty() {
         level::guess(line)

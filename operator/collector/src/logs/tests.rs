@@ -100,3 +100,19 @@ async fn half_a_line_of_a_broken_stream_is_left_for_the_next() {
     let broken = futures::stream::iter(chunks).into_async_read();
     assert!(Reader::new(broken, Timestamp::UNIX_EPOCH).next().await.is_err());
 }
+
+#[test]
+fn what_a_database_quotes_is_redacted_and_the_name_of_a_broker_is_not() {
+    let stored = |container: &str, line: &str| {
+        let mut stream = Record::default();
+        stream.set("container", container);
+        line::record(&stream, Timestamp::UNIX_EPOCH, line)
+            .get("_msg")
+            .to_owned()
+    };
+    assert_eq!(
+        stored("postgres", "ERROR: no integer: tok_1"),
+        "ERROR: no integer: [redacted]"
+    );
+    assert_eq!(stored("rabbitmq", "rabbit@demo-0 is down"), "rabbit@demo-0 is down");
+}

@@ -3,14 +3,13 @@
 
 mod logs;
 mod metrics;
-mod redact;
 mod scope;
 pub mod trace;
 
 pub use logs::start_logs;
 pub use metrics::{Metrics, OPEN_METRICS, counters};
-pub use redact::redact;
 pub use scope::{BatchItem, Scope};
+pub use shop_contract::redact::redact;
 
 /// Who logs and spans come from.
 #[derive(Clone, Debug)]

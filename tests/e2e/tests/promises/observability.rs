@@ -52,6 +52,14 @@ async fn an_order_leads_to_its_trace_and_logs_which_hold_no_secret() {
         let chosen = checkout.header("traceparent", format!("00-{mark}-00f067aa0ba902b7-01"));
         chosen.send().await.expect("an answer");
         eventually(SOON, "a client leaves", || leave_unanswered(&demo, &gateway, &mark)).await;
+        eventually(SOON, "a database quotes a value in its log", || async {
+            let mut catalog = postgres::connect(&demo, "catalog", 0).await?;
+            let no_number = sqlx::query("select $1::text::integer").bind(format!("tok_{mark}"));
+            let refused = no_number.execute(&mut catalog).await;
+            ensure!(refused.is_err_and(|error| error.to_string().contains(&mark)));
+            Ok(())
+        })
+        .await;
         let order = eventually(SOON, "and buys", || customer.buy(PRODUCT, PAYS)).await.id;
 
         eventually(SOON, "one trace names every hop", || names_every_hop(&demo, order)).await;

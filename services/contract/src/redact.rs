@@ -1,8 +1,8 @@
 //! Removes what must never be in a log or a span from text that others wrote, such as a mail server's reply. Pure.
 //! A password has no shape to know it by: it is kept out where it is handled.
 
+use crate::card::looks_like_card;
 use regex::{Captures, Regex};
-use shop_contract::card::looks_like_card;
 use std::borrow::Cow;
 use std::sync::LazyLock;
 
