@@ -212,6 +212,32 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
       - {eval_time: 40m, alertname: ShopJourneyFails}
 
+  - name: Requests that belong to no journey fail
+    interval: 1m
+    input_series:
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
+          envoy_virtual_cluster="other", envoy_response_code_class="2"}
+        values: 0+3x60
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
+          envoy_virtual_cluster="other", envoy_response_code_class="5"}
+        values: 0+1x30 30x30
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ShopRequestsFail}
+      - eval_time: 30m
+        alertname: ShopRequestsFail
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, severity: warning}
+            exp_annotations:
+              summary: Requests of shops/demo that belong to no journey fail
+              description: >-
+                25% of them get an error. Customers may be unable to cancel, staff to refund, and merchants to edit; custom
+                services may be affected.
+              dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRequestsFail.md
+      - {eval_time: 50m, alertname: ShopRequestsFail}
+
   - name: Requests whose clients leave are slow
     interval: 1m
     input_series:

@@ -249,6 +249,27 @@ groups:
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
 
+      # What belongs to no journey: cancelling, refunds, the provider's webhooks, merchants, custom services.
+      - alert: ShopRequestsFail
+        expr: |
+          sum by (namespace, shop) (rate(
+            envoy_vhost_vcluster_upstream_rq_xx{envoy_virtual_cluster="other", envoy_response_code_class="5"}[15m]
+          )) / sum by (namespace, shop) (rate(envoy_vhost_vcluster_upstream_rq_xx{envoy_virtual_cluster="other"}[15m]))
+          > 0.05
+          and sum by (namespace, shop) (increase(
+            envoy_vhost_vcluster_upstream_rq_xx{shop!="", envoy_virtual_cluster="other", envoy_response_code_class="5"}[1h]
+          )) > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Requests of {{ $labels.namespace }}/{{ $labels.shop }} that belong to no journey fail
+          description: >-
+            {{ $value | humanizePercentage }} of them get an error. Customers may be unable to cancel, staff to refund, and
+            merchants to edit; custom services may be affected.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRequestsFail.md
+
       # The objective of each journey: 99 % of its requests are answered in time.
       - alert: ShopLatencyBudgetBurn
         expr: |

@@ -53,6 +53,7 @@ pub const GROUPS: &[&[Rehearsal]] = &[
         loaded("ShopJourneyFails").about("journey", "cart"),
         idle("ShopContainerRestarts").about("part", "inventory-work"),
     ],
+    &[idle("ShopRequestsFail")],
     &[loaded("ShopReadErrorBudgetBurn"), idle("ShopStalled")],
     &[
         loaded("ShopLatencyBudgetBurn").about("journey", "checkout"),

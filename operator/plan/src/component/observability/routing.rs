@@ -14,9 +14,10 @@ pub const WATCHDOG: &str = "Watchdog";
 const NOBODY: &str = "Nobody";
 const HEARTBEAT: &str = "Heartbeat";
 
-/// Alerts about failed and slow requests. An outage raises all of them, so they are sent as one. They are not inhibited instead:
+/// Alerts about failed and slow requests. An outage raises all of them, so those of a severity are sent as one. They are
+/// not inhibited instead:
 /// Alertmanager would not report the end of one that it has sent before, and send the others after the repair.
-const SYMPTOMS: &str = "Shop.+BudgetBurn|ShopJourneyFails";
+const SYMPTOMS: &str = "Shop.+BudgetBurn|ShopJourneyFails|ShopRequestsFail";
 
 const TITLE: &str = "[{{ .Status | toUpper }}] {{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}";
 const TEXT: &str = "{{ range .Alerts }}{{ .Annotations.summary }} ({{ .Status }}, {{ .Labels.severity }}, since \
