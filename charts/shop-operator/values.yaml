@@ -38,6 +38,8 @@ alerts:
   enabled: false
   # Your Grafana, for the link in each alert.
   dashboardsUrl: http://localhost:3000
+  # Where you have published the folder runbooks, for the links in alerts and dashboards.
+  runbooksUrl: https://github.com/shop-operator/shop-operator/blob/main/runbooks
   labels: {}
 
 # A ConfigMap for each dashboard, with the label that Grafana's side-car looks for.

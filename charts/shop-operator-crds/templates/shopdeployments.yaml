@@ -829,6 +829,13 @@ spec:
                         x-kubernetes-list-map-keys:
                         - name
                         x-kubernetes-list-type: map
+                      runbooksUrl:
+                        description: |-
+                          Where you have published the folder `runbooks`, such as `https://git.example.com/shop/blob/main/runbooks`; a link
+                          adds `/<alert>.md`. Default: the project's repository. A change restarts the store of metrics.
+                        maxLength: 512
+                        pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
+                        type: string
                       storage:
                         default: {}
                         description: Alertmanager's volume, for silences; default 1Gi.

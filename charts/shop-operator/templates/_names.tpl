@@ -28,3 +28,8 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- define "shop-operator.monitoring" -}}
 {{- if .Capabilities.APIVersions.Has "monitoring.coreos.com/v1" }}yes{{ end -}}
 {{- end -}}
+
+{{/* A text whose links lead to the user's runbooks. Takes a list of the root and the text. */}}
+{{- define "shop-operator.runbooks" -}}
+{{- last . | replace "https://github.com/shop-operator/shop-operator/blob/main/runbooks" (trimSuffix "/" (first .).Values.alerts.runbooksUrl) }}
+{{- end }}

@@ -81,7 +81,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | replace "http://localhost:3000" (trimSuffix "/" .Values.alerts.dashboardsUrl) | nindent 2 }}
+  {{- include "shop-operator.runbooks" (list . (.Files.Get "files/alerts.yaml")) | replace "http://localhost:3000" (trimSuffix "/" .Values.alerts.dashboardsUrl) | nindent 2 }}
 {{- end }}
 {{- if .Values.dashboards.enabled }}
 {{- if not (.Files.Glob "files/dashboards/*.json") }}
@@ -103,6 +103,6 @@ metadata:
   {{- end }}
 data:
   {{ base $path }}: |-
-    {{- $content | toString | nindent 4 }}
+    {{- include "shop-operator.runbooks" (list $ (toString $content)) | nindent 4 }}
 {{- end }}
 {{- end }}

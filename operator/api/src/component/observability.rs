@@ -143,6 +143,11 @@ pub struct Alerts {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512), regex(pattern = BASE_URL))]
     pub dashboards_url: Option<String>,
+    /// Where you have published the folder `runbooks`, such as `https://git.example.com/shop/blob/main/runbooks`; a link
+    /// adds `/<alert>.md`. Default: the project's repository. A change restarts the store of metrics.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 512), regex(pattern = BASE_URL))]
+    pub runbooks_url: Option<String>,
     /// Alertmanager's volume, for silences; default 1Gi.
     pub storage: Storage,
 }

@@ -15,6 +15,7 @@ use shop_contract::port::{self, VICTORIA_METRICS, VMALERT};
 const RULES: &str = include_str!("alerts.yaml");
 /// Where the links in that file lead.
 const DASHBOARDS: &str = "http://localhost:3000";
+const RUNBOOKS: &str = "https://github.com/shop-operator/shop-operator/blob/main/runbooks";
 /// Half of all series, which only the authors of these programs read.
 const INTERNALS: &str = "erlang_.*|go_.*|flag|vm_.*_bucket|vm_cache_.*|envoy_.*_cx_(length|connect)_ms_bucket";
 
@@ -33,7 +34,13 @@ pub fn server(shop: &ValidatedShop, store: &Store) -> Server {
         "-storage.minFreeDiskSpaceBytes=50MB".into(),
         format!("-vmalert.proxyURL=http://127.0.0.1:{VMALERT}"),
     ];
-    let dashboards = spec.alerts.dashboards_url.as_deref().unwrap_or(DASHBOARDS);
+    let links = [
+        (DASHBOARDS, &spec.alerts.dashboards_url),
+        (RUNBOOKS, &spec.alerts.runbooks_url),
+    ];
+    let rules = links.into_iter().fold(RULES.to_owned(), |rules, (ours, theirs)| {
+        rules.replace(ours, theirs.as_deref().unwrap_or(ours).trim_end_matches('/'))
+    });
     let scrape = json!({
         "global": {"scrape_interval": format!("{seconds}s"), "scrape_timeout": "10s"},
         "scrape_configs": [pods(shop), operator(shop)],
@@ -46,10 +53,7 @@ pub fn server(shop: &ValidatedShop, store: &Store) -> Server {
         ports: vec![("http", VICTORIA_METRICS), ("vmalert", VMALERT)],
         files: vec![
             ("scrape.yaml", format!("{scrape:#}")),
-            (
-                "shop.rules",
-                RULES.replace(DASHBOARDS, dashboards.trim_end_matches('/')),
-            ),
+            ("shop.rules", rules),
             ("watchdog.rules", watchdog(shop).to_string()),
         ],
         rules: vec![rule("", "pods", &["list", "watch"])],

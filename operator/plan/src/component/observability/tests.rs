@@ -153,11 +153,12 @@ fn receivers_that_no_alert_can_reach_are_refused() {
 }
 
 #[test]
-fn alerts_link_to_the_users_grafana() {
+fn alerts_link_to_the_users_grafana_and_runbooks() {
     let maps = objects(
-        "observability: {mode: embedded, alerts: {dashboardsUrl: 'https://g.example/'}}",
+        "observability: {mode: embedded, alerts: {dashboardsUrl: 'https://g.example/', runbooksUrl: 'https://r.example/on-call'}}",
         "ConfigMap",
     );
     let rules = maps["demo-metrics"]["data"]["shop.rules"].as_str().unwrap();
     assert!(rules.contains("https://g.example/d/shop-overview") && !rules.contains("localhost"));
+    assert!(rules.contains("https://r.example/on-call/ShopNotReady.md") && !rules.contains("/blob/"));
 }
