@@ -17,7 +17,6 @@ use shop_drivers::statistics::{Session, Statistics};
 use shop_plan::task::SecretRef;
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 /// How long a reading serves: scrapes that have waited for it share it, and no scraper can keep the datastores busy.
@@ -26,7 +25,7 @@ const FRESH_FOR: Duration = Duration::from_secs(1);
 #[derive(Default)]
 pub struct Scrapes {
     reader: tokio::sync::Mutex<Reader>,
-    has_happened: AtomicBool,
+    last: tokio::sync::Mutex<Option<Instant>>,
 }
 
 #[derive(Default)]
@@ -49,7 +48,7 @@ struct Target {
 pub struct Counters(std::sync::Mutex<BTreeMap<[&'static str; 3], usize>>);
 
 pub async fn scrape(context: &Context) -> impl IntoResponse + use<> {
-    context.scrapes.has_happened.store(true, Ordering::Relaxed);
+    *context.scrapes.last.lock().await = Some(Instant::now());
     let mut reader = context.scrapes.reader.lock().await;
     let (read_at, page) = match reader.last.take().filter(|(read_at, _)| read_at.elapsed() < FRESH_FOR) {
         Some(last) => last,
@@ -63,8 +62,8 @@ pub async fn scrape(context: &Context) -> impl IntoResponse + use<> {
 }
 
 impl Scrapes {
-    pub fn has_happened(&self) -> bool {
-        self.has_happened.load(Ordering::Relaxed)
+    pub async fn time_since_last(&self) -> Option<Duration> {
+        self.last.lock().await.map(|last| last.elapsed())
     }
 }
 

@@ -1,4 +1,4 @@
-//! Whether the user's Prometheus has found this shop. Any scrape counts, however it was configured.
+//! Whether the user's Prometheus scrapes this shop. Any scrape counts, however it was configured.
 
 use super::{Grace, INTERVAL};
 use crate::Context;
@@ -9,21 +9,21 @@ use tokio::time::{Instant, sleep, timeout};
 
 const API: &str = "monitoring.coreos.com/v1";
 const KINDS: [&str; 2] = ["PodMonitor", "PrometheusRule"];
-/// For Prometheus to find a new pod.
+/// For Prometheus to find a new pod, and between two scrapes.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(300);
 
 pub async fn watch(context: Arc<Context>) {
     let started = Instant::now();
-    while !context.scrapes.has_happened() {
-        if let Some(kinds) = read_kinds(&context).await {
-            context
-                .board
-                .report("scrapes", Grace::NONE, problem(&kinds, started.elapsed()));
+    loop {
+        let silence = context.scrapes.time_since_last().await;
+        if silence.is_some_and(|silence| silence < DISCOVERY_TIMEOUT) {
+            context.board.report("scrapes", Grace::NONE, None);
+        } else if let Some(kinds) = read_kinds(&context).await {
+            let waited = silence.unwrap_or_else(|| started.elapsed());
+            context.board.report("scrapes", Grace::NONE, problem(&kinds, waited));
         }
         sleep(INTERVAL).await;
     }
-    context.board.report("scrapes", Grace::NONE, None);
-    std::future::pending().await
 }
 
 /// Those of the Prometheus Operator that the cluster has; `None` while that is unknown.
