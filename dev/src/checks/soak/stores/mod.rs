@@ -30,11 +30,13 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
         .wait_until_settled()
         .context("the shop is not well to begin with")?;
     screen_line!();
-    // A store that has just started is at its smallest.
-    let mut most = footprint(round)?;
+    let mut most = 0;
     for pair in PAIRS {
         let parts = pair.join(" and ");
         let impact = under_load(round, LOAD, |_| {
+            // A store is at its largest under load, and one that has just started at its smallest.
+            std::thread::sleep(2 * SAMPLE_INTERVAL);
+            most = most.max(footprint(round)?);
             let grown = outage(round, pair)?;
             let back = Instant::now();
             wait_until_recovered(round)?;
@@ -44,7 +46,11 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
             )])
         })?;
         ensure!(impact.failed == 0, "{} requests failed without {parts}", impact.failed);
-        screen_line!(" {parts:<27} no request failed, {}", impact.what);
+        screen_line!(
+            " {parts:<27} no request failed, longest pause {:.1} s, {}",
+            impact.pause,
+            impact.what
+        );
         most = most.max(footprint(round)?);
     }
     ensure!(
