@@ -5,33 +5,36 @@ import { ABSENT_AT_FIRST, APPEARING, CONSTANT } from "../dashboards/metrics";
 import type { Stores } from "../stores";
 import { parse } from "./promql";
 
-const metricsIn = (expressions: string[]) => [
-  ...new Set(expressions.flatMap((it) => parse(it).selectors.map(({ metric }) => metric))),
-];
+const selectorsIn = (expressions: string[], place: string) =>
+  expressions.flatMap((it) => parse(it).selectors.map(({ metric, labels }) => ({ metric, labels, place })));
 
 function uses(dashboards: Dashboard[]) {
   return dashboards.flatMap((dashboard) => [
     ...panelsOf(dashboard).flatMap(({ title, targets }) =>
-      metricsIn(targets.map(({ expr }) => expr)).map((metric) => ({
-        metric,
-        place: `${dashboard.uid}, panel "${title}"`,
-      })),
+      selectorsIn(
+        targets.map(({ expr }) => expr),
+        `${dashboard.uid}, panel "${title}"`,
+      ),
     ),
     ...dashboard.templating.list.flatMap((variable) =>
-      metricsIn([labelQuery(variable).selector]).map((metric) => ({
-        metric,
-        place: `${dashboard.uid}, variable ${variable.name}`,
-      })),
+      selectorsIn([labelQuery(variable).selector], `${dashboard.uid}, variable ${variable.name}`),
     ),
   ]);
 }
 
+/** Also labels: a part of a whole that is selected by a misspelt one would be drawn as 0. */
 export async function unknownMetrics(stores: Stores, dashboards: Dashboard[]) {
   const used = uses(dashboards).filter(({ metric }) => !ABSENT_AT_FIRST.includes(metric));
   const names = [...new Set(used.map(({ metric }) => metric))].join("|");
-  const known = await stores.instant(`count by (__name__) (last_over_time({__name__=~"${names}"}[1h]))`);
-  const unknown = used.filter(({ metric }) => !known.some((series) => series.metric.__name__ === metric));
-  return unknown.map(({ metric, place }) => `${place}: nothing exports the metric ${metric}`);
+  const labels = [...new Set(used.flatMap((use) => use.labels))].join(", ");
+  const all = await stores.instant(`count by (__name__, ${labels}) (last_over_time({__name__=~"${names}"}[1h]))`);
+  const problems = used.flatMap(({ metric, labels, place }) => {
+    const known = all.filter((series) => series.metric.__name__ === metric);
+    if (known.length === 0) return [`${place}: nothing exports the metric ${metric}`];
+    const unknown = labels.filter((label) => !known.some((series) => label in series.metric));
+    return unknown.map((label) => `${place}: the metric ${metric} has no label ${label}`);
+  });
+  return [...new Set(problems)];
 }
 
 /** The metrics of which no series changed its value, each with the first panel that names it. */

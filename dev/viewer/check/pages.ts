@@ -21,9 +21,11 @@ export async function checkPages(stores: Stores, dashboards: Dashboard[], screen
 }
 
 async function aMisspeltMetricIsNamed(stores: Stores, dashboards: Dashboard[]) {
-  const misspelt = JSON.parse(JSON.stringify(dashboards).replaceAll("shop_orders_total", "shop_ordres_total"));
-  const found = await unknownMetrics(stores, misspelt);
-  if (!found.some((problem) => /panel .* shop_ordres_total/.test(problem))) throw new Error("it is not noticed");
+  for (const word of ["shop_orders_total", "envoy_response_code_class"]) {
+    const misspelt = JSON.parse(JSON.stringify(dashboards).replaceAll(word, `x${word}`));
+    const found = await unknownMetrics(stores, misspelt);
+    if (!found.some((problem) => new RegExp(`panel .* x${word}`).test(problem))) throw new Error(`x${word} passes`);
+  }
 }
 
 /** Runs in the browser. A chart's axes and grid are grey, so a coloured pixel belongs to a line. */

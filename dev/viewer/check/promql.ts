@@ -4,7 +4,7 @@ import { parser } from "@prometheus-io/lezer-promql";
 
 export function parse(expression: string) {
   const text = expression.replace(/\$__(rate_interval|range)\b/g, "5m");
-  const selectors: { metric: string; text: string; rolledUpBy?: string }[] = [];
+  const selectors: { metric: string; text: string; labels: string[]; rolledUpBy?: string }[] = [];
   let error: string | undefined;
   parser.parse(text).iterate({
     enter({ type, from, to, node }) {
@@ -15,6 +15,7 @@ export function parse(expression: string) {
       selectors.push({
         metric: selector.split("{")[0],
         text: selector,
+        labels: [...selector.matchAll(/[{,]\s*(\w+)\s*[=!]~?=?"/g)].map(([, label]) => label),
         rolledUpBy: call ? text.slice(call.from, call.to) : undefined,
       });
     },

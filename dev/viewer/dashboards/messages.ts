@@ -16,7 +16,7 @@ export default dashboard(
         click: runbook("ShopPublishersBlocked"),
       }),
       stat("Outbox age", {
-        about: "How long the oldest event in any outbox has waited for RabbitMQ. Normal: a second or two.",
+        about: "How long the oldest event has waited for RabbitMQ, in any outbox whose worker runs. Normal: a second or two.",
         query: max(of("shop_outbox_oldest_seconds")),
         unit: "s",
         thresholds: above(10, 60),
@@ -52,7 +52,7 @@ export default dashboard(
       }),
       graph("Unpublished events", {
         about:
-          "Counted up to 100,000. Normal: near 0. If one outbox grows, that service's worker is down; if all do, RabbitMQ is.",
+          "Counted up to 100,000. Normal: near 0. If one outbox grows, that service's worker cannot publish; if all do, RabbitMQ is down. A line ends while its worker is down.",
         query: { "{{outbox}}": max(of("shop_outbox_waiting"), "outbox") },
         unit: "short",
       }),

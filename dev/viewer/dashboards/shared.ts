@@ -122,7 +122,7 @@ export const journeyLatency = graph("Latency by journey, p99", {
 
 export const outboxAge = graph("Oldest unpublished event", {
   about:
-    "How long events have waited in each outbox. Orders are paid and confirmed through them. Normal: a second or two. Above a minute: RabbitMQ or that service's worker is down.",
+    "How long events have waited in each outbox. Orders are paid and confirmed through them. Normal: a second or two. Above a minute: the worker does not reach RabbitMQ. A line ends while that service's worker is down.",
   query: { "{{outbox}}": max(of("shop_outbox_oldest_seconds"), "outbox") },
   unit: "s",
   thresholds: above(10, 60),
