@@ -86,6 +86,7 @@ pub async fn read(admin: &Admin, wanted: &Wanted) -> Result<View, RabbitError> {
         under_replicated: topology::under_replicated_queues(&seen, wanted.nodes),
         running_nodes: seen.running_nodes,
         free_space: seen.free_space,
+        alarms: seen.alarms,
     })
 }
 

@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 pub(super) struct Seen {
     pub running_nodes: Vec<String>,
     pub free_space: BTreeMap<String, u64>,
+    pub alarms: Vec<String>,
     pub vhost: bool,
     pub user: Option<User>,
     pub permissions: Vec<Permission>,
@@ -29,6 +30,18 @@ struct Node {
     /// In bytes, or a word where it is not known.
     #[serde(default)]
     disk_free: Value,
+    #[serde(default)]
+    mem_alarm: bool,
+    #[serde(default)]
+    disk_free_alarm: bool,
+}
+
+impl Node {
+    fn alarm(&self) -> Option<String> {
+        let lacking = [(self.disk_free_alarm, "disk space"), (self.mem_alarm, "memory")];
+        let (_, what) = lacking.into_iter().find(|(is_lacking, _)| *is_lacking)?;
+        Some(format!("{} is short of {what}", self.name))
+    }
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -105,6 +118,7 @@ pub(super) async fn read(api: &Api<'_>, wanted: &Wanted) -> Result<Seen, RabbitE
     let free_space = |node: &Node| Some((node.name.clone(), node.disk_free.as_u64()?));
     let mut seen = Seen {
         free_space: nodes.iter().filter_map(free_space).collect(),
+        alarms: nodes.iter().filter_map(Node::alarm).collect(),
         running_nodes: nodes.into_iter().map(|node| node.name).collect(),
         vhost: vhost.is_some(),
         user,

@@ -66,6 +66,12 @@ fn with_majority(shop: &ValidatedShop, seen: &Observed, view: &View, pods: &Work
     if let Some(queue) = view.leaderless.first() {
         return (State::Unavailable, format!("queue {queue} has no leader"));
     }
+    if let Some(alarm) = view.alarms.first() {
+        return (
+            State::Degraded,
+            format!("{alarm}, so no node takes messages and orders wait"),
+        );
+    }
     if let Some(problem) = &pods.problem {
         return (State::Degraded, problem.clone());
     }

@@ -148,6 +148,17 @@ fn no_node_is_missed_while_a_queue_lacks_a_replica() {
     assert_eq!(budget.applied().unwrap()["spec"]["maxUnavailable"], 0);
 }
 
+/// More memory takes a restart.
+#[test]
+fn an_alarm_is_told_and_holds_no_restart_back() {
+    let shop = shop();
+    let mut seen = running(&shop, 3);
+    view(&mut seen).alarms.push("rabbit@a is short of memory".into());
+    let health = RabbitMq.health(&shop, &seen);
+    assert!(health.state == State::Degraded && health.message.contains("short of memory"));
+    assert_eq!(RabbitMq.plan(&shop, &seen).unwrap().rollouts[0].restart_blocker, None);
+}
+
 /// Whoever answers is in another cluster than most of the pods that are ready.
 #[test]
 fn a_broker_in_pieces_does_not_serve() {

@@ -20,6 +20,8 @@ pub struct View {
     pub running_nodes: Vec<String>,
     /// Bytes that are free for each of them, where it tells.
     pub free_space: BTreeMap<String, u64>,
+    /// Nodes that are short of memory or disk space, each in words. No node takes messages then.
+    pub alarms: Vec<String>,
     /// What of the topology is missing or different, each in words; empty when all is there.
     pub missing: Vec<String>,
     /// Queues without a leader: nothing can be published to or taken from them.
