@@ -195,7 +195,7 @@ fn status(shard: &Shard<'_>, view: Option<&View>) -> ShardStatus {
         .members
         .iter()
         .filter(|member| Some(&member.name) != primary.as_ref());
-    let lag = others.clone().filter_map(|member| member.lag_bytes).max();
+    let lag = view.lag().into_iter().map(|(_, bytes)| bytes).max();
     ShardStatus {
         index,
         in_sync: view.in_sync(),
