@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use serde_json::{Map, Value};
 use shop_contract::redact::redact;
 use shop_plan::component;
+use std::borrow::Cow;
 
 /// The fields that tell where a line comes from.
 pub const STREAM: [&str; 7] = ["signal", "namespace", "shop", "component", "part", "pod", "container"];
@@ -43,8 +44,7 @@ pub fn is_heartbeat(stream: &Record, line: &str) -> bool {
 
 pub fn record(stream: &Record, time: Timestamp, line: &str) -> Record {
     let mut record = stream.clone();
-    let redacted = QUOTING.contains(&stream.get("container")).then(|| redact(line));
-    let line = redacted.as_deref().unwrap_or(line);
+    let quotes = QUOTING.contains(&stream.get("container"));
     let mut fields: Map<String, Value> = serde_json::from_str(line).unwrap_or_default();
     let level = if fields.is_empty() {
         level::guess(line)
@@ -55,7 +55,10 @@ pub fn record(stream: &Record, time: Timestamp, line: &str) -> Record {
     record.set(TIME, &time.to_string());
     record.set(
         MESSAGE,
-        message.as_deref().filter(|message| !message.is_empty()).unwrap_or(line),
+        &redacted(
+            quotes,
+            message.as_deref().filter(|message| !message.is_empty()).unwrap_or(line),
+        ),
     );
     record.set("level", level.unwrap_or_default());
     // Where services put what they know of the request, such as its trace.
@@ -68,10 +71,14 @@ pub fn record(stream: &Record, time: Timestamp, line: &str) -> Record {
     }
     for (name, value) in fields.into_iter().chain(span.into_iter().flatten()) {
         if !OWN_TIMES.contains(&name.as_str()) {
-            record.add(&name, &text(value));
+            record.add(&name, &redacted(quotes, &text(value)));
         }
     }
     record
+}
+
+fn redacted(is_needed: bool, text: &str) -> Cow<'_, str> {
+    if is_needed { redact(text) } else { text.into() }
 }
 
 fn text(value: Value) -> String {

@@ -114,5 +114,7 @@ fn what_a_database_quotes_is_redacted_and_the_name_of_a_broker_is_not() {
         stored("postgres", "ERROR: no integer: tok_1"),
         "ERROR: no integer: [redacted]"
     );
+    let refused = r#"{"msg":"550 \"ann@example.com\" unknown"}"#;
+    assert_eq!(stored("alertmanager", refused), "550 [redacted]\" unknown");
     assert_eq!(stored("rabbitmq", "rabbit@demo-0 is down"), "rabbit@demo-0 is down");
 }

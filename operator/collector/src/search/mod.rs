@@ -92,7 +92,9 @@ pub async fn logs(arguments: LogsArguments) -> anyhow::Result<String> {
     let mut lines = Shop::find(shop).await?.query(&parameters).await?;
     lines.sort_by_cached_key(Record::time);
     if lines.is_empty() {
-        eprintln!("No line of the last {since:#} matches; --since looks further back.");
+        eprintln!(
+            "No line of the last {since:#} matches; --since looks further back. Case matters, and levels are in lower case."
+        );
     } else if lines.len() == limit as usize {
         eprintln!("These are the latest {limit} lines; --limit prints more.");
     }

@@ -57,13 +57,10 @@ impl Shop {
                 400 | 422 => bail!("the log store refuses the query: {}", text.trim()),
                 _ => text.trim().to_owned(),
             },
-            Ok(Err(error)) => error.to_string(),
+            Ok(Err(error)) => cause(&error),
             Err(_) => format!("no answer within {} s", DEADLINE.as_secs()),
         };
-        bail!(
-            "the log store {pod} cannot be asked ({cause}): that takes the permission to get and create pods/portforward; \
-             else see kubectl describe shop {name} -n {namespace}"
-        )
+        bail!("the log store {pod} cannot be asked: {cause}. See kubectl describe shop {name} -n {namespace}")
     }
 
     async fn get(&self, pod: &str, path: &str) -> anyhow::Result<(StatusCode, String)> {
@@ -76,6 +73,20 @@ impl Shop {
         let (head, body) = sender.send_request(request).await?.into_parts();
         let body = body.collect().await?.to_bytes();
         Ok((head.status, String::from_utf8_lossy(&body).into_owned()))
+    }
+}
+
+fn cause(error: &anyhow::Error) -> String {
+    use kube::client::UpgradeConnectionError::ProtocolSwitch;
+    let status = match error.downcast_ref() {
+        Some(kube::Error::Api(status)) => status.code,
+        Some(kube::Error::UpgradeConnection(ProtocolSwitch(status))) => status.as_u16(),
+        _ => return error.to_string(),
+    };
+    match status {
+        401 | 403 => "that takes the permission to get and create pods/portforward".to_owned(),
+        400 | 404 => "it does not run, as while the shop starts or is suspended".to_owned(),
+        _ => format!("the API server answers {status}"),
     }
 }
 

@@ -11,16 +11,17 @@ const API: &str = "monitoring.coreos.com/v1";
 const KINDS: [&str; 2] = ["PodMonitor", "PrometheusRule"];
 /// For Prometheus to find a new pod, and between two scrapes.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(300);
+const STOPPED: &str = "nothing has scraped this shop for five minutes: check your Prometheus, and that its namespace is in \
+    spec.networkPolicy.monitoringNamespaces";
 
 pub async fn watch(context: Arc<Context>) {
     let started = Instant::now();
     loop {
-        let silence = context.scrapes.time_since_last().await;
-        if silence.is_some_and(|silence| silence < DISCOVERY_TIMEOUT) {
-            context.board.report("scrapes", Grace::NONE, None);
+        let report = |problem| context.board.report("scrapes", Grace::NONE, problem);
+        if let Some(silence) = context.scrapes.time_since_last().await {
+            report((silence >= DISCOVERY_TIMEOUT).then(|| STOPPED.to_owned()));
         } else if let Some(kinds) = read_kinds(&context).await {
-            let waited = silence.unwrap_or_else(|| started.elapsed());
-            context.board.report("scrapes", Grace::NONE, problem(&kinds, waited));
+            report(problem(&kinds, started.elapsed()));
         }
         sleep(INTERVAL).await;
     }
