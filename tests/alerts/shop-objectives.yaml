@@ -207,7 +207,7 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, journey: cart, severity: critical}
             exp_annotations:
               summary: The journey cart of shops/demo fails
-              description: Customers get an error for 10% of their requests, and cannot buy without them.
+              description: Customers got an error for 10% of these requests in the last five minutes.
               dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
       - {eval_time: 40m, alertname: ShopJourneyFails}

@@ -244,7 +244,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The journey {{ $labels.journey }} of {{ $labels.namespace }}/{{ $labels.shop }} fails
-          description: Customers get an error for {{ $value | humanizePercentage }} of their requests, and cannot buy without them.
+          description: Customers got an error for {{ $value | humanizePercentage }} of these requests in the last five minutes.
           dashboard_url: >-
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md

@@ -31,5 +31,6 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 
 {{/* A text whose links lead to the user's runbooks. Takes a list of the root and the text. */}}
 {{- define "shop-operator.runbooks" -}}
-{{- last . | replace "https://github.com/shop-operator/shop-operator/blob/main/runbooks" (trimSuffix "/" (first .).Values.alerts.runbooksUrl) }}
+{{- $ours := "https://github.com/shop-operator/shop-operator/blob/main/runbooks" }}
+{{- last . | replace $ours ((first .).Values.alerts.runbooksUrl | default $ours | trimSuffix "/") }}
 {{- end }}

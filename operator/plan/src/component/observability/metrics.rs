@@ -69,6 +69,8 @@ fn vmalert(shop: &ValidatedShop, store: &Store, seconds: u16) -> Container {
         format!("-rule={CONFIG}/*.rules"),
         format!("-notifier.url={}", url(shop, ALERTMANAGER, port::ALERTMANAGER)),
         format!("-evaluationInterval={seconds}s"),
+        // How long a sample counts. By default five minutes: a shop that resumes would be paged for what was before.
+        format!("-datasource.queryStep={}s", 4 * u32::from(seconds)),
         "-rule.evalDelay=10s".into(),
         "-disableAlertgroupLabel".into(),
     ]);

@@ -19,10 +19,28 @@ const HEARTBEAT: &str = "Heartbeat";
 /// Alertmanager would not report the end of one that it has sent before, and send the others after the repair.
 const SYMPTOMS: &str = "Shop.+BudgetBurn|ShopJourneyFails|ShopRequestsFail";
 
-const TITLE: &str = "[{{ .Status | toUpper }}] {{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}";
-const TEXT: &str = "{{ range .Alerts }}{{ .Annotations.summary }} ({{ .Status }}, {{ .Labels.severity }}, since \
+/// Of a group: what its first alert that still fires says.
+fn first(field: &str) -> String {
+    format!("(index (or .Alerts.Firing .Alerts) 0).{field}")
+}
+
+fn annotation(name: &str) -> String {
+    format!("{{{{ {} }}}}", first(&format!("Annotations.{name}")))
+}
+
+/// An alert that was added by hand may have only a name.
+fn summary() -> String {
+    format!(
+        "{{{{ or {} {} }}}}",
+        first("Annotations.summary"),
+        first("Labels.alertname")
+    )
+}
+
+const ALERTS: &str = "{{ range .Alerts }}{{ or .Annotations.summary .Labels.alertname }} ({{ .Status }}, \
+    {{ .Labels.severity }}{{ with .Labels.window }}, measured over {{ . }}{{ end }}, raised \
     {{ .StartsAt.UTC.Format \"2 Jan 15:04 MST\" }})\n{{ .Annotations.description }}\n\
-    Runbook: {{ .Annotations.runbook_url }}\n\n{{ end }}Dashboard: {{ (index (or .Alerts.Firing .Alerts) 0).Annotations.dashboard_url }}";
+    Runbook: {{ .Annotations.runbook_url }}\n\n{{ end }}";
 
 /// YAML with one line of JSON for each section, so that another one can be appended.
 pub fn file(shop: &ValidatedShop) -> String {
@@ -69,26 +87,27 @@ fn route(receiver: &Receiver) -> Value {
 }
 
 fn receiver(shop: &ValidatedShop, receiver: &Receiver) -> Value {
+    let title = format!("[{{{{ .Status | toUpper }}}}] {}", summary());
+    let text = format!("{ALERTS}Dashboard: {}", annotation("dashboard_url"));
     let email = receiver.email.iter().zip(&shop.email).map(|(email, server)| {
         json!({
             "to": email.to,
             "from": server.from,
             "smarthost": names::host_port(&server.host, server.port),
             "require_tls": server.tls == "starttls",
-            "headers": {"Subject": TITLE},
-            "text": TEXT,
+            "headers": {"Subject": title},
+            "text": text,
             "html": "",
             "send_resolved": true,
         })
     });
-    let annotation = |name: &str| format!("{{{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.{name} }}}}");
     let slack = receiver.slack.iter().map(|slack| {
         json!({
             "api_url_file": path(&slack.url_secret_ref),
-            "title": TITLE,
-            "fallback": TITLE,
+            "title": title,
+            "fallback": title,
             "title_link": annotation("dashboard_url"),
-            "text": TEXT,
+            "text": text,
             "send_resolved": true,
         })
     });
@@ -96,7 +115,7 @@ fn receiver(shop: &ValidatedShop, receiver: &Receiver) -> Value {
         json!({
             "routing_key_file": path(&routing_key(pager_duty)),
             "url": pager_duty.url,
-            "description": annotation("summary"),
+            "description": summary(),
             // A group of both severities has none in common.
             "severity": "{{ or .CommonLabels.severity \"critical\" }}",
             "client": names::OPERATOR,
