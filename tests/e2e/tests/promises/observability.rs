@@ -268,7 +268,11 @@ async fn gets_traceparent(shop: &Shop) -> Result<()> {
     let slice = Patch::Apply(json!({
         "apiVersion": "discovery.k8s.io/v1",
         "kind": "EndpointSlice",
-        "metadata": {"labels": {"kubernetes.io/service-name": "demo-mine"}, "ownerReferences": [owner]},
+        "metadata": {
+            "name": "e2e-mine",
+            "labels": {"kubernetes.io/service-name": "demo-mine"},
+            "ownerReferences": [owner],
+        },
         "addressType": if address.is_ipv6() { "IPv6" } else { "IPv4" },
         "endpoints": [{"addresses": [address.ip()]}],
         "ports": [{"name": "http", "port": address.port()}],
