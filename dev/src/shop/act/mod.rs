@@ -66,6 +66,7 @@ pub const ALL: &[Act] = &[
         longest_pause: Duration::from_secs(1),
         ..planned("switchover", object::delete_primary)
     },
+    loss("crash-primary", object::crash_primary),
     planned("restart-datastore", |admin| object::restart_any(admin, "statefulset")),
     planned("restart-deployment", |admin| object::restart_any(admin, "deployment")),
     loss("standby-volume", |admin| object::lose_volume(admin, STANDBYS)),

@@ -33,6 +33,21 @@ pub fn delete_primary(admin: &mut Admin<'_>) -> Result<String> {
     delete(admin, &format!("pod/{name}"))
 }
 
+/// Its container is back before its lock expires, and must not have customers wait for its recovery.
+pub fn crash_primary(admin: &mut Admin<'_>) -> Result<String> {
+    admin.wait_until_settled()?;
+    let pod = admin.any_pod("app.kubernetes.io/component=postgres,role=primary")?;
+    let name = pod["metadata"]["name"].as_str().context("a pod has a name")?;
+    // The command may end with its container.
+    let _ = admin.run(&["exec", name, "-c", "postgres", "--", "sh", "-c", "kill -9 -1"]);
+    admin.until(&format!("{name} is a standby"), || {
+        let is_standby = format!("statefulset.kubernetes.io/pod-name={name},role=replica");
+        ensure!(admin.ready(&is_standby)? == 1, "it is not");
+        Ok(())
+    })?;
+    Ok(format!("crash of {name}"))
+}
+
 /// The operator makes it again.
 pub fn delete_any(admin: &mut Admin<'_>, kind: &str) -> Result<String> {
     let object = admin.any(kind)?;

@@ -59,6 +59,9 @@ pub struct Dynamic {
     loop_wait: u32,
     retry_timeout: u32,
     maximum_lag_on_failover: u64,
+    /// Seconds that a crashed primary gets to recover while a standby could take over. None where that loses no commit:
+    /// it may come back just before its lock expires. Else Patroni's default.
+    primary_start_timeout: u32,
     /// Also for a lone instance, which waits for nobody: Patroni then keeps a record of whose data are the newest.
     synchronous_mode: bool,
     /// With no standby left, commits go on alone: the shop keeps selling.
@@ -85,6 +88,7 @@ pub fn dynamic(shard: &Shard<'_>, memory: Bytes, disk: Bytes) -> Dynamic {
         loop_wait: 5,
         retry_timeout: 5,
         maximum_lag_on_failover: 1 << 20,
+        primary_start_timeout: if shard.synchronous() { 0 } else { 300 },
         synchronous_mode: shard.synchronous() || shard.database.replicas == 0,
         synchronous_mode_strict: false,
         synchronous_node_count: 1,

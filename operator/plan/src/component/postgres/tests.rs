@@ -262,6 +262,8 @@ fn one_of_everything_has_no_budget_and_waits_for_no_standby() {
                 .any(|object| object.kind() == "PodDisruptionBudget" && object.name() == shard.scope())
         );
         assert!(config::file(shard).contains("\"synchronous_mode_strict\": false"));
+        let fails_over_at_once = config::file(shard).contains("\"primary_start_timeout\": 0,");
+        assert_eq!(fails_over_at_once, shard.synchronous());
     }
 }
 
