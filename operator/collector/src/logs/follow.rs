@@ -11,6 +11,8 @@ use futures::AsyncBufRead;
 use http::header::{CONNECTION, HeaderValue};
 use jiff::Timestamp;
 use kube::api::LogParams;
+use std::io;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc};
@@ -22,6 +24,8 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(20);
 const MAX_SILENCE: Duration = Duration::from_secs(600);
 /// For the last lines of a run that has ended.
 const LAST_LINES_TIMEOUT: Duration = Duration::from_secs(5);
+const CAUGHT_UP_AFTER: Duration = Duration::from_millis(2);
+const GATHERING_TIME: Duration = Duration::from_secs(1);
 const MIN_PAUSE: Duration = Duration::from_secs(1);
 const MAX_PAUSE: Duration = Duration::from_secs(30);
 
@@ -92,11 +96,7 @@ impl Follower {
         loop {
             let next = match log {
                 Log::Previous | Log::Backlog => timeout(ANSWER_TIMEOUT, reader.next()).await??,
-                Log::Live => tokio::select! {
-                    biased;
-                    next = reader.next() => next?,
-                    () = self.give_up(run) => None,
-                },
+                Log::Live => self.next_live(&mut reader, run).await?,
             };
             let Some((time, text)) = next else { return Ok(()) };
             if !line::is_heartbeat(&self.stream, &text) {
@@ -107,6 +107,24 @@ impl Follower {
                 }
             }
             self.position = self.position.max(time);
+        }
+    }
+
+    /// Waking up for a line costs more than the line, so they are left to gather.
+    async fn next_live(
+        &self,
+        reader: &mut Reader<impl AsyncBufRead + Unpin>,
+        run: &Run,
+    ) -> io::Result<Option<(Timestamp, String)>> {
+        let mut next = pin!(reader.next());
+        if let Ok(next) = timeout(CAUGHT_UP_AFTER, &mut next).await {
+            return next;
+        }
+        sleep(GATHERING_TIME).await;
+        tokio::select! {
+            biased;
+            next = next => next,
+            () = self.give_up(run) => Ok(None),
         }
     }
 

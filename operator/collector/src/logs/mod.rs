@@ -29,7 +29,7 @@ const LOOK_BACK: SignedDuration = SignedDuration::from_hours(23);
 const UNFLUSHED_WINDOW: SignedDuration = SignedDuration::from_secs(15);
 /// Longer than the store needs to find what it has just taken.
 const RETRY_DELAY: Duration = Duration::from_secs(3);
-const BATCH_TIME: Duration = Duration::from_secs(1);
+const BATCH_TIME: Duration = Duration::from_secs(2);
 const BATCH_BYTES: usize = 256 << 10;
 const QUEUED_LINES: usize = 256;
 /// Containers whose backlog is read at once: a connection at full speed needs a large buffer.

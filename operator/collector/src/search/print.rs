@@ -29,7 +29,7 @@ pub fn lines(records: &[Record]) -> String {
 }
 
 fn line(record: &Record, width: usize) -> String {
-    let names = record.0.keys().map(String::as_str);
+    let names = record.fields().map(|(name, _)| name);
     // The rows of a pipe such as `stats` have whatever fields were asked for.
     let Some(time) = record.time().filter(|_| !record.get("signal").is_empty()) else {
         return pairs(record, names);

@@ -14,6 +14,7 @@ use shop_contract::request_id::{RootSpan, root_span};
 use shop_plan::component::observability::collector::{
     ABANDONED_AFTER_MILLIS, DURATION_MICROS, METHOD, REQUEST_ID, ROUTE, STATUS_CODE,
 };
+use std::borrow::Cow;
 
 /// The fields that tell where a span comes from.
 pub const STREAM: [&str; 2] = ["signal", "service"];
@@ -187,18 +188,22 @@ fn outcome(code: StatusCode) -> &'static str {
     }
 }
 
-fn text(any: &AnyValue) -> String {
+fn text(any: &AnyValue) -> Cow<'_, str> {
     match &any.value {
-        Some(Value::StringValue(text)) => text.clone(),
-        Some(Value::BoolValue(flag)) => flag.to_string(),
-        Some(Value::IntValue(number)) => number.to_string(),
-        Some(Value::DoubleValue(number)) => number.to_string(),
-        Some(Value::ArrayValue(list)) => Vec::from_iter(list.values.iter().map(text)).join(","),
-        _ => String::new(),
+        Some(Value::StringValue(text)) => text.into(),
+        Some(Value::BoolValue(flag)) => flag.to_string().into(),
+        Some(Value::IntValue(number)) => number.to_string().into(),
+        Some(Value::DoubleValue(number)) => number.to_string().into(),
+        Some(Value::ArrayValue(list)) => Vec::from_iter(list.values.iter().map(text)).join(",").into(),
+        _ => "".into(),
     }
 }
 
 fn hex(bytes: &[u8]) -> String {
-    let digits = bytes.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
-    digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect()
+    let mut hex = String::with_capacity(2 * bytes.len());
+    for byte in bytes {
+        hex.push(char::from(b"0123456789abcdef"[usize::from(byte >> 4)]));
+        hex.push(char::from(b"0123456789abcdef"[usize::from(byte & 0xf)]));
+    }
+    hex
 }

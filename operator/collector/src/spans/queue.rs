@@ -10,7 +10,9 @@ use tokio::time::{Instant, sleep};
 
 pub const MAX_BYTES: usize = 4 << 20;
 const BATCH_BYTES: usize = 512 << 10;
-const BATCH_TIME: Duration = Duration::from_millis(250);
+/// The store makes a part of each batch, and has to merge it with the others.
+const BATCH_TIME: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Batches, each with the number of its spans.
 #[derive(Default)]
@@ -35,14 +37,15 @@ impl Queue {
 
     /// The oldest batch; an empty one when none comes within `wait`.
     pub async fn pop(&self, wait: Duration) -> (Bytes, usize) {
-        let end = Instant::now() + wait;
-        let waiting = || lock(&self.0).len();
-        // With a second one behind it, the first is full.
-        while waiting() < 2 && Instant::now() < end {
-            sleep(BATCH_TIME).await;
-            if waiting() > 0 {
-                break;
-            }
+        let began = Instant::now();
+        let is_due = || match lock(&self.0).len() {
+            0 => began.elapsed() >= wait,
+            1 => began.elapsed() >= wait.min(BATCH_TIME),
+            // With a second one behind it, the first is full.
+            _ => true,
+        };
+        while !is_due() {
+            sleep(POLL_INTERVAL).await;
         }
         let (batch, spans) = lock(&self.0).pop_front().unwrap_or_default();
         (batch.into(), spans)
