@@ -173,6 +173,7 @@ spec:
                     limits: {}
                     requests: {}
                   serviceType: ClusterIP
+                  tls: {}
                 description: The public entry point.
                 properties:
                   hostname:
@@ -549,12 +550,54 @@ spec:
                         'role']))
                   serviceType:
                     default: ClusterIP
-                    description: "How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing."
+                    description: |-
+                      How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing,
+                      unless it changes the default of `tls.http`.
                     enum:
                     - ClusterIP
                     - NodePort
                     - LoadBalancer
                     type: string
+                  tls:
+                    default: {}
+                    description: >-
+                      HTTPS for customers, at port 443 of its Service. Ignored while the shop speaks
+                      clear text (`spec.tls`).
+                    properties:
+                      http:
+                        description: |-
+                          What customers get at port 80: `Redirect` to HTTPS (default with a LoadBalancer), or `Serve` (default otherwise), for
+                          an Ingress or a load balancer that has ended TLS. A change replaces the gateway's pods gradually.
+                        enum:
+                        - Serve
+                        - Redirect
+                        - null
+                        type: string
+                      nodePort:
+                        description: |-
+                          Port for HTTPS on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing, unless
+                          redirects lead there.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 30000 and 32767
+                          rule: self >= 30000 && self <= 32767
+                      secretRef:
+                        description: |-
+                          A Secret in the shop's namespace with `tls.crt` and `tls.key`, such as cert-manager writes; default: a certificate of
+                          the shop's own authority. New content is in force within two minutes. A change restarts nothing.
+                        properties:
+                          name:
+                            description: Name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    type: object
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .nodePort
@@ -1787,6 +1830,271 @@ spec:
                             names of parameters are lower-case letters, digits, '_' and '.', starting with
                             a letter or '_'
                           rule: self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))
+                      pods:
+                        description: |-
+                          Of this database and its poolers, beside what `spec.postgres.pods` says of all three: nodes of their own for
+                          `payments`, for example. A change restarts every instance.
+                        properties:
+                          affinity:
+                            description: >-
+                              Rules for nodes that `nodeSelector` cannot express. How pods are spread over
+                              the nodes is up to the operator.
+                            properties:
+                              nodeAffinity:
+                                description: Node affinity is a group of node affinity scheduling rules.
+                                properties:
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    description: >-
+                                      The scheduler will prefer to schedule pods to nodes that satisfy the affinity
+                                      expressions specified by this field, but it may choose a node that violates one or
+                                      more of the expressions. The node that is most preferred is the one with the
+                                      greatest sum of weights, i.e. for each node that meets all of the scheduling
+                                      requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
+                                      compute a sum by iterating through the elements of this field and adding "weight"
+                                      to the sum if the node matches the corresponding matchExpressions; the node(s)
+                                      with the highest sum are the most preferred.
+                                    items:
+                                      description: >-
+                                        An empty preferred scheduling term matches all objects with implicit weight 0
+                                        (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
+                                        also a no-op).
+                                      properties:
+                                        preference:
+                                          description: A node selector term, associated with the corresponding weight.
+                                          properties:
+                                            matchExpressions:
+                                              description: A list of node selector requirements by node's labels.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              description: A list of node selector requirements by node's fields.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        weight:
+                                          description: >-
+                                            Weight associated with matching the corresponding nodeSelectorTerm, in the
+                                            range 1-100.
+                                          format: int32
+                                          type: integer
+                                      required:
+                                      - preference
+                                      - weight
+                                      type: object
+                                    type: array
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    description: >-
+                                      If the affinity requirements specified by this field are not met at scheduling
+                                      time, the pod will not be scheduled onto the node. If the affinity requirements
+                                      specified by this field cease to be met at some point during pod execution (e.g.
+                                      due to an update), the system may or may not try to eventually evict the pod from
+                                      its node.
+                                    properties:
+                                      nodeSelectorTerms:
+                                        description: Required. A list of node selector terms. The terms are ORed.
+                                        items:
+                                          description: >-
+                                            A null or empty node selector term matches no objects. The requirements of them
+                                            are ANDed. The TopologySelectorTerm type implements a subset of the
+                                            NodeSelectorTerm.
+                                          properties:
+                                            matchExpressions:
+                                              description: A list of node selector requirements by node's labels.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              description: A list of node selector requirements by node's fields.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        type: array
+                                    required:
+                                    - nodeSelectorTerms
+                                    type: object
+                                type: object
+                            type: object
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: At most 32.
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: annotations starting with shop-operator.io/ are set by the operator
+                              rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: At most 32. Those by which the operator finds its pods are refused.
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: >-
+                                names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                                shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                              rule: >-
+                                self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                                !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                                'role']))
+                          nodeSelector:
+                            additionalProperties:
+                              type: string
+                            description: |-
+                              Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
+                              cannot leave it: see to it that this node matches.
+                            maxProperties: 32
+                            type: object
+                          priorityClassName:
+                            description: An existing PriorityClass.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                          tolerations:
+                            description: Taints of nodes that the pods tolerate.
+                            items:
+                              description: >-
+                                The pod this Toleration is attached to tolerates any taint that matches the
+                                triple <key,value,effect> using the matching operator <operator>.
+                              properties:
+                                effect:
+                                  description: >-
+                                    Effect indicates the taint effect to match. Empty means match all taint
+                                    effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                                  type: string
+                                key:
+                                  description: >-
+                                    Key is the taint key that the toleration applies to. Empty means match all
+                                    taint keys. If the key is empty, operator must be Exists; this combination means to
+                                    match all values and all keys.
+                                  type: string
+                                operator:
+                                  description: >-
+                                    Operator represents a key's relationship to the value. Valid operators are
+                                    Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
+                                    that a pod can tolerate all taints of a particular category.
+                                  type: string
+                                tolerationSeconds:
+                                  description: >-
+                                    TolerationSeconds represents the period of time the toleration (which must be
+                                    of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
+                                    default, it is not set, which means tolerate the taint forever (do not evict). Zero
+                                    and negative values will be treated as 0 (evict immediately) by the system.
+                                  format: int64
+                                  type: integer
+                                value:
+                                  description: >-
+                                    Value is the taint value the toleration matches to. If the operator is Exists,
+                                    the value should be empty, otherwise just a regular string.
+                                  type: string
+                              type: object
+                            maxItems: 32
+                            type: array
+                        type: object
                       replicas:
                         description: |-
                           Standbys beside the primary, 0 to 8; sized by the audience. A change starts or stops standbys, restarts nothing; a
@@ -1926,6 +2234,271 @@ spec:
                             names of parameters are lower-case letters, digits, '_' and '.', starting with
                             a letter or '_'
                           rule: self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))
+                      pods:
+                        description: |-
+                          Of this database and its poolers, beside what `spec.postgres.pods` says of all three: nodes of their own for
+                          `payments`, for example. A change restarts every instance.
+                        properties:
+                          affinity:
+                            description: >-
+                              Rules for nodes that `nodeSelector` cannot express. How pods are spread over
+                              the nodes is up to the operator.
+                            properties:
+                              nodeAffinity:
+                                description: Node affinity is a group of node affinity scheduling rules.
+                                properties:
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    description: >-
+                                      The scheduler will prefer to schedule pods to nodes that satisfy the affinity
+                                      expressions specified by this field, but it may choose a node that violates one or
+                                      more of the expressions. The node that is most preferred is the one with the
+                                      greatest sum of weights, i.e. for each node that meets all of the scheduling
+                                      requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
+                                      compute a sum by iterating through the elements of this field and adding "weight"
+                                      to the sum if the node matches the corresponding matchExpressions; the node(s)
+                                      with the highest sum are the most preferred.
+                                    items:
+                                      description: >-
+                                        An empty preferred scheduling term matches all objects with implicit weight 0
+                                        (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
+                                        also a no-op).
+                                      properties:
+                                        preference:
+                                          description: A node selector term, associated with the corresponding weight.
+                                          properties:
+                                            matchExpressions:
+                                              description: A list of node selector requirements by node's labels.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              description: A list of node selector requirements by node's fields.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        weight:
+                                          description: >-
+                                            Weight associated with matching the corresponding nodeSelectorTerm, in the
+                                            range 1-100.
+                                          format: int32
+                                          type: integer
+                                      required:
+                                      - preference
+                                      - weight
+                                      type: object
+                                    type: array
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    description: >-
+                                      If the affinity requirements specified by this field are not met at scheduling
+                                      time, the pod will not be scheduled onto the node. If the affinity requirements
+                                      specified by this field cease to be met at some point during pod execution (e.g.
+                                      due to an update), the system may or may not try to eventually evict the pod from
+                                      its node.
+                                    properties:
+                                      nodeSelectorTerms:
+                                        description: Required. A list of node selector terms. The terms are ORed.
+                                        items:
+                                          description: >-
+                                            A null or empty node selector term matches no objects. The requirements of them
+                                            are ANDed. The TopologySelectorTerm type implements a subset of the
+                                            NodeSelectorTerm.
+                                          properties:
+                                            matchExpressions:
+                                              description: A list of node selector requirements by node's labels.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              description: A list of node selector requirements by node's fields.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        type: array
+                                    required:
+                                    - nodeSelectorTerms
+                                    type: object
+                                type: object
+                            type: object
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: At most 32.
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: annotations starting with shop-operator.io/ are set by the operator
+                              rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: At most 32. Those by which the operator finds its pods are refused.
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: >-
+                                names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                                shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                              rule: >-
+                                self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                                !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                                'role']))
+                          nodeSelector:
+                            additionalProperties:
+                              type: string
+                            description: |-
+                              Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
+                              cannot leave it: see to it that this node matches.
+                            maxProperties: 32
+                            type: object
+                          priorityClassName:
+                            description: An existing PriorityClass.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                          tolerations:
+                            description: Taints of nodes that the pods tolerate.
+                            items:
+                              description: >-
+                                The pod this Toleration is attached to tolerates any taint that matches the
+                                triple <key,value,effect> using the matching operator <operator>.
+                              properties:
+                                effect:
+                                  description: >-
+                                    Effect indicates the taint effect to match. Empty means match all taint
+                                    effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                                  type: string
+                                key:
+                                  description: >-
+                                    Key is the taint key that the toleration applies to. Empty means match all
+                                    taint keys. If the key is empty, operator must be Exists; this combination means to
+                                    match all values and all keys.
+                                  type: string
+                                operator:
+                                  description: >-
+                                    Operator represents a key's relationship to the value. Valid operators are
+                                    Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
+                                    that a pod can tolerate all taints of a particular category.
+                                  type: string
+                                tolerationSeconds:
+                                  description: >-
+                                    TolerationSeconds represents the period of time the toleration (which must be
+                                    of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
+                                    default, it is not set, which means tolerate the taint forever (do not evict). Zero
+                                    and negative values will be treated as 0 (evict immediately) by the system.
+                                  format: int64
+                                  type: integer
+                                value:
+                                  description: >-
+                                    Value is the taint value the toleration matches to. If the operator is Exists,
+                                    the value should be empty, otherwise just a regular string.
+                                  type: string
+                              type: object
+                            maxItems: 32
+                            type: array
+                        type: object
                       replicas:
                         description: |-
                           Standbys beside the primary, 0 to 8; sized by the audience. A change starts or stops standbys, restarts nothing; a
@@ -2071,6 +2644,271 @@ spec:
                             names of parameters are lower-case letters, digits, '_' and '.', starting with
                             a letter or '_'
                           rule: self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))
+                      pods:
+                        description: |-
+                          Of this database and its poolers, beside what `spec.postgres.pods` says of all three: nodes of their own for
+                          `payments`, for example. A change restarts every instance.
+                        properties:
+                          affinity:
+                            description: >-
+                              Rules for nodes that `nodeSelector` cannot express. How pods are spread over
+                              the nodes is up to the operator.
+                            properties:
+                              nodeAffinity:
+                                description: Node affinity is a group of node affinity scheduling rules.
+                                properties:
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    description: >-
+                                      The scheduler will prefer to schedule pods to nodes that satisfy the affinity
+                                      expressions specified by this field, but it may choose a node that violates one or
+                                      more of the expressions. The node that is most preferred is the one with the
+                                      greatest sum of weights, i.e. for each node that meets all of the scheduling
+                                      requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
+                                      compute a sum by iterating through the elements of this field and adding "weight"
+                                      to the sum if the node matches the corresponding matchExpressions; the node(s)
+                                      with the highest sum are the most preferred.
+                                    items:
+                                      description: >-
+                                        An empty preferred scheduling term matches all objects with implicit weight 0
+                                        (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
+                                        also a no-op).
+                                      properties:
+                                        preference:
+                                          description: A node selector term, associated with the corresponding weight.
+                                          properties:
+                                            matchExpressions:
+                                              description: A list of node selector requirements by node's labels.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              description: A list of node selector requirements by node's fields.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        weight:
+                                          description: >-
+                                            Weight associated with matching the corresponding nodeSelectorTerm, in the
+                                            range 1-100.
+                                          format: int32
+                                          type: integer
+                                      required:
+                                      - preference
+                                      - weight
+                                      type: object
+                                    type: array
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    description: >-
+                                      If the affinity requirements specified by this field are not met at scheduling
+                                      time, the pod will not be scheduled onto the node. If the affinity requirements
+                                      specified by this field cease to be met at some point during pod execution (e.g.
+                                      due to an update), the system may or may not try to eventually evict the pod from
+                                      its node.
+                                    properties:
+                                      nodeSelectorTerms:
+                                        description: Required. A list of node selector terms. The terms are ORed.
+                                        items:
+                                          description: >-
+                                            A null or empty node selector term matches no objects. The requirements of them
+                                            are ANDed. The TopologySelectorTerm type implements a subset of the
+                                            NodeSelectorTerm.
+                                          properties:
+                                            matchExpressions:
+                                              description: A list of node selector requirements by node's labels.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              description: A list of node selector requirements by node's fields.
+                                              items:
+                                                description: >-
+                                                  A node selector requirement is a selector that contains values, a key, and an
+                                                  operator that relates the key and values.
+                                                properties:
+                                                  key:
+                                                    description: The label key that the selector applies to.
+                                                    type: string
+                                                  operator:
+                                                    description: >-
+                                                      Represents a key's relationship to a set of values. Valid operators are In,
+                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                    type: string
+                                                  values:
+                                                    description: >-
+                                                      An array of string values. If the operator is In or NotIn, the values array
+                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
+                                                      be empty. If the operator is Gt or Lt, the values array must have a single
+                                                      element, which will be interpreted as an integer. This array is replaced during a
+                                                      strategic merge patch.
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        type: array
+                                    required:
+                                    - nodeSelectorTerms
+                                    type: object
+                                type: object
+                            type: object
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: At most 32.
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: annotations starting with shop-operator.io/ are set by the operator
+                              rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: At most 32. Those by which the operator finds its pods are refused.
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: >-
+                                names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                                shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                              rule: >-
+                                self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                                !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                                'role']))
+                          nodeSelector:
+                            additionalProperties:
+                              type: string
+                            description: |-
+                              Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
+                              cannot leave it: see to it that this node matches.
+                            maxProperties: 32
+                            type: object
+                          priorityClassName:
+                            description: An existing PriorityClass.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                          tolerations:
+                            description: Taints of nodes that the pods tolerate.
+                            items:
+                              description: >-
+                                The pod this Toleration is attached to tolerates any taint that matches the
+                                triple <key,value,effect> using the matching operator <operator>.
+                              properties:
+                                effect:
+                                  description: >-
+                                    Effect indicates the taint effect to match. Empty means match all taint
+                                    effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                                  type: string
+                                key:
+                                  description: >-
+                                    Key is the taint key that the toleration applies to. Empty means match all
+                                    taint keys. If the key is empty, operator must be Exists; this combination means to
+                                    match all values and all keys.
+                                  type: string
+                                operator:
+                                  description: >-
+                                    Operator represents a key's relationship to the value. Valid operators are
+                                    Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
+                                    that a pod can tolerate all taints of a particular category.
+                                  type: string
+                                tolerationSeconds:
+                                  description: >-
+                                    TolerationSeconds represents the period of time the toleration (which must be
+                                    of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
+                                    default, it is not set, which means tolerate the taint forever (do not evict). Zero
+                                    and negative values will be treated as 0 (evict immediately) by the system.
+                                  format: int64
+                                  type: integer
+                                value:
+                                  description: >-
+                                    Value is the taint value the toleration matches to. If the operator is Exists,
+                                    the value should be empty, otherwise just a regular string.
+                                  type: string
+                              type: object
+                            maxItems: 32
+                            type: array
+                        type: object
                       replicas:
                         description: |-
                           Standbys beside the primary, 0 to 8; sized by the audience. A change starts or stops standbys, restarts nothing; a
@@ -4121,6 +4959,19 @@ spec:
                   Scale every workload to zero and keep all data; default false. Stops every pod;
                   false starts them again.
                 type: boolean
+              tls:
+                default:
+                  enabled: true
+                description: "Encryption between the parts of the shop; default: on."
+                properties:
+                  enabled:
+                    default: true
+                    description: |-
+                      Datastores, services and the gateway talk by mutual TLS, with certificates that the operator issues and renews, and
+                      the gateway serves HTTPS. Default true; false suits a service mesh that encrypts. A change takes effect the next
+                      time the shop is suspended.
+                    type: boolean
+                type: object
             type: object
           status:
             properties:

@@ -19,6 +19,8 @@ spec:
   gateway:
     serviceType: LoadBalancer
     hostname: shop.example.com
+    tls:
+      secretRef: {name: shop-example-com}   # with tls.crt and tls.key
   services:
     product:
       autoscaling:

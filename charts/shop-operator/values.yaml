@@ -51,9 +51,6 @@ dashboards:
 # Refuse the deletion of a ShopDeployment whose spec.deletionProtection is true.
 deletionProtection: true
 
-# Refuse changes of generated passwords, which the databases would not follow.
-passwordProtection: true
-
 podLabels: {}
 podAnnotations: {}
 nodeSelector: {}

@@ -1,5 +1,5 @@
 # The workers of `inventory` do not reach RabbitMQ, so customers' orders stay placed.
-block output 5672 $(pods inventory-work)
+block output 5671 $(pods inventory-work)
 primary=$(pod orders-0 primary)
 stuck() {
     sql "$primary" orders "select id from orders where status = 'placed' and not synthetic

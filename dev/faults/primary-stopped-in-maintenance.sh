@@ -1,6 +1,6 @@
 # Somebody has paused Patroni and stopped the primary of a shard.
 primary=$(pod orders-1 primary)
-patronictl() { k exec "$primary" -c postgres -- patronictl -c /etc/patroni/patroni.yml "$@"; }
+patronictl() { k exec "$primary" -c postgres -- patronictl "$@"; }
 resume() { patronictl resume || [[ $(patronictl list) != *Maintenance* ]]; }
 defer resume
 patronictl pause --wait

@@ -1,5 +1,5 @@
 # Every Redis server evicts its keys, a replica takes over, and another loses its primary.
-redis() { k exec "$1" -- sh -c 'valkey-cli --user "$SHOP_USER" --no-auth-warning "$@"' - "${@:2}"; }
+redis() { k exec "$1" -- sh /run/valkey/cli "${@:2}"; }
 replicas=()
 for server in $(pods redis); do
     memory=$(redis "$server" config get maxmemory | tail -n 1)

@@ -214,7 +214,9 @@ def probe():
 HOST = os.environ.get("HOST_ADDRESS", "198.18.0.1")
 IP = "ip6" if ":" in HOST else "ip"
 
-match sys.argv[1:]:
+match sys.argv[1:] if __name__ == "__main__" else None:
+    case None:
+        pass
     case ["enforce", ready]:
         enforce(ready)
     case ["probe"]:

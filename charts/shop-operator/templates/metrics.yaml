@@ -62,7 +62,14 @@ spec:
       interval: {{ $.Values.podMonitor.interval }}
       # The collector speaks of other pods.
       honorLabels: {{ eq . "metrics" }}
+      {{- if eq . "patroni" }}
+      # Each shop has an authority of its own.
+      tlsConfig: {insecureSkipVerify: true}
+      {{- end }}
       relabelings:
+        {{- if eq . "patroni" }}
+        - {sourceLabels: [__meta_kubernetes_pod_label_shop_operator_io_tls], regex: "true", targetLabel: __scheme__, replacement: https}
+        {{- end }}
         - {sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_instance], targetLabel: shop}
         - {sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component], targetLabel: component}
         - {sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name], targetLabel: part}

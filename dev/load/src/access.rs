@@ -8,6 +8,7 @@ use shop_contract::database;
 use shop_contract::shard_map::{Address, FILE, ShardMap};
 use shop_kit_config::Secret;
 use shop_kit_postgres::{Credentials, OrdersSettings, Pool, Timeouts};
+use shop_kit_tls::Tls;
 use shop_reconciliation::read::Sources;
 use std::path::Path;
 use std::time::Duration;
@@ -55,14 +56,14 @@ pub fn open(access: &Access) -> anyhow::Result<Opened> {
     std::fs::write(&shard_map, serde_json::to_string(&map)?)?;
     let (timeouts, catalog) = (
         timeouts(),
-        credentials(database::CATALOG, access.catalog_password.as_deref())?,
+        credentials(access, database::CATALOG, access.catalog_password.as_deref())?,
     );
     let orders = OrdersSettings {
-        credentials: credentials(database::ORDERS, access.orders_password.as_deref())?,
+        credentials: credentials(access, database::ORDERS, access.orders_password.as_deref())?,
         shard_map,
         timeouts,
     };
-    let payments = credentials(database::PAYMENTS, access.payments_password.as_deref())?;
+    let payments = credentials(access, database::PAYMENTS, access.payments_password.as_deref())?;
     let sources = Sources {
         shards: orders.open(stop.clone())?,
         catalog: Pool::lazy("postgres/catalog", &databases.catalog, &catalog, timeouts),
@@ -89,13 +90,14 @@ fn given<'a, T: ?Sized>(value: Option<&'a T>, flag: &str) -> anyhow::Result<&'a 
     value.with_context(|| format!("{flag} is missing: the databases are needed here; ./shop passes it"))
 }
 
-fn credentials(database: &str, password: Option<&str>) -> anyhow::Result<Credentials> {
+fn credentials(access: &Access, database: &str, password: Option<&str>) -> anyhow::Result<Credentials> {
     let variable = format!("SHOP_LOAD_{}_PASSWORD", database.to_uppercase());
     let password = password.with_context(|| format!("{variable} is not set; ./shop sets it"))?;
     Ok(Credentials {
         database: database.to_owned(),
-        user: database.to_owned(),
+        user: format!("{database}{}", access.login_suffix),
         password: Secret::new(password),
+        tls: access.tls.clone().map(Tls::Folder),
     })
 }
 

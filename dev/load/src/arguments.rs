@@ -35,6 +35,12 @@ pub struct Access {
     pub catalog_password: Option<String>,
     #[arg(long, global = true, env = "SHOP_LOAD_PAYMENTS_PASSWORD", hide_env_values = true)]
     pub payments_password: Option<String>,
+    /// After the name of a database, that of its login in use.
+    #[arg(long, global = true, env = "SHOP_LOAD_LOGIN_SUFFIX", default_value = "")]
+    pub login_suffix: String,
+    /// Folder with a certificate of the shop (ca.crt, tls.crt, tls.key), if its datastores speak TLS.
+    #[arg(long, global = true, env = "SHOP_LOAD_TLS")]
+    pub tls: Option<PathBuf>,
     /// RabbitMQ's management API, with its user: says whether queues are empty and whether there are dead letters.
     #[arg(long, global = true, env = "SHOP_LOAD_RABBITMQ")]
     pub rabbitmq: Option<String>,

@@ -11,7 +11,7 @@ const ATTEMPTS: u32 = 60;
 const PAUSE: Duration = Duration::from_secs(1);
 
 pub fn connect(gateway: &str) -> anyhow::Result<Client> {
-    let http = reqwest::Client::builder()
+    let http = shop_kit_tls::http_client(None)
         .timeout(TIMEOUT)
         .connect_timeout(TIMEOUT)
         .no_proxy()

@@ -14,7 +14,8 @@ pub fn url(text: &str) -> anyhow::Result<String> {
     }
     let rest = text
         .strip_prefix("http://")
-        .with_context(|| format!("`{text}` must begin with http://"))?;
+        .or_else(|| text.strip_prefix("https://"))
+        .with_context(|| format!("`{text}` must begin with http:// or https://"))?;
     let authority = rest.split('/').next().unwrap_or_default();
     if authority.contains('@') {
         bail!("`{text}` must not name a user: the host would be what follows");
@@ -65,7 +66,7 @@ mod tests {
         }
         for bad in [
             "",
-            "https://127.0.0.1",
+            "ftp://127.0.0.1",
             "http://10.0.0.1:80",
             "http://example.com",
             "http://198.20.0.1",

@@ -9,8 +9,9 @@ use serde_json::{Value, json};
 
 use super::demo::{NAME, NAMESPACE};
 use crate::kube::{self, Kube};
+use crate::user;
 
-/// The shop's generated Secret, decoded.
+/// The shop's Secret in use, decoded; of a value with several lines the first.
 pub fn secrets(kube: &Kube) -> Result<BTreeMap<String, String>> {
     let lines = r#"{{range $key, $value := .data}}{{$key}}={{$value | base64decode}}{{"\n"}}{{end}}"#;
     let template = format!("go-template={lines}");
@@ -19,11 +20,32 @@ pub fn secrets(kube: &Kube) -> Result<BTreeMap<String, String>> {
         NAMESPACE,
         "get",
         "secret",
-        &format!("{NAME}-secrets"),
+        &format!("{NAME}-secrets-in-use"),
         "-o",
         &template,
     ])?;
     Ok(pairs(&text))
+}
+
+/// Copies the certificate for tools into files that only this user reads; false if the shop has none.
+pub fn copy_certificate(kube: &Kube, folder: &Path) -> Result<bool> {
+    let name = format!("{NAME}-client-certificate");
+    let text = r#"go-template={{range $key, $value := .data}}{{$key}}={{$value | base64decode}};{{end}}"#;
+    let text = kube.run(&[
+        "-n",
+        NAMESPACE,
+        "get",
+        "secret",
+        &name,
+        "--ignore-not-found",
+        "-o",
+        text,
+    ])?;
+    user::make_folder(folder)?;
+    for (file, content) in text.split(';').filter_map(|entry| entry.split_once('=')) {
+        user::write_private(&folder.join(file), content.as_bytes())?;
+    }
+    Ok(!text.trim().is_empty())
 }
 
 fn pairs(text: &str) -> BTreeMap<String, String> {

@@ -45,6 +45,7 @@ fn as_demo(mut shop: Value, node_port: bool) -> Value {
     if let Some(gateway) = shop.pointer_mut("/spec/gateway").and_then(Value::as_object_mut) {
         // It is called by an address.
         gateway.remove("hostname");
+        gateway.remove("tls");
     }
     if node_port {
         shop["spec"]["gateway"]["serviceType"] = json!("NodePort");

@@ -68,14 +68,17 @@ pub fn command(place: &Place, kube: &Kube, program: &Path) -> Result<Command> {
     let map = datastores::shard_map(kube)?;
     datastores::write(&map_file, &map)?;
     datastores::write(&databases_file, &datastores::databases(kube, &map)?)?;
+    let certificate = folder.join("certificate");
+    let is_encrypted = datastores::copy_certificate(kube, &certificate)?;
     let mut command = user::command(program);
     command
+        .envs(is_encrypted.then_some(("SHOP_LOAD_TLS", certificate)))
         .env("SHOP_LOAD_GATEWAY", demo::gateway(place))
         .env("SHOP_LOAD_SHARD_MAP", map_file)
         .env("SHOP_LOAD_DATABASES", databases_file)
         .env("SHOP_LOAD_DIR", &folder)
         .envs(passwords(kube)?)
-        .envs(brokers(kube)?);
+        .envs(brokers(kube, is_encrypted)?);
     Ok(command)
 }
 
@@ -94,6 +97,7 @@ const PASSWORDS: &[(&str, &str)] = &[
     ("SHOP_LOAD_PAYMENTS_PASSWORD", "payments-password"),
     ("SHOP_LOAD_RABBITMQ_PASSWORD", "rabbitmq-admin"),
     ("SHOP_LOAD_REDIS_PASSWORD", "redis-password"),
+    ("SHOP_LOAD_LOGIN_SUFFIX", "login-suffix"),
     ("SHOP_LOAD_TOKEN_SEED", "token-seed"),
 ];
 
@@ -108,7 +112,7 @@ fn passwords(kube: &Kube) -> Result<Vec<(&'static str, String)>> {
     PASSWORDS.iter().map(value).collect()
 }
 
-fn brokers(kube: &Kube) -> Result<Vec<(&'static str, String)>> {
+fn brokers(kube: &Kube, is_encrypted: bool) -> Result<Vec<(&'static str, String)>> {
     let rabbit = datastores::addresses(kube, "rabbitmq")?;
     let redis = datastores::addresses(kube, "redis")?;
     let mut variables = vec![
@@ -121,7 +125,12 @@ fn brokers(kube: &Kube) -> Result<Vec<(&'static str, String)>> {
     ];
     // One that is away just now is left out: what needs it says so.
     if let Some(address) = rabbit.first() {
-        variables.push(("SHOP_LOAD_RABBITMQ", format!("http://{}", host_port(address, 15672))));
+        let (scheme, port) = if is_encrypted {
+            ("https", 15671)
+        } else {
+            ("http", 15672)
+        };
+        variables.push(("SHOP_LOAD_RABBITMQ", format!("{scheme}://{}", host_port(address, port))));
     }
     if !redis.is_empty() {
         let all: Vec<String> = redis.iter().map(|address| host_port(address, 6379)).collect();

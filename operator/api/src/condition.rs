@@ -11,6 +11,8 @@ pub const VALID: &str = "Valid";
 pub const DEGRADED: &str = "Degraded";
 /// Customers go on buying, and no acknowledged order is lost, when any one node or volume is lost.
 pub const REDUNDANT: &str = "Redundant";
+/// Its parts talk by TLS.
+pub const ENCRYPTED: &str = "Encrypted";
 /// kstatus (Flux, Argo CD, Helm) waits on these two: true only while it is so.
 pub const RECONCILING: &str = "Reconciling";
 pub const STALLED: &str = "Stalled";

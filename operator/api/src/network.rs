@@ -1,4 +1,4 @@
-//! The section `spec.networkPolicy`.
+//! The sections `spec.networkPolicy` and `spec.tls`.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -30,5 +30,21 @@ impl Default for NetworkPolicy {
             gateway_namespaces: Vec::new(),
             monitoring_namespaces: vec!["monitoring".into()],
         }
+    }
+}
+
+/// Encryption between the parts of a shop.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Tls {
+    /// Datastores, services and the gateway talk by mutual TLS, with certificates that the operator issues and renews, and
+    /// the gateway serves HTTPS. Default true; false suits a service mesh that encrypts. A change takes effect the next
+    /// time the shop is suspended.
+    pub enabled: bool,
+}
+
+impl Default for Tls {
+    fn default() -> Self {
+        Self { enabled: true }
     }
 }

@@ -5,7 +5,9 @@
 #![allow(clippy::duplicated_attributes)]
 
 pub use crate::component::email::{Email, EmailSecretRef, EmailTls};
-pub use crate::component::gateway::{Gateway, GatewayServiceType, IpFamilyPolicy};
+pub use crate::component::gateway::{
+    Gateway, GatewayHttp, GatewaySecretRef, GatewayServiceType, GatewayTls, IpFamilyPolicy,
+};
 pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};
 pub use crate::component::postgres::{Database, Postgres, ShardedDatabase};
@@ -15,7 +17,7 @@ pub use crate::component::resources::{ResourceList, Resources, Storage};
 pub use crate::component::service::{Autoscaling, Service};
 pub use crate::component::storage::{ExternalStorage, ObjectStorage, StorageSecretRef};
 pub use crate::maintenance::{Day, MaintenanceWindow};
-pub use crate::network::NetworkPolicy;
+pub use crate::network::{NetworkPolicy, Tls};
 pub use crate::quantity::{Count, Quantity};
 use crate::rule;
 use crate::status::ShopDeploymentStatus;
@@ -106,6 +108,8 @@ pub struct ShopDeploymentSpec {
     pub observability: Observability,
     /// Who may connect to the pods of the shop; default: only its own parts, each where it needs to. A change restarts nothing.
     pub network_policy: NetworkPolicy,
+    /// Encryption between the parts of the shop; default: on.
+    pub tls: Tls,
     /// The built-in services by name (`user`, `product`, `order`, `inventory`, `payment`, `recommendation`, `reconciliation`), and
     /// custom services (with `image` and `port`). A built-in service runs whether or not it is named here. At most 32.
     #[schemars(extend("maxProperties" = 32))]
@@ -150,6 +154,7 @@ impl ShopDeploymentSpec {
     pub fn clear_live_settings(&mut self) {
         self.volumes_mut().for_each(|volume| *volume = Storage::default());
         self.network_policy = NetworkPolicy::default();
+        (self.tls, self.gateway.tls.secret_ref) = (Tls::default(), None);
         let Self { postgres, redis, .. } = self;
         for database in [
             &mut postgres.catalog,
@@ -190,6 +195,7 @@ impl Default for ShopDeploymentSpec {
             storage: None,
             observability: Observability::default(),
             network_policy: NetworkPolicy::default(),
+            tls: Tls::default(),
             services: BTreeMap::new(),
             maintenance_windows: Vec::new(),
             suspend: false,

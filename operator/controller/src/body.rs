@@ -125,6 +125,27 @@ mod tests {
     }
 
     #[test]
+    fn a_pod_tells_for_which_passwords_it_was_made() {
+        use shop_plan::policy::passwords::{Step, step};
+        use shop_plan::{Observed, Seen, fixtures};
+        let mut shop = fixtures::shop();
+        shop.password_step = Step(4);
+        let plan = shop_plan::plan(&shop, &fixtures::unknown_world()).expect("a plan");
+        let is_it = |object: &&shop_plan::Object| (object.kind(), object.name()) == ("Deployment", "demo-order");
+        let planned = plan.objects.iter().find(is_it).and_then(|object| object.applied());
+        let pod = body(
+            "Pod",
+            planned.expect("it is planned")["spec"]["template"].clone(),
+            false,
+        );
+        let seen = Observed {
+            pods: Seen::Known(vec![serde_json::from_slice(&pod.slim).expect("a pod")]),
+            ..fixtures::empty_world()
+        };
+        assert_eq!(step(&seen), Step(4));
+    }
+
+    #[test]
     fn a_workload_is_compared_whole_and_read_without_its_pod_template() {
         let set = json!({"metadata": {"name": "s"}, "spec": {"serviceName": "s", "selector": {}, "template": {
             "metadata": {"annotations": {"a": "b"}}, "spec": {"containers": [{"name": "c"}]}}}});

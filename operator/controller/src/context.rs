@@ -57,8 +57,6 @@ pub struct Context {
     pub memory: Memory,
     pub metrics: Metrics,
     pub reporter: Reporter,
-    /// For synthetic orders.
-    pub http: reqwest::Client,
     /// Bounds what runs in the background over all shops.
     pub background: Arc<Semaphore>,
     pub tasks: TaskTracker,

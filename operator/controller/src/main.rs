@@ -2,6 +2,7 @@
 //! and hands them on as values.
 
 mod apply;
+mod authority;
 mod body;
 mod cache;
 mod collector;
@@ -17,6 +18,7 @@ mod metrics;
 mod observe;
 mod offline;
 mod orphans;
+mod passwords;
 mod queue;
 mod reconcile;
 mod report;

@@ -2,6 +2,7 @@
 //! said last. All of it can be lost at any moment and is then found out again; nothing here is the truth about anything.
 
 use crate::cache::{Entry, ObjectKey, ShopKey};
+use crate::observe::certificates;
 use crate::observe::deleted_nodes::DeletedNodes;
 use crate::observe::refusals::Refusals;
 use crate::retry::Backoff;
@@ -26,6 +27,15 @@ pub struct SecretValues {
     pub values: BTreeMap<String, String>,
 }
 
+impl SecretValues {
+    /// Those that the version has.
+    pub fn live(&self) -> BTreeMap<String, String> {
+        let mut live = self.values.clone();
+        live.retain(|key, _| self.present.contains(key));
+        live
+    }
+}
+
 #[derive(Debug)]
 pub struct Shop {
     /// Fingerprint of what was applied and the version the object had then.
@@ -33,6 +43,9 @@ pub struct Shop {
     /// Objects of which a field stays as it is for now, as they were seen last.
     pub stayed: HashMap<ObjectKey, Entry>,
     pub secrets: HashMap<String, SecretValues>,
+    /// The values of the Secret in use, as the operator wrote them.
+    pub passwords: BTreeMap<String, String>,
+    pub certificates: certificates::Known,
     /// As it was read last: its ConfigMap may be deleted.
     pub accepted_spec: Option<AcceptedSpec>,
     pub datastores: Datastores,
@@ -71,6 +84,8 @@ impl Default for Shop {
             applied: HashMap::new(),
             stayed: HashMap::new(),
             secrets: HashMap::new(),
+            passwords: BTreeMap::new(),
+            certificates: certificates::Known::default(),
             accepted_spec: None,
             datastores: Seen::Unknown("not asked yet".to_owned()),
             datastores_read: None,

@@ -6,7 +6,7 @@ use crate::apply::{self, Applied, Applier, Class};
 use crate::cache::ShopKey;
 use crate::context::Shared;
 use crate::memory;
-use crate::observe::{self, datastores, secrets};
+use crate::observe::{self, certificates, datastores, secrets};
 use crate::{execute, installation, orphans, report, retry};
 use shop_api::ShopDeployment;
 use shop_plan::decide::{self, Planned, Refused};
@@ -39,10 +39,12 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
     if let Err(error) = secrets::refresh_all(context, key, memory).await {
         tracing::warn!(%error, "Secrets not read");
     }
+    certificates::refresh_given(context, key, shop, memory).await;
     let seen = step("observe").of(|| Observed {
         others: installation::others(context, shop),
         ..observe::observe(&context.cache, key, memory)
     });
+    certificates::choose_tls(key, memory, &seen);
     let (planned, refused) = decided(context, shop, &seen);
     let (mut applied, mut held, mut healthy) = (Applied::default(), None, false);
     if let Some(Planned { shop: _, plan }) = &planned {
@@ -54,6 +56,12 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
         };
         applied = step("apply").during(apply::carry_out(&applier, plan)).await;
         held = step("execute").of(|| execute::execute(context, key, memory, &plan.tasks, &seen.shard_map));
+        let has_round = plan.certificates.as_ref().is_some_and(|wanted| wanted.round.is_some());
+        // The next may follow at once.
+        held = retry::earliest([
+            held,
+            (has_round && applied.failed.is_empty()).then_some(Duration::from_secs(1)),
+        ]);
         healthy = plan.health.values().all(|health| health.state == State::Ready);
     }
     datastores::refresh(context, key, memory, &seen, healthy);

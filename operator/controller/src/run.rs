@@ -32,8 +32,6 @@ const GRACE: Duration = Duration::from_secs(15);
 /// A pass that panicked is tried again after this.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
 const FIRST_LISTS_TIMEOUT: Duration = Duration::from_secs(120);
-/// One request of a synthetic order.
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub async fn run(settings: Settings, listen: Option<SocketAddr>) -> anyhow::Result<()> {
     let metrics = Metrics::new()?;
@@ -49,11 +47,6 @@ pub async fn run(settings: Settings, listen: Option<SocketAddr>) -> anyhow::Resu
         queue: Queue::default(),
         memory: Memory::default(),
         metrics,
-        http: reqwest::Client::builder()
-            .pool_max_idle_per_host(1)
-            .no_proxy()
-            .timeout(REQUEST_TIMEOUT)
-            .build()?,
         background: Arc::new(Semaphore::new(PARALLEL_TASKS)),
         tasks: TaskTracker::new(),
         stop: CancellationToken::new(),

@@ -1,5 +1,4 @@
-//! An HTTP client for servers outside the shop, in clear text or with TLS. (Not reqwest: its TLS features would apply to
-//! every client of the workspace.)
+//! An HTTP client for servers outside the shop, in clear text or with TLS.
 
 use http_body_util::BodyExt;
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};

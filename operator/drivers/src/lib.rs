@@ -4,6 +4,7 @@
 //! Knows neither the CRD nor the API server. Every call has a deadline; `read_*` never writes; `ensure_*` is idempotent
 //! and writes nothing when nothing differs. Passwords appear in no error, report or log line.
 
+pub mod handshake;
 pub mod https;
 mod observability;
 pub mod outcome;
@@ -15,7 +16,9 @@ pub mod storage;
 
 pub use outcome::{Class, Report};
 
+use shop_kit_tls::Tls;
 use shop_plan::component::{self, DatastoreTask, Target, View};
+use shop_plan::names::key;
 use shop_plan::task::SecretRef;
 use statistics::{Instance, Session, Statistics};
 
@@ -36,14 +39,64 @@ pub enum Error {
     Observability(reqwest::Error),
 }
 
+impl Error {
+    fn is_wrong_password(&self) -> bool {
+        use postgres::PostgresError::{Patroni, WrongPassword};
+        matches!(
+            self,
+            Self::Postgres(WrongPassword { .. } | Patroni { status: 401, .. })
+                | Self::RabbitMq(rabbitmq::RabbitError::LoginRefused { .. })
+        )
+    }
+}
+
 impl From<String> for Error {
     fn from(missing: String) -> Self {
         Self::Secret(missing)
     }
 }
 
-/// Finds the value of a Secret's key just before it is used, or says what is missing.
-pub type Secrets<'a> = dyn Fn(&SecretRef) -> Result<String, String> + Send + Sync + 'a;
+/// What it takes to be let in.
+pub struct Secrets<'a> {
+    /// Finds the value of a Secret's key just before it is used, or says what is missing.
+    pub values: &'a (dyn Fn(&SecretRef) -> Result<String, String> + Send + Sync),
+    /// `None`: the shop speaks clear text.
+    pub tls: Option<Tls>,
+}
+
+impl Secrets<'_> {
+    fn get(&self, wanted: &SecretRef) -> Result<String, String> {
+        (self.values)(wanted)
+    }
+
+    /// The next or the former value, while that is accepted.
+    fn other(&self, wanted: &SecretRef) -> Option<String> {
+        Some(self.get(&wanted.accepted()).ok()?.lines().nth(1)?.to_owned())
+    }
+
+    /// The two logins of a user, the one in use first. The other has a password only while that is being changed.
+    fn logins(&self, user: &str, password: &SecretRef) -> Result<[(String, Option<String>); 2], String> {
+        let suffix = self.get(&password.beside(key::LOGIN_SUFFIX))?;
+        let other = key::SUFFIXES[usize::from(suffix.is_empty())];
+        Ok([
+            (format!("{user}{suffix}"), Some(self.get(password)?)),
+            (format!("{user}{other}"), self.other(password)),
+        ])
+    }
+
+    /// For a server with one password, which may not have been changed yet, or already.
+    async fn with_either<T, E: From<String>, Attempt: Future<Output = Result<T, E>>>(
+        &self,
+        password: &SecretRef,
+        is_refused: fn(&E) -> bool,
+        attempt: impl Fn(String) -> Attempt,
+    ) -> Result<T, E> {
+        match (attempt(self.get(password)?).await, self.other(password)) {
+            (Err(error), Some(other)) if is_refused(&error) => attempt(other).await,
+            (result, _) => result,
+        }
+    }
+}
 
 /// What a datastore says of itself.
 pub async fn read_view(target: &Target, secrets: &Secrets<'_>) -> Result<View, Error> {

@@ -53,6 +53,13 @@ pub(crate) enum Failure {
     NoAccess(String),
 }
 
+/// A password that is missing.
+impl From<String> for Failure {
+    fn from(why: String) -> Self {
+        Self::NoAccess(why)
+    }
+}
+
 impl Instance {
     pub(crate) fn ip(&self) -> Result<&str, Failure> {
         let ip = self.ip.as_deref();
@@ -60,7 +67,7 @@ impl Instance {
     }
 
     pub(crate) fn password(&self, key: &str, secrets: &Secrets<'_>) -> Result<String, Failure> {
-        secrets(&SecretRef::of(&self.shop, key)).map_err(Failure::NoAccess)
+        secrets.get(&SecretRef::of(&self.shop, key)).map_err(Failure::NoAccess)
     }
 
     pub(crate) fn has_port(&self, number: u16) -> bool {
@@ -117,7 +124,7 @@ impl Statistics {
 }
 
 async fn read_page(url: &str) -> reqwest::Result<String> {
-    let client = reqwest::Client::builder().no_proxy().build()?;
+    let client = shop_kit_tls::plain_http_client();
     client.get(url).send().await?.error_for_status()?.text().await
 }
 

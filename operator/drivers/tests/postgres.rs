@@ -11,6 +11,7 @@ use sqlx::{AssertSqlSafe, Connection};
 async fn superuser() -> Login {
     let server = Postgres::shared().await.unwrap();
     Login {
+        tls: None,
         host: server.host().to_owned(),
         port: server.port(),
         user: server.superuser().to_owned(),
@@ -23,7 +24,7 @@ async fn superuser() -> Login {
 fn wanted(name: &str) -> Database {
     Database {
         role: format!("{name} \"ro'le"),
-        role_password: "pass'word\\ \"1".to_owned(),
+        role_password: Some("pass'word\\ \"1".to_owned()),
         database: format!("{name} \"d'b"),
         max_connections: 7,
     }
@@ -32,7 +33,7 @@ fn wanted(name: &str) -> Database {
 fn as_role(login: &Login, database: &Database) -> Login {
     Login {
         user: database.role.clone(),
-        password: database.role_password.clone(),
+        password: database.role_password.clone().unwrap(),
         database: database.database.clone(),
         ..login.clone()
     }

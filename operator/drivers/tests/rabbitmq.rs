@@ -23,6 +23,7 @@ const DEADLINE: Duration = Duration::from_secs(60);
 async fn node() -> (&'static RabbitMq, Admin, Wanted) {
     let node = RabbitMq::shared().await.unwrap();
     let admin = Admin {
+        tls: None,
         host: node.host(),
         port: node.management_port(),
         user: node.admin().to_owned(),
@@ -42,7 +43,7 @@ async fn node() -> (&'static RabbitMq, Admin, Wanted) {
 /// A call of the management interface that is none of the driver's.
 async fn call(admin: &Admin, method: &str, path: &str, body: &str) {
     let url = format!("http://{}:{}/api/{path}", admin.host, admin.port);
-    let client = reqwest::Client::builder().no_proxy().build().unwrap();
+    let client = shop_kit_tls::plain_http_client();
     let request = client
         .request(method.parse().unwrap(), &url)
         .basic_auth(&admin.user, Some(&admin.password));

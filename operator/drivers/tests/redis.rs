@@ -30,6 +30,7 @@ fn members(cluster: &RedisCluster) -> Vec<Server> {
 
 fn auth(cluster: &RedisCluster) -> Auth {
     Auth {
+        tls: None,
         user: cluster.user().to_owned(),
         password: cluster.password().to_owned(),
     }
@@ -230,6 +231,7 @@ async fn a_single_server_answers_or_is_named() {
         node: "node0".into(),
     };
     let auth = Auth {
+        tls: None,
         user: server.user().into(),
         password: server.password().into(),
     };

@@ -5,7 +5,7 @@
 
 use shop_drivers::postgres::{Database, Login, connect, ensure_database, ensure_monitor};
 use shop_drivers::statistics::{Instance, Session, Statistics};
-use shop_drivers::{Report, read_statistics};
+use shop_drivers::{Report, Secrets, read_statistics};
 use shop_kit_testbed::{Postgres, Redis};
 use shop_plan::component::{postgres, redis as cache};
 use sqlx::{PgConnection, raw_sql};
@@ -22,7 +22,8 @@ fn instance(component: &str, ip: &str, (name, port): (&str, u16)) -> Instance {
 }
 
 async fn read(instance: &Instance, session: &mut Session) -> Statistics {
-    read_statistics(instance, session, &|_| Ok(PASSWORD.into())).await
+    let values = &|_: &_| Ok(PASSWORD.into());
+    read_statistics(instance, session, &Secrets { values, tls: None }).await
 }
 
 fn value(statistics: &Statistics, name: &str) -> Option<f64> {
@@ -38,6 +39,7 @@ async fn run(connection: &mut PgConnection, statements: &'static str) {
 async fn postgres_tells_its_monitor_statistics_and_no_data() {
     let server = Postgres::start().await.unwrap();
     let login = |user: &str, password: &str, database: &str| Login {
+        tls: None,
         host: server.host().into(),
         port: server.port(),
         user: user.into(),
@@ -49,7 +51,7 @@ async fn postgres_tells_its_monitor_statistics_and_no_data() {
     let session = &mut Session::default();
     let orders = Database {
         role: "orders".into(),
-        role_password: "another".into(),
+        role_password: Some("another".into()),
         database: "orders".into(),
         max_connections: 5,
     };

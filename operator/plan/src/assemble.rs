@@ -9,8 +9,8 @@ use crate::names;
 use crate::object::{Body, ComponentId, Object, Plan, Waiting, Wave};
 use crate::observed::{Observed, Seen};
 use crate::policy::{
-    autoscale, former_pods, isolation, lost_volume, migrate_from_single_process, rollout, synthetic_order, template,
-    volumes,
+    autoscale, certificates, former_pods, isolation, lost_volume, migrate_from_single_process, passwords, rollout,
+    synthetic_order, template, volumes,
 };
 use crate::shop::{Release, ValidatedShop};
 use crate::task::Task;
@@ -76,11 +76,14 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         let ids = components.iter().map(|component| component.id());
         plan.keep = ids.chain(running(seen)).collect();
     }
+    plan.certificates = certificates::plan(shop, components, seen);
     migrate_from_single_process::migrate_services(shop, seen, &health, &mut plan);
-    plan.tasks.extend(synthetic_order::plan_synthetic_order(shop, &health));
+    plan.health = health;
+    passwords::plan(shop, seen, &mut plan);
+    plan.tasks
+        .extend(synthetic_order::plan_synthetic_order(shop, &plan.health));
     plan.objects
         .sort_by(|a, b| (a.wave, a.kind(), a.name()).cmp(&(b.wave, b.kind(), b.name())));
-    plan.health = health;
     Ok(plan)
 }
 
@@ -126,7 +129,8 @@ fn anything_unknown(seen: &Observed) -> bool {
     is_unknown(seen)
         || matches!(seen.pods, Seen::Unknown(_))
         || matches!(seen.claims, Seen::Unknown(_))
-        || matches!(seen.secrets, Seen::Unknown(_))
+        || matches!(seen.passwords, Seen::Unknown(_))
+        || matches!(seen.certificates, Seen::Unknown(_))
         || matches!(seen.shard_map, Seen::Unknown(_))
 }
 

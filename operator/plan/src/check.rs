@@ -104,7 +104,11 @@ type Generated<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
 /// Every key of the shop's generated Secrets that a pod or a task reads must be generated; another Secret is its owner's
 /// business.
 fn is_forgotten(generated: &Generated<'_>, secret: &str, key: &str) -> bool {
-    generated.get(secret).is_some_and(|keys| !keys.contains(key))
+    let is_bookkeeping = key == names::key::LOGIN_SUFFIX || key.starts_with(names::key::STEP);
+    let keys = generated
+        .get(secret.trim_end_matches("-in-use"))
+        .filter(|_| !is_bookkeeping);
+    keys.is_some_and(|keys| !keys.contains(key.trim_end_matches(names::key::ACCEPTED)))
 }
 
 fn check_secret_refs(object: &Object, body: &Value, generated: &Generated<'_>, findings: &mut Vec<Finding>) {

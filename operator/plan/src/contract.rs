@@ -24,6 +24,10 @@ pub trait Component {
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError>;
     /// The connections that its pods accept. All others are refused.
     fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener>;
+    /// The certificates that its pods mount.
+    fn certificates(&self, _shop: &ValidatedShop) -> Vec<Holder> {
+        Vec::new()
+    }
     /// Unknown stays Unknown. `plan()` replaces it while the shop is suspended.
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health;
 }
@@ -39,6 +43,10 @@ pub trait Engine: Sync {
     fn environment(&self, uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar>;
     /// Passwords it needs: keys of the shop's generated Secret.
     fn credentials(&self) -> Vec<String>;
+    /// Those among them that its servers can only do without, and so change while they run, with TLS.
+    fn credentials_needing_tls(&self) -> Vec<String> {
+        Vec::new()
+    }
     /// The shard of the customers whose data are in, or behind, the pods with this label `name`.
     fn shard(&self, _name: &str) -> Option<u16> {
         None
@@ -49,6 +57,10 @@ pub trait Engine: Sync {
     }
     /// Whether a line of its log only repeats that nothing has happened. Such lines are not stored.
     fn is_heartbeat(&self, _line: &str) -> bool {
+        false
+    }
+    /// Whether the errors of this container quote what it was given, so that its lines are redacted.
+    fn quotes_input(&self, _container: &str) -> bool {
         false
     }
     /// Whether existing data with this label `name` open only with the present value of a key.
@@ -99,6 +111,24 @@ pub struct Rollout {
     /// The pods that are primaries, each with the task that makes another one primary in its place, if one can take over.
     /// `None` while nobody knows who is.
     pub primaries: Option<BTreeMap<String, Option<Task>>>,
+}
+
+/// Pods that share a certificate.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Holder {
+    /// Their label `name`, or what their labels begin with.
+    pub name: String,
+    /// By which they are called; none if they only call.
+    pub hosts: Vec<String>,
+}
+
+impl Holder {
+    pub fn new(name: &str, hosts: impl IntoIterator<Item = String>) -> Self {
+        Self {
+            name: name.into(),
+            hosts: hosts.into_iter().collect(),
+        }
+    }
 }
 
 /// Who may connect to TCP ports of some pods.

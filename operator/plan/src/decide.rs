@@ -6,7 +6,7 @@
 use crate::inputs::Inputs;
 use crate::object::Plan;
 use crate::observed::Observed;
-use crate::policy::{rollout, synthetic_order, upgrade};
+use crate::policy::{passwords, rollout, synthetic_order, upgrade};
 use crate::shop::ValidatedShop;
 use crate::unreadable;
 use crate::validate::{ImmutableShape, Problem, validate};
@@ -40,6 +40,8 @@ pub fn validated(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Res
     Ok(ValidatedShop {
         release,
         is_overdue: synthetic_order::is_overdue(seen, inputs.now),
+        password_step: passwords::step(seen),
+        awaiting_their_turn: passwords::awaiting_their_turn(seen),
         member_away: rollout::member_away(seen, inputs.now),
         ..valid
     })

@@ -59,7 +59,8 @@ pub fn empty_world() -> Observed {
         pods: Seen::Known(vec![]),
         claims: Seen::Known(vec![]),
         claims_without_node: BTreeMap::new(),
-        secrets: Seen::Known(BTreeMap::new()),
+        passwords: Seen::Absent,
+        certificates: Seen::Absent,
         shard_map: Seen::Absent,
         accepted_spec: Seen::Absent,
         others: vec![],
@@ -80,7 +81,8 @@ pub fn unknown_world() -> Observed {
         deployments: unknown(),
         pods: unknown(),
         claims: unknown(),
-        secrets: unknown(),
+        passwords: unknown(),
+        certificates: unknown(),
         shard_map: unknown(),
         accepted_spec: unknown(),
         datastores: unknown(),
@@ -91,8 +93,10 @@ pub fn unknown_world() -> Observed {
 
 /// A pod of `<shop>-<name>` with the operator's labels, scheduled and ready.
 pub fn pod(shop: &str, component: &str, name: &str, pod: &str) -> Pod {
+    let mut labels = names::labels(shop, component, name);
+    labels.insert(names::TLS_LABEL.into(), "true".into());
     serde_json::from_value(json!({
-        "metadata": {"name": pod, "uid": format!("uid-{pod}"), "labels": names::labels(shop, component, name), "annotations": {}},
+        "metadata": {"name": pod, "uid": format!("uid-{pod}"), "labels": labels, "annotations": {}},
         "spec": {"nodeName": "node1", "containers": [{"name": "main", "ports": [{"name": "patroni", "containerPort": 8008}]}]},
         "status": {"phase": "Running", "podIP": "10.0.0.1", "conditions": [
             {"type": "PodScheduled", "status": "True"}, {"type": "Ready", "status": "True"},

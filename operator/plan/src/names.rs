@@ -39,12 +39,31 @@ pub const KEPT_ANNOTATIONS: [(&str, &str); 2] = [
 /// Annotation on a pod template: the digest of the config it reads, so that a change of the config replaces its pods.
 pub const CONFIG_ANNOTATION: &str = "shop-operator.io/config";
 
+/// Label of the pods that speak TLS.
+pub const TLS_LABEL: &str = "shop-operator.io/tls";
+/// Annotation on such a pod: the Secret with its certificate. Of a pod's spec the operator keeps little in its cache.
+pub const CERTIFICATE_ANNOTATION: &str = "shop-operator.io/certificate";
+/// Annotation on a pod that reads the Secret in use: the key of the step that it was made for, or `files`.
+pub const PASSWORDS_ANNOTATION: &str = "shop-operator.io/passwords";
+/// Annotation on a shop, by which a person asks for new certificates or passwords.
+pub const ROTATE_ANNOTATION: &str = "shop-operator.io/rotate";
+
 /// Keys of the one generated Secret, beside the engines' passwords.
 pub mod key {
     pub const TOKEN_SEED: &str = "token-seed";
     pub const TOKEN_PUBLIC_KEY: &str = "token-public-key";
     pub const SYNTHETIC_KEY: &str = "synthetic-key";
     pub const WEBHOOK_SECRET: &str = "webhook-secret";
+
+    /// In the Secret in use: which of two logins has the present password, as the end of its name.
+    pub const LOGIN_SUFFIX: &str = "login-suffix";
+    pub const SUFFIXES: [&str; 2] = ["", "_b"];
+    /// There, after a key: its value, and in a second line the next or the former one while that is accepted.
+    pub const ACCEPTED: &str = ".accepted";
+    /// There: when the last step was taken.
+    pub const UPDATED: &str = "updated";
+    /// There, before a number: it has got so far.
+    pub const STEP: &str = "step-";
 }
 
 /// Labels of an object: `component` is the kind of thing (`service`), `name` which one (`order`).
@@ -67,8 +86,21 @@ pub fn managed_selector(shop: &str) -> String {
     format!("{MANAGED_SELECTOR},{INSTANCE}={shop}")
 }
 
+/// The passwords that are wanted. People may change it; no pod reads it.
 pub fn secret(shop: &str) -> String {
     format!("{shop}-secrets")
+}
+/// The passwords that pods read. Only the operator writes it.
+pub fn secret_in_use(shop: &str) -> String {
+    format!("{shop}-secrets-in-use")
+}
+/// The Secret with the key that signs the shop's certificates.
+pub fn authority(shop: &str) -> String {
+    certificate(shop, "authority")
+}
+/// The Secret with the certificate of a part: `orders-0`, `gateway`, `operator`.
+pub fn certificate(shop: &str, holder: &str) -> String {
+    format!("{shop}-{holder}-certificate")
 }
 pub fn shard_map(shop: &str) -> String {
     format!("{shop}-shard-map")

@@ -1,6 +1,7 @@
 //! What a plan consists of: plain, serialisable data that leaves the controller no choice.
 
 use crate::health::Health;
+use crate::policy::{certificates, passwords};
 use crate::task::Task;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -78,6 +79,10 @@ pub struct Held {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Plan {
     pub objects: Vec<Object>,
+    /// `None`: the shop has none, or they are unknown.
+    pub certificates: Option<certificates::Wanted>,
+    /// `None`: they are unknown.
+    pub passwords: Option<passwords::Wanted>,
     pub tasks: Vec<Task>,
     pub waiting: Vec<Waiting>,
     /// Components whose objects must not be pruned now, because something about them is unknown.
@@ -89,6 +94,14 @@ pub struct Plan {
 }
 
 impl Plan {
+    /// The names of those that are not among its objects.
+    pub fn secrets(&self) -> impl Iterator<Item = &str> {
+        let certificates = self.certificates.iter();
+        let certificates = certificates.flat_map(|wanted| wanted.secrets.keys().chain([&wanted.authority]));
+        let passwords = self.passwords.iter().map(|wanted| &wanted.secret);
+        passwords.chain(certificates).map(String::as_str)
+    }
+
     /// The field of an object that stays as it is.
     pub fn held_field(&self, object: &Object) -> Option<&str> {
         let is_it = |held: &&Held| held.kind == object.kind() && held.name == object.name();

@@ -2,6 +2,8 @@
 
 use crate::accepted::AcceptedSpec;
 use crate::component::View;
+use crate::policy::certificates::Certificates;
+use crate::policy::passwords::Passwords;
 use crate::task::Task;
 use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
@@ -29,15 +31,17 @@ impl<T> Seen<T> {
 
 #[derive(Clone, Debug)]
 pub struct Observed {
-    /// Objects of this shop, from label-selected watches; `Unknown` until the first list is complete.
+    /// Objects of this shop, from label-selected watches; `Unknown` until the first list is complete. Templates lack their
+    /// spec, and of a pod's there is only the node, and each container's name, image, ports and resources.
     pub stateful_sets: Seen<Vec<StatefulSet>>,
     pub deployments: Seen<Vec<Deployment>>,
     pub pods: Seen<Vec<Pod>>,
     pub claims: Seen<Vec<PersistentVolumeClaim>>,
     /// Claims, by uid, of local volumes whose node is known to be deleted while another is free, with the name it had.
     pub claims_without_node: BTreeMap<String, String>,
-    /// Generated secrets that exist: name → keys (values are never read into a plan, only their digests).
-    pub secrets: Seen<BTreeMap<String, BTreeMap<String, String>>>,
+    /// `Absent` until the Secret in use is made.
+    pub passwords: Seen<Passwords>,
+    pub certificates: Seen<Certificates>,
     /// The shard map as it is published now. One that somebody spoilt counts as absent: only this operator writes it. One
     /// of a newer layout is unknown, and left alone.
     pub shard_map: Seen<shop_contract::shard_map::ShardMap>,

@@ -3,6 +3,7 @@
 
 use crate::component::{Database, Datastores};
 use crate::object::ComponentId;
+use crate::policy::passwords::Step;
 use crate::validate::sections;
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::Serialize;
@@ -32,6 +33,16 @@ pub struct ValidatedShop {
     pub next_window: Option<String>,
     /// All workloads are scaled to zero (done once, by `plan()`, for every component).
     pub suspend: bool,
+    /// Whether its parts speak TLS: as they do while any runs, else as the spec says.
+    pub is_encrypted: bool,
+    /// The value of [`crate::names::ROTATE_ANNOTATION`], or nothing.
+    pub rotate: String,
+    /// See [`crate::policy::passwords::Step`].
+    pub password_step: Step,
+    /// Deployments that stay at an earlier step for now.
+    pub awaiting_their_turn: BTreeMap<String, Step>,
+    #[serde(skip)]
+    pub now: jiff::Timestamp,
     /// Namespace and name of the installation of the operator that manages it, as in `status.managedBy`.
     pub installation: String,
     /// Names of Secrets in the shop's namespace; empty: images need none.
@@ -76,6 +87,8 @@ pub struct Gateway {
     pub node_port: Option<u16>,
     pub ip_family_policy: IpFamilyPolicy,
     pub hostname: Option<String>,
+    /// Customers who come by HTTP are sent to HTTPS.
+    pub redirects: bool,
 }
 
 /// The mail server.
@@ -159,6 +172,14 @@ impl ValidatedShop {
             .iter()
             .find(|database| database.name == name)
             .expect("validation fills in all three databases")
+    }
+    /// `https` or `http`, also as the name of its port. A custom service serves in clear text.
+    pub fn scheme_of(&self, service: &Service) -> &'static str {
+        if self.is_encrypted && service.built_in.is_some() {
+            "https"
+        } else {
+            "http"
+        }
     }
     pub fn orders(&self) -> &Database {
         self.database(shop_contract::database::ORDERS)

@@ -1,6 +1,7 @@
 //! Work on datastores and pods as data. The controller's executor runs each through a driver and records the outcome.
 
 use crate::component::DatastoreTask;
+use crate::names::key;
 use crate::object::ComponentId;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -13,10 +14,23 @@ pub struct SecretRef {
 }
 
 impl SecretRef {
-    /// A key of the shop's generated Secret.
+    /// A key of the shop's Secret in use.
     pub fn of(shop: &str, key: impl Into<String>) -> Self {
         Self {
-            secret: crate::names::secret(shop),
+            secret: crate::names::secret_in_use(shop),
+            key: key.into(),
+        }
+    }
+
+    /// See [`key::ACCEPTED`].
+    pub fn accepted(&self) -> Self {
+        self.beside(format!("{}{}", self.key, key::ACCEPTED))
+    }
+
+    /// Another key of the same Secret.
+    pub fn beside(&self, key: impl Into<String>) -> Self {
+        Self {
+            secret: self.secret.clone(),
             key: key.into(),
         }
     }
@@ -60,6 +74,8 @@ pub struct Summary {
     pub subject: String,
     /// The keys of Secrets it reads.
     pub secrets: Vec<SecretRef>,
+    /// It makes a datastore accept the passwords in use, and no others.
+    pub sets_passwords: bool,
     pub disruption: Option<Disruption>,
 }
 

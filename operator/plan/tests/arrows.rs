@@ -11,10 +11,17 @@ const ALLOWED: [(&str, &[&str]); 7] = [
     ("shop-client", &["shop-contract"]),
     ("shop-api", &["shop-contract"]),
     ("shop-plan", &["shop-api", "shop-contract"]),
-    ("shop-drivers", &["shop-contract", "shop-plan"]),
+    ("shop-drivers", &["shop-contract", "shop-kit-tls", "shop-plan"]),
     (
         "shop-collector",
-        &["shop-api", "shop-contract", "shop-drivers", "shop-plan"],
+        &[
+            "shop-api",
+            "shop-contract",
+            "shop-drivers",
+            "shop-kit-config",
+            "shop-kit-tls",
+            "shop-plan",
+        ],
     ),
     (
         "shop-controller",
@@ -24,6 +31,7 @@ const ALLOWED: [(&str, &[&str]); 7] = [
             "shop-collector",
             "shop-contract",
             "shop-drivers",
+            "shop-kit-tls",
             "shop-plan",
         ],
     ),

@@ -43,7 +43,7 @@ async fn stub() -> Client {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     tokio::spawn(async move { axum::serve(listener, router).await });
-    let http = reqwest::Client::builder().no_proxy().build().unwrap();
+    let http = shop_kit_tls::plain_http_client();
     Client::new(http, &format!("http://{address}"))
 }
 

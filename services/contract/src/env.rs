@@ -8,6 +8,8 @@ pub const POD: &str = "HOSTNAME";
 pub const LISTEN: &str = "SHOP_LISTEN";
 /// Address of health and metrics; default `[::]:8081`.
 pub const LISTEN_ADMIN: &str = "SHOP_LISTEN_ADMIN";
+/// The folder with its certificate, see [`crate::tls`]; without it the process serves and calls in clear text.
+pub const TLS: &str = "SHOP_TLS";
 /// Path of the mounted shard map.
 pub const SHARD_MAP: &str = "SHOP_SHARD_MAP";
 /// The `orders` database: role and password, the same in every shard.
@@ -44,7 +46,7 @@ pub const RABBITMQ_PASSWORD: &str = "SHOP_RABBITMQ_PASSWORD";
 pub const PRODUCT_URL: &str = "SHOP_PRODUCT_URL";
 /// Where `order` reserves stock: a base URL.
 pub const INVENTORY_URL: &str = "SHOP_INVENTORY_URL";
-/// The key (HMAC-SHA-256) the payment provider signs its webhooks with.
+/// The key (HMAC-SHA-256) the payment provider signs its webhooks with. One in each line: all are accepted, the first signs.
 pub const WEBHOOK_SECRET: &str = "SHOP_WEBHOOK_SECRET";
 /// The mail server. Without a host, mails are kept and marked as not sent.
 pub const SMTP_HOST: &str = "SHOP_SMTP_HOST";
@@ -61,7 +63,7 @@ pub const TOKEN_SEED: &str = "SHOP_TOKEN_SEED";
 /// Ed25519: the public keys (base64) that check them, comma-separated: a new key is added to every verifier before it
 /// signs, and an old one stays until its last token has ended.
 pub const TOKEN_PUBLIC_KEY: &str = "SHOP_TOKEN_PUBLIC_KEY";
-/// The value of [`crate::probe::SYNTHETIC_HEADER`] that proves a request comes from the operator.
+/// The value of [`crate::probe::SYNTHETIC_HEADER`] that proves a request comes from the operator. One in each line.
 pub const SYNTHETIC_KEY: &str = "SHOP_SYNTHETIC_KEY";
 /// Connections one process may hold to each shard and to the catalogue.
 pub const POOL_SIZE: &str = "SHOP_POOL_SIZE";

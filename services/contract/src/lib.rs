@@ -17,3 +17,4 @@ pub mod seed;
 pub mod service;
 pub mod shard_map;
 mod text;
+pub mod tls;

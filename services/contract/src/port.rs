@@ -4,8 +4,9 @@
 pub const SERVICE: u16 = 8080;
 /// A service's health and metrics; never behind the gateway.
 pub const SERVICE_ADMIN: u16 = 8081;
-/// The gateway's listener.
+/// The gateway's listeners.
 pub const GATEWAY: u16 = 8080;
+pub const GATEWAY_TLS: u16 = 8443;
 /// Envoy's own admin interface, inside the pod only.
 pub const GATEWAY_ADMIN: u16 = 9901;
 pub const POSTGRES: u16 = 5432;
@@ -14,7 +15,9 @@ pub const PGBOUNCER: u16 = 6432;
 pub const REDIS: u16 = 6379;
 pub const REDIS_BUS: u16 = 16379;
 pub const AMQP: u16 = 5672;
+pub const AMQP_TLS: u16 = 5671;
 pub const RABBITMQ_MANAGEMENT: u16 = 15672;
+pub const RABBITMQ_MANAGEMENT_TLS: u16 = 15671;
 pub const RABBITMQ_METRICS: u16 = 15692;
 /// Erlang's port mapper and the port between RabbitMQ nodes.
 pub const RABBITMQ_EPMD: u16 = 4369;

@@ -91,6 +91,7 @@ async fn database() -> anyhow::Result<(Address, Credentials)> {
             database: variable("PGDATABASE")?,
             user: variable("PGUSER")?,
             password: Secret::new(variable("PGPASSWORD")?),
+            tls: None,
         };
         let port = variable("PGPORT")?.parse()?;
         return Ok((Address { host, port }, credentials));

@@ -39,7 +39,8 @@ impl AppState {
         registry: &Registry,
         timeout: Duration,
     ) -> anyhow::Result<Self> {
-        let client = reqwest::Client::builder().pool_idle_timeout(IDLE_TIMEOUT).build()?;
+        let client = shop_kit_tls::http_client(config.orders.credentials.tls.as_ref());
+        let client = client.pool_idle_timeout(IDLE_TIMEOUT).build()?;
         let service = |tier, url: &str| ServiceClient::new(client.clone(), tier, url, timeout);
         Ok(Self {
             shards,

@@ -18,7 +18,9 @@ pub enum SignatureError {
     Mismatch,
 }
 
+/// While it is being changed, `secret` has two lines: the first signs, and both are accepted.
 pub fn sign(secret: &str, seconds: u64, body: &[u8]) -> String {
+    let secret = secret.lines().next().unwrap_or_default();
     let tag = mac(secret, seconds, body).finalize().into_bytes();
     let hex: String = tag.iter().map(|byte| format!("{byte:02x}")).collect();
     format!("t={seconds},v1={hex}")
@@ -38,8 +40,8 @@ pub fn check(secret: &str, header: &str, now: u64, body: &[u8]) -> Result<(), Si
     if time.abs_diff(now) > TOLERANCE_SECONDS {
         return Err(SignatureError::Time);
     }
-    let expected = mac(secret, time, body);
-    let holds = |tag: &Vec<u8>| expected.clone().verify_slice(tag).is_ok();
+    let expected = Vec::from_iter(secret.lines().map(|secret| mac(secret, time, body)));
+    let holds = |tag: &Vec<u8>| expected.iter().any(|mac| mac.clone().verify_slice(tag).is_ok());
     if tags.iter().any(holds) {
         Ok(())
     } else {
@@ -83,6 +85,10 @@ mod tests {
         assert_eq!(check("secret", &header, NOW + 300, b"{}"), Ok(()));
         assert_eq!(check("secret", &header, NOW + 301, b"{}"), Err(SignatureError::Time));
         assert_eq!(check("secret", &header, NOW - 301, b"{}"), Err(SignatureError::Time));
+        assert_eq!(
+            check("next\nsecret", &sign("secret\nnext", NOW, b"{}"), NOW, b"{}"),
+            Ok(())
+        );
         assert_eq!(check("other", &header, NOW, b"{}"), Err(SignatureError::Mismatch));
         assert_eq!(check("secret", &header, NOW, b"{ }"), Err(SignatureError::Mismatch));
         let later = header.replace("t=1700000000", "t=1700000001");

@@ -4,6 +4,7 @@ use shop_contract::env;
 use shop_kit_config::{Env, HostPort, Secret};
 use shop_kit_events::Broker;
 use shop_kit_postgres::DatabaseSettings;
+use shop_kit_tls::Tls;
 use shop_kit_token::Verifier;
 
 #[derive(Clone, Debug)]
@@ -27,6 +28,7 @@ pub struct RedisSettings {
     pub cluster: bool,
     pub user: String,
     pub password: Secret,
+    pub tls: Option<Tls>,
 }
 
 impl ApiConfig {
@@ -75,6 +77,7 @@ impl RedisSettings {
             cluster: cluster?,
             user: user?,
             password: password?,
+            tls: Tls::optional(env),
         }))
     }
 }

@@ -144,7 +144,13 @@ impl Operator {
     pub async fn metrics(&self) -> Result<BTreeMap<String, f64>> {
         let address = address_of(&self.leader().await?).context("the leader has no address")?;
         let url = format!("http://{address}:{}/metrics", shop_contract::port::OPERATOR_ADMIN);
-        let text = reqwest::get(url).await?.error_for_status()?.text().await?;
+        let text = shop_kit_tls::plain_http_client()
+            .get(url)
+            .send()
+            .await?
+            .error_for_status()?
+            .text()
+            .await?;
         Ok(parse(&text))
     }
 }

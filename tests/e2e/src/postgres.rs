@@ -6,7 +6,7 @@ use kube::api::Api;
 use shop_contract::database;
 use shop_contract::port::PGBOUNCER;
 use shop_contract::shard_map::{FILE, ShardMap};
-use sqlx::postgres::{PgConnectOptions, PgConnection, PgSslMode};
+use sqlx::postgres::{PgConnectOptions, PgConnection};
 use sqlx::{ConnectOptions, Connection};
 use uuid::Uuid;
 
@@ -29,11 +29,12 @@ async fn log_in(shop: &Shop, database: &str, host: &str, port: u16) -> Result<Pg
     let options = PgConnectOptions::new()
         .host(host)
         .port(port)
-        .username(database)
-        .password(&shop.secret(&format!("{database}-password")).await?)
-        .database(database)
-        .ssl_mode(PgSslMode::Prefer);
-    Ok(options.connect().await?)
+        .username(&format!("{database}{}", shop.in_use("login-suffix").await?))
+        .password(&shop.in_use(&format!("{database}-password")).await?)
+        .database(database);
+    Ok(shop_kit_tls::postgres_options(options, shop.tls().await?.as_ref())
+        .connect()
+        .await?)
 }
 
 /// How many rows an order has in a shard.

@@ -47,9 +47,9 @@ impl RabbitMq {
     pub async fn at(shop: &Shop, pod: &Pod) -> Result<Self> {
         let address = address_of(pod).context("a pod that is ready has an address")?;
         Ok(Self {
-            base: format!("http://{address}:{}", port::RABBITMQ_MANAGEMENT),
-            password: shop.secret("rabbitmq-admin").await?,
-            http: reqwest::Client::new(),
+            base: format!("https://{address}:{}", port::RABBITMQ_MANAGEMENT_TLS),
+            password: shop.in_use("rabbitmq-admin").await?,
+            http: shop_kit_tls::http_client(shop.tls().await?.as_ref()).build()?,
         })
     }
 

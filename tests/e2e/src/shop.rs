@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use shop_api::ShopDeployment;
 use shop_api::condition::{Condition, READY, RECONCILING, STALLED};
 use shop_contract::port;
+use shop_kit_tls::{Identity, Tls};
 
 use crate::catalogue::{PRODUCT, add_product};
 use crate::pod::{address_of, is_ready};
@@ -217,13 +218,33 @@ impl Shop {
 
     /// A password of the shop's generated Secret.
     pub async fn secret(&self, key: &str) -> Result<String> {
+        self.value("secrets", key).await
+    }
+
+    /// What pods read.
+    pub async fn in_use(&self, key: &str) -> Result<String> {
+        self.value("secrets-in-use", key).await
+    }
+
+    async fn value(&self, secret: &str, key: &str) -> Result<String> {
         let secrets: Api<Secret> = self.cluster.api(&self.namespace);
-        let name = format!("{}-secrets", self.name);
+        let name = format!("{}-{secret}", self.name);
         let data = secrets.get(&name).await?.data.unwrap_or_default();
         let value = data
             .get(key)
             .with_context(|| format!("Secret {name} has no key {key}"))?;
         Ok(String::from_utf8(value.0.clone())?)
+    }
+
+    /// The certificate for tools; `None` if the shop speaks clear text.
+    pub async fn tls(&self) -> Result<Option<Tls>> {
+        let secrets: Api<Secret> = self.cluster.api(&self.namespace);
+        let Some(secret) = secrets.get_opt(&format!("{}-client-certificate", self.name)).await? else {
+            return Ok(None);
+        };
+        let data = secret.data.unwrap_or_default();
+        let value = |key: &str| anyhow::Ok(String::from_utf8(data.get(key).context("a key is missing")?.0.clone())?);
+        Ok(Some(Identity::read(value)?.into()))
     }
 
     /// Takes a key out of the generated Secret.

@@ -26,7 +26,7 @@ pub struct Customer {
 
 impl Storefront {
     pub fn at(address: &str) -> Self {
-        let http = reqwest::Client::builder().timeout(REQUEST).build();
+        let http = shop_kit_tls::http_client(None).timeout(REQUEST).build();
         Self {
             address: address.to_owned(),
             api: Client::new(http.expect("an HTTP client"), address),

@@ -35,7 +35,7 @@ fn violation(what: &'static str, object: &str, detail: String) -> Violation {
 
 async fn queues(access: &Access, rabbitmq: &str) -> anyhow::Result<Vec<Violation>> {
     let url = format!("{}/api/queues/{VHOST}", target::url(rabbitmq)?);
-    let client = reqwest::Client::builder().no_proxy().build()?;
+    let client = shop_kit_tls::http_client(access.tls.clone().map(shop_kit_tls::Tls::Folder).as_ref()).build()?;
     let password = access.rabbitmq_password.as_deref();
     let answer = client.get(url).basic_auth(&access.rabbitmq_user, password).send().await;
     let answer = answer

@@ -7,6 +7,7 @@ use super::report::Report;
 use anyhow::{Context, bail};
 use shop_contract::env;
 use shop_contract::probe::{METRICS, READY};
+use shop_kit_tls::{Tls, scheme};
 use std::path::Path;
 use std::process::Stdio;
 use std::time::Duration;
@@ -26,12 +27,13 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
     };
     let wanted = Wanted::of(&setup.products);
     let (users, lasting) = (setup.bench.users, setup.bench.lasting);
+    let tls = setup.opened.catalog.tls.as_ref();
     for (name, redis) in [("without", None), ("with", Some(redis.as_str()))] {
         let program = Program::start(setup, bin, redis).await?;
         // The first reads find an empty cache; what is measured is the shop after its first minutes.
-        as_fast_as_answered(&program.api, &wanted, users, lasting / 2).await?;
+        as_fast_as_answered(&program.api, tls, &wanted, users, lasting / 2).await?;
         let before = program.counters().await?;
-        let read = as_fast_as_answered(&program.api, &wanted, users, lasting).await?;
+        let read = as_fast_as_answered(&program.api, tls, &wanted, users, lasting).await?;
         let after = program.counters().await?;
         report.add(&format!("read {name} cache p50 ms"), read.ms(0.5));
         report.add(&format!("read {name} cache /s"), read.per_second());
@@ -89,6 +91,9 @@ impl Program {
             (env::POOL_SIZE, &CONNECTIONS.to_string()),
             (env::LOG, "warn"),
         ]);
+        if let Some(Tls::Folder(folder)) = &credentials.tls {
+            command.env(env::TLS, folder);
+        }
         if let Some(addresses) = redis {
             command.envs([
                 (env::REDIS_ADDRESSES, addresses),
@@ -101,7 +106,7 @@ impl Program {
             .spawn()
             .with_context(|| format!("cannot start {}", program.display()))?;
         let (api, admin) = (
-            format!("http://{}", loopback(api)),
+            format!("{}://{}", scheme(credentials.tls.as_ref()), loopback(api)),
             format!("http://{}", loopback(admin)),
         );
         let mut this = Self { api, admin, child };
@@ -115,7 +120,10 @@ impl Program {
             if let Some(ended) = self.child.try_wait()? {
                 bail!("the program product ended at once: {ended}");
             }
-            let answer = reqwest::get(format!("{}{READY}", self.admin)).await;
+            let answer = shop_kit_tls::plain_http_client()
+                .get(format!("{}{READY}", self.admin))
+                .send()
+                .await;
             if answer.is_ok_and(|answer| answer.status().is_success()) {
                 return Ok(());
             }
@@ -127,7 +135,12 @@ impl Program {
     }
 
     async fn counters(&self) -> anyhow::Result<Counters> {
-        let text = reqwest::get(format!("{}{METRICS}", self.admin)).await?.text().await?;
+        let text = shop_kit_tls::plain_http_client()
+            .get(format!("{}{METRICS}", self.admin))
+            .send()
+            .await?
+            .text()
+            .await?;
         let reads = "shop_cache_reads_total{";
         let hits = ["local", "hit", "negative"].map(|outcome| format!("outcome=\"{outcome}\""));
         let hit = |line: &str| hits.iter().any(|outcome| line.contains(outcome));

@@ -111,7 +111,7 @@ async fn visit(shops: &[Shop<'_>; 2], number: usize, request: Request, lasting: 
     let mut visits = Vec::new();
     for shop in shops {
         let client = shop.customers[number].client(&shop.client).await?;
-        visits.push((client, Connection::open(&shop.gateway).await?, None));
+        visits.push((client, Connection::open(&shop.gateway, None).await?, None));
     }
     let (begun, mut millis) = (Instant::now(), [Vec::new(), Vec::new()]);
     let mut random = StdRng::seed_from_u64(rand::random());
@@ -119,7 +119,7 @@ async fn visit(shops: &[Shop<'_>; 2], number: usize, request: Request, lasting: 
         for shop in if rand::random() { [0, 1] } else { [1, 0] } {
             let ((client, connection, last_order), wanted) = (&mut visits[shop], &shops[shop].wanted);
             if millis[shop].len() % REQUESTS_PER_CONNECTION == REQUESTS_PER_CONNECTION - 1 {
-                *connection = Connection::open(&shops[shop].gateway).await?;
+                *connection = Connection::open(&shops[shop].gateway, None).await?;
             }
             let since = Instant::now();
             match request {

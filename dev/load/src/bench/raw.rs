@@ -2,21 +2,27 @@
 //! with keep-alive, one request at a time per connection.
 
 use anyhow::{Context, bail};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use shop_kit_tls::Tls;
+use std::sync::Arc;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
+use tokio_rustls::TlsConnector;
 
 const LARGEST: usize = 1 << 20;
 
+trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
+impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
+
 pub struct Connection {
-    stream: TcpStream,
+    stream: Box<dyn Stream>,
     host: String,
     buffer: Vec<u8>,
 }
 
 impl Connection {
-    /// `base` is `http://host:port`.
-    pub async fn open(base: &str) -> anyhow::Result<Self> {
-        let host = base.strip_prefix("http://").unwrap_or(base).to_owned();
+    /// `base` is `http://host:port`, or `https://address:port` with `tls`.
+    pub async fn open(base: &str, tls: Option<&Tls>) -> anyhow::Result<Self> {
+        let host = base.split_once("://").map_or(base, |(_, host)| host).to_owned();
         let address = if host.contains(':') {
             host.clone()
         } else {
@@ -26,6 +32,13 @@ impl Connection {
             .await
             .with_context(|| format!("cannot connect to {address}"))?;
         stream.set_nodelay(true)?;
+        let stream: Box<dyn Stream> = match tls {
+            None => Box::new(stream),
+            Some(tls) => {
+                let connector = TlsConnector::from(Arc::new(tls.client_config()));
+                Box::new(connector.connect(stream.peer_addr()?.ip().into(), stream).await?)
+            }
+        };
         Ok(Self {
             stream,
             host,

@@ -10,6 +10,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use shop_contract::api::PRODUCTS;
 use shop_contract::api::product::CatalogProduct;
+use shop_kit_tls::Tls;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -56,9 +57,9 @@ impl Read {
 pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()> {
     let (wanted, bench) = (Wanted::of(&setup.products), setup.bench);
     // Fills the cache; not counted.
-    as_fast_as_answered(&setup.gateway, &wanted, bench.users, bench.lasting / 4).await?;
+    as_fast_as_answered(&setup.gateway, None, &wanted, bench.users, bench.lasting / 4).await?;
     let before = processes::cpu();
-    let read = as_fast_as_answered(&setup.gateway, &wanted, bench.users, bench.lasting).await?;
+    let read = as_fast_as_answered(&setup.gateway, None, &wanted, bench.users, bench.lasting).await?;
     report.add_cpu(
         "cached read",
         processes::per(&before, &processes::cpu(), read.times.len() as f64),
@@ -83,6 +84,7 @@ fn failed(report: &mut Report, count: u64) {
 /// Each connection asks again once it has its answer.
 pub async fn as_fast_as_answered(
     base: &str,
+    tls: Option<&Tls>,
     wanted: &Arc<Wanted>,
     connections: u32,
     lasting: Duration,
@@ -90,9 +92,10 @@ pub async fn as_fast_as_answered(
     let (begun, mut readers) = (Instant::now(), JoinSet::new());
     for number in 0..connections {
         let (base, wanted) = (base.to_owned(), wanted.clone());
+        let tls = tls.cloned();
         readers.spawn(async move {
             let (mut random, mut times, mut failed) = (StdRng::seed_from_u64(number.into()), histogram(), 0);
-            let mut connection = Connection::open(&base).await?;
+            let mut connection = Connection::open(&base, tls.as_ref()).await?;
             while begun.elapsed() < lasting {
                 let (path, since) = (wanted.path(&mut random), Instant::now());
                 failed += u64::from(connection.get(&path).await? != 200);
@@ -118,7 +121,7 @@ async fn scheduled(
         let (base, wanted, next) = (base.to_owned(), wanted.clone(), next.clone());
         readers.spawn(async move {
             let (mut random, mut times, mut failed) = (StdRng::seed_from_u64(number.into()), histogram(), 0);
-            let mut connection = Connection::open(&base).await?;
+            let mut connection = Connection::open(&base, None).await?;
             loop {
                 let turn = next.fetch_add(1, Ordering::Relaxed);
                 // What cannot be asked for in twice the time is not asked for.

@@ -1,5 +1,5 @@
 //! `./shop soak --what isolation`: while NetworkPolicies are enforced customers buy, no part of the shop is refused what it
-//! tries, and every other connection between two parts is.
+//! tries, and every other connection between two parts is. Whoever listens between the pods reads nothing.
 
 use std::process::Command;
 use std::time::Duration;
@@ -23,7 +23,9 @@ pub(super) fn enforce(round: &Round<'_>) -> Result<Injected> {
 pub(super) fn round(round: &Round<'_>) -> Result<String> {
     round.wait_until_settled()?;
     let enforced = enforce(round)?;
+    let mut captured = String::new();
     under_load(round, LOAD, |_| {
+        captured = script(round, "capture.py", &[])?;
         std::thread::sleep(if round.is_check {
             Duration::ZERO
         } else {
@@ -31,14 +33,19 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
         });
         Ok(vec!["policies came into force".into()])
     })?;
-    let mut probe = Command::new("/usr/bin/python3");
-    probe
-        .arg("-B")
-        .arg(round.place.checkout.join("dev/network/policies.py"));
-    probe.arg("probe").envs(fault::environment(round.place));
-    probe.env("HOST_ADDRESS", choice::family(round.place).host());
-    let probed = probe.output().context("cannot start python3")?;
-    ensure!(probed.status.success(), "{}", String::from_utf8_lossy(&probed.stderr));
+    let probed = script(round, "policies.py", &["probe"])?;
     enforced.undo()?;
-    Ok(String::from_utf8_lossy(&probed.stdout).trim().to_owned())
+    Ok(format!("{probed}; {captured}"))
+}
+
+fn script(round: &Round<'_>, name: &str, args: &[&str]) -> Result<String> {
+    let mut python = Command::new("/usr/bin/python3");
+    python
+        .arg("-B")
+        .arg(round.place.checkout.join("dev/network").join(name));
+    python.args(args).envs(fault::environment(round.place));
+    python.env("HOST_ADDRESS", choice::family(round.place).host());
+    let ended = python.output().context("cannot start python3")?;
+    ensure!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+    Ok(String::from_utf8_lossy(&ended.stdout).trim().to_owned())
 }

@@ -3,10 +3,12 @@
 //! fails when its deadline has passed; the `Admin` undoes it.
 
 mod admin;
+mod certificate;
 mod edit;
 mod node;
 mod object;
 mod operator;
+mod password;
 
 pub use admin::Admin;
 
@@ -78,6 +80,11 @@ pub const ALL: &[Act] = &[
     loss("delete-deployment", |admin| object::delete_any(admin, "deployment")),
     planned("delete-configmap", |admin| object::delete_any(admin, "configmap")),
     planned("delete-budget", |admin| object::delete_any(admin, "pdb")),
+    planned("rotate-certificates", certificate::rotate),
+    planned("rotate-authority", certificate::rotate_authority),
+    planned("lose-authority", certificate::lose_authority),
+    planned("gateway-certificate", certificate::give),
+    planned("rotate-passwords", password::rotate),
     planned("operator-restart", operator::restart),
     planned("operator-upgrade", operator::upgrade),
     planned("operator-upgrade-mistyped", operator::upgrade_badly),

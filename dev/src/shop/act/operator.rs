@@ -74,3 +74,20 @@ fn with_release(admin: &Admin<'_>, image: &str, meanwhile: impl FnOnce() -> Resu
         Ok(())
     })
 }
+
+pub fn while_stopped(admin: &Admin<'_>, act: impl FnOnce() -> Result<()>) -> Result<()> {
+    let run = |args: &[&str]| admin.kube.run(&[&["-n", "shop-system"], args].concat());
+    let replicas = run(&["get", "deployment/shop-operator", "-o", "jsonpath={.spec.replicas}"])?;
+    run(&["scale", "deployment/shop-operator", "--replicas=0"])?;
+    let gone = run(&[
+        "wait",
+        "pod",
+        "-l",
+        "app.kubernetes.io/name=shop-operator",
+        "--for=delete",
+        "--timeout=2m",
+    ]);
+    let done = gone.and_then(|_| act());
+    run(&["scale", "deployment/shop-operator", "--replicas", replicas.trim()])?;
+    done
+}

@@ -108,7 +108,7 @@ pub fn strike(kube: &Kube, random: &mut SeededRandom) -> Result<String> {
         }
         Action::Flush => {
             // A replica refuses, which is as well: its primary flushes it.
-            let flush = ["/usr/bin/valkey-cli", "--user", "shop", "--no-auth-warning", "flushall"];
+            let flush = ["/bin/sh", "/run/valkey/cli", "flushall"];
             let exec = |pod: &&str| kube.run(&[&["-n", NAMESPACE, "exec", pod, "--"], &flush[..]].concat());
             let flushed = pods.iter().map(exec).filter(Result::is_ok).count();
             Ok(format!("{} ({flushed} servers)", fault.name))

@@ -26,7 +26,8 @@ pub struct Gateway {
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing.
+    /// How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing,
+    /// unless it changes the default of `tls.http`.
     pub service_type: GatewayServiceType,
     /// Port on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -40,6 +41,39 @@ pub struct Gateway {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253), regex(pattern = r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"))]
     pub hostname: Option<String>,
+    /// HTTPS for customers, at port 443 of its Service. Ignored while the shop speaks clear text (`spec.tls`).
+    pub tls: GatewayTls,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct GatewayTls {
+    /// A Secret in the shop's namespace with `tls.crt` and `tls.key`, such as cert-manager writes; default: a certificate of
+    /// the shop's own authority. New content is in force within two minutes. A change restarts nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub secret_ref: Option<GatewaySecretRef>,
+    /// What customers get at port 80: `Redirect` to HTTPS (default with a LoadBalancer), or `Serve` (default otherwise), for
+    /// an Ingress or a load balancer that has ended TLS. A change replaces the gateway's pods gradually.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub http: Option<GatewayHttp>,
+    /// Port for HTTPS on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing, unless
+    /// redirects lead there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("x-kubernetes-validations" = [rule::between(30000, 32767)]))]
+    pub node_port: Option<u16>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct GatewaySecretRef {
+    /// Name of the Secret.
+    #[schemars(length(min = 1, max = 253), regex(pattern = r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"))]
+    pub name: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum GatewayHttp {
+    Serve,
+    Redirect,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -42,6 +42,10 @@ pub struct Database {
     pub storage: Storage,
     /// Of each instance. `shared_buffers` is a quarter of the memory.
     pub resources: Resources,
+    /// Of this database and its poolers, beside what `spec.postgres.pods` says of all three: nodes of their own for
+    /// `payments`, for example. A change restarts every instance.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pods: Option<Pods>,
     /// Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
     /// names and values Postgres does not take, buffers that do not fit into its memory, and texts such as `timezone`
     /// that only a start could check. One that is taken out goes

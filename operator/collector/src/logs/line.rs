@@ -13,9 +13,6 @@ use std::borrow::Cow;
 pub const STREAM: [&str; 7] = ["signal", "namespace", "shop", "component", "part", "pod", "container"];
 /// The node's time counts, because reading is resumed by it.
 const OWN_TIMES: [&str; 3] = ["timestamp", "time", "ts"];
-/// Containers whose errors quote what they were given. Services redact their lines themselves, and what looks like a mail
-/// address in those of RabbitMQ and PgBouncer is a node or a client.
-const QUOTING: [&str; 2] = ["postgres", "alertmanager"];
 
 /// What all lines of a container have in common.
 pub fn stream(namespace: &str, Pod { instance, part, .. }: &Pod, container: &str) -> Record {
@@ -44,7 +41,9 @@ pub fn is_heartbeat(stream: &Record, line: &str) -> bool {
 
 pub fn record(stream: &Record, time: Timestamp, line: &str) -> Record {
     let mut record = stream.clone();
-    let quotes = QUOTING.contains(&stream.get("container"));
+    // Services redact their lines themselves.
+    let engine = component::engine(stream.get("component"));
+    let quotes = engine.is_some_and(|engine| engine.quotes_input(stream.get("container")));
     let mut fields: Map<String, Value> = serde_json::from_str(line).unwrap_or_default();
     let level = if fields.is_empty() {
         level::guess(line)

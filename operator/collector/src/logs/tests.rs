@@ -106,6 +106,7 @@ fn what_a_database_quotes_is_redacted_and_the_name_of_a_broker_is_not() {
     let stored = |container: &str, line: &str| {
         let mut stream = Record::default();
         stream.set("container", container);
+        stream.set("component", &container.replace("alertmanager", "observability"));
         line::record(&stream, Timestamp::UNIX_EPOCH, line)
             .get("_msg")
             .to_owned()

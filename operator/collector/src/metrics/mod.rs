@@ -13,7 +13,10 @@ use axum::response::IntoResponse;
 use futures::future::join_all;
 use http::header::CONTENT_TYPE;
 use page::Page;
+use shop_drivers::Secrets;
 use shop_drivers::statistics::{Session, Statistics};
+use shop_kit_config::Env;
+use shop_kit_tls::Tls;
 use shop_plan::task::SecretRef;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -97,9 +100,13 @@ impl Reader {
 
 impl Target {
     async fn read(mut self, pod: &Pod, credentials: &str) -> (Self, Statistics) {
-        let secrets = |secret: &SecretRef| {
+        let values = |secret: &SecretRef| {
             let file = Path::new(credentials).join(&secret.key);
             std::fs::read_to_string(&file).map_err(|error| format!("{}: {error}", file.display()))
+        };
+        let secrets = Secrets {
+            values: &values,
+            tls: Tls::optional(&Env::process()),
         };
         let statistics = shop_drivers::read_statistics(&pod.instance, &mut self.session, &secrets).await;
         if let (Some(error), false) = (&statistics.failure, self.is_failing) {

@@ -55,7 +55,7 @@ fn password(length: usize) -> String {
         .collect()
 }
 
-fn public_key(seed: &str) -> Option<String> {
+pub fn public_key(seed: &str) -> Option<String> {
     let seed: [u8; SEED_BYTES] = STANDARD.decode(seed).ok()?.try_into().ok()?;
     Some(STANDARD.encode(SigningKey::from_bytes(&seed).verifying_key().as_bytes()))
 }

@@ -2,16 +2,19 @@
 //! that is there as wanted costs no request. Decides nothing: what is wanted, and who owns it, comes from the plan.
 
 mod admission;
+mod certificates;
 mod credentials_in_use;
 mod drift;
-mod generate;
+pub mod generate;
 mod held;
 mod object;
 mod ownership;
+mod passwords;
 mod prune;
 mod replace;
 mod scale;
 mod secret;
+mod values;
 
 use crate::cache::ShopKey;
 use crate::context::Context;
@@ -19,6 +22,7 @@ use crate::memory::Shared;
 use futures::StreamExt;
 use futures::stream;
 use shop_api::ShopDeployment;
+use shop_plan::names;
 use shop_plan::object::{Body, ComponentId, Object, Plan, Wave};
 
 /// Requests in flight for one shop.
@@ -102,8 +106,23 @@ async fn apply(applier: &Applier<'_>, plan: &Plan) -> Applied {
         for object in plan.objects.iter().filter(|object| object.wave == wave) {
             of_wave.push(apply_one(applier, plan, object));
         }
-        let mut results = stream::iter(of_wave).buffer_unordered(PARALLEL_REQUESTS);
-        while let Some(result) = results.next().await {
+        let mut results: Vec<_> = stream::iter(of_wave)
+            .buffer_unordered(PARALLEL_REQUESTS)
+            .collect()
+            .await;
+        if let (Wave::Prerequisites, Some(wanted)) = (wave, &plan.certificates) {
+            results.extend(certificates::ensure(applier, wanted).await);
+        }
+        // It is made of the one that this wave has generated.
+        let is_generated = !results.iter().any(|result| {
+            result
+                .as_ref()
+                .is_err_and(|error| error.name == names::secret(&applier.key.name))
+        });
+        if let (Wave::Prerequisites, Some(wanted), true) = (wave, &plan.passwords, is_generated) {
+            results.extend(passwords::ensure(applier, wanted).await);
+        }
+        for result in results {
             match result {
                 Ok(Some(written)) => applied.written.push(written),
                 Ok(None) => {}
@@ -120,7 +139,7 @@ async fn apply(applier: &Applier<'_>, plan: &Plan) -> Applied {
 /// What comes later may build on what is missing. Other objects need not wait for one that only an edit mends, but
 /// whatever starts without the Secret would begin its data without its passwords.
 fn blocks_later_waves(error: &ApplyError) -> bool {
-    error.class == Class::Transient || error.kind == secret::KIND
+    error.class == Class::Transient || (error.kind == secret::KIND && !error.name.ends_with("-certificate"))
 }
 
 async fn apply_one(applier: &Applier<'_>, plan: &Plan, object: &Object) -> Result<Option<String>, ApplyError> {

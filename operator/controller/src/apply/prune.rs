@@ -11,7 +11,8 @@ use std::collections::HashSet;
 
 /// Objects to delete, the last wave first. Pure.
 fn surplus(plan: &Plan, owner: &str, entries: Vec<(ObjectKey, Entry)>) -> Vec<(ObjectKey, Entry, ComponentId)> {
-    let wanted: HashSet<ObjectKey> = plan.objects.iter().filter_map(key_of).collect();
+    let secrets = plan.secrets().map(|name| (super::secret::kind(), name.to_owned()));
+    let wanted: HashSet<ObjectKey> = plan.objects.iter().filter_map(key_of).chain(secrets).collect();
     // Whoever switches them off is locked out now, and cannot wait for an upgrade.
     let is_policy = |key: &ObjectKey| kind_at(key.0).kind == "NetworkPolicy";
     let has_policies = wanted.iter().any(is_policy);
@@ -78,6 +79,10 @@ pub async fn prune(applier: &Applier<'_>, plan: &Plan) -> (Vec<String>, Vec<Appl
         match object::api(applier, kind).delete(&name, &params).await {
             Ok(_) => {
                 applier.memory.lock().stayed.remove(&(kind, name.clone()));
+                if kind == super::secret::kind() {
+                    applier.memory.lock().secrets.remove(&name);
+                    applier.memory.lock().certificates.forget(&name);
+                }
                 applier
                     .context
                     .metrics

@@ -1,7 +1,6 @@
-//! The generated Secret: made once, later only completed. A value that exists is never changed; one that somebody deleted
-//! comes back as the process remembers it, because the datastores keep using it. What is not remembered is generated again
-//! only where no data need the old one. Like the claims it has no owner and outlives its shop: kept data without its passwords
-//! could never be opened again.
+//! The generated Secret: made once, later only completed. A value that somebody deleted comes back as it is in use. What is
+//! not known is generated again only where no data need the old one. Like the claims it has no owner and outlives its shop:
+//! kept data without its passwords could never be opened again.
 //! See docs/decisions/passwords.md.
 
 use super::object::{api, tell_reverted};
@@ -40,7 +39,12 @@ enum Found {
 pub async fn ensure(applier: &Applier<'_>, wanted: &Wanted<'_>) -> Result<Option<String>, ApplyError> {
     let found = look(applier, wanted).await?;
     let known = applier.memory.lock().secrets.get(wanted.name).cloned();
-    let known = known.unwrap_or_default();
+    let mut known = known.unwrap_or_default();
+    for GeneratedKey { key, .. } in wanted.keys {
+        if let (false, Some(in_use)) = (known.values.contains_key(key), applier.memory.lock().passwords.get(key)) {
+            known.values.insert(key.clone(), in_use.clone());
+        }
+    }
     let made = generate::missing(wanted.keys, &known.values)
         .map_err(|error| wanted.error(Class::Invalid, error.to_string()))?;
     refuse_while_in_use(applier, wanted, &made)?;
@@ -83,7 +87,7 @@ impl Wanted<'_> {
     }
 }
 
-fn kind() -> KindIndex {
+pub fn kind() -> KindIndex {
     index_of(KIND).expect("Secret is in the table of kinds")
 }
 
@@ -200,7 +204,7 @@ async fn complete(
         .await
 }
 
-fn encoded(values: &BTreeMap<String, String>) -> BTreeMap<&String, String> {
+pub fn encoded(values: &BTreeMap<String, String>) -> BTreeMap<&String, String> {
     values
         .iter()
         .map(|(key, value)| (key, STANDARD.encode(value)))

@@ -25,8 +25,9 @@ pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task,
             let wanted = task.summary().secrets;
             let read = secrets::refresh_unwatched(context, key, memory, &wanted).await;
             read.map_err(|error| format!("a Secret cannot be read: {error}"))?;
-            let secrets = |wanted: &SecretRef| secrets::value(memory, wanted);
-            shop_drivers::run(task, &secrets)
+            let values = |wanted: &SecretRef| secrets::value(memory, wanted);
+            let tls = memory.lock().certificates.tls.clone();
+            shop_drivers::run(task, &shop_drivers::Secrets { values: &values, tls })
                 .await
                 .map_err(|error| error.to_string())
         }

@@ -14,6 +14,7 @@ use shop_contract::api::{OrderStatus, RegisterUser};
 use shop_contract::probe::SYNTHETIC_PRODUCT;
 use shop_contract::service::{self, BuiltIn};
 use shop_contract::shard_map::ShardMap;
+use shop_kit_tls::{http_client, scheme};
 use shop_plan::observed::SyntheticOrder;
 use std::time::{Duration, Instant};
 use uuid::Uuid;
@@ -22,6 +23,8 @@ use uuid::Uuid;
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// From placing an order to its being paid and confirmed.
 const CONFIRMED_WITHIN: Duration = Duration::from_secs(20);
+/// One request of a synthetic order.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// Shards that are tested side by side: 256 have to fit into the time of one task.
 const PARALLEL_SHARDS: usize = 8;
 
@@ -47,7 +50,10 @@ pub async fn place(
     map: Option<&ShardMap>,
 ) -> Result<String, String> {
     let map = map.ok_or("the shard map is not published yet")?;
-    let shop = Client::new(context.http.clone(), &format!("http://{}", wanted.gateway)).with_synthetic_key(&wanted.key);
+    let tls = memory.lock().certificates.tls.clone();
+    let http = http_client(tls.as_ref()).timeout(REQUEST_TIMEOUT).build();
+    let url = format!("{}://{}", scheme(tls.as_ref()), wanted.gateway);
+    let shop = Client::new(http.map_err(|error| error.to_string())?, &url).with_synthetic_key(&wanted.key);
     let started = Instant::now();
     let mut result = order_in_each(&shop, map, &wanted).await;
     let succeeded_before = memory.lock().synthetic_order.as_ref().is_none_or(|last| last.succeeded);
@@ -168,7 +174,7 @@ mod tests {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let gateway = format!("http://{}", listener.local_addr().expect("an address"));
         tokio::spawn(async move { axum::serve(listener, router).await });
-        let http = reqwest::Client::builder().no_proxy().build().expect("an HTTP client");
+        let http = shop_kit_tls::plain_http_client();
         let answer = Client::new(http, &gateway).log_in("a@example.com", "secret").await;
         answer.expect_err("it is never available").into()
     }

@@ -26,6 +26,7 @@ const DEADLINE: Duration = Duration::from_secs(10);
 /// Asks now, unless it is being done already or the last answers are fresh enough. Wakes the shop when something differs.
 pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: &Observed, healthy: bool) {
     refusals::refresh(context, key, memory, seen);
+    super::certificates::refresh_presented(context, key, memory, seen);
     super::deleted_nodes::refresh(context, key, memory, seen);
     let interval = if healthy { HEALTHY_INTERVAL } else { UNHEALTHY_INTERVAL };
     {
@@ -76,8 +77,9 @@ fn still_fresh(memory: &memory::Shop, interval: Duration) -> Option<Duration> {
 }
 
 async fn ask(targets: &BTreeMap<String, Target>, memory: &Shared) -> BTreeMap<String, Seen<View>> {
-    let secrets = |wanted: &SecretRef| secrets::value(memory, wanted);
-    let secrets = &secrets;
+    let values = |wanted: &SecretRef| secrets::value(memory, wanted);
+    let tls = memory.lock().certificates.tls.clone();
+    let secrets = &shop_drivers::Secrets { values: &values, tls };
     let asked = targets.iter().map(|(name, target)| async move {
         let view = match tokio::time::timeout(DEADLINE, shop_drivers::read_view(target, secrets)).await {
             Ok(Ok(view)) => Seen::Known(view),

@@ -1,6 +1,7 @@
 //! Step 1: caches and last known answers of the datastores → `Observed`. No request is made here, so that the first write
 //! after an edit waits for nobody; the datastores are asked in the background by [`datastores`].
 
+pub mod certificates;
 pub mod datastores;
 pub mod deleted_nodes;
 pub mod refusals;
@@ -39,7 +40,8 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
         pods,
         claims: cache.list(key, "PersistentVolumeClaim"),
         claims_without_node: memory.deleted_nodes.certain(),
-        secrets: secrets::observe(cache, key, &memory),
+        passwords: secrets::observe(cache, key, &mut memory),
+        certificates: certificates::observe(cache, key, &mut memory),
         shard_map: shard_map_of(
             config_map(cache, key, &names::shard_map(&key.name)),
             &names::shard_map(&key.name),

@@ -5,14 +5,15 @@ use crate::cache::{Cache, ShopKey};
 use crate::context::Context;
 use crate::kinds::index_of;
 use crate::memory::{self, SecretValues, Shared};
+use crate::passwords;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use k8s_openapi::api::core::v1::Secret;
 use kube::Api;
 use kube::api::DynamicObject;
-use shop_plan::Seen;
-use shop_plan::digest::digest_of;
+use shop_plan::policy::passwords::Passwords;
 use shop_plan::task::SecretRef;
+use shop_plan::{Seen, names};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Reads whatever Secret of the shop is not known in its newest version: once after the process started, and after changes.
@@ -27,27 +28,37 @@ fn names_of(cache: &Cache, key: &ShopKey) -> Vec<String> {
     cache.names(key, index_of("Secret").expect("Secret is in the table of kinds"))
 }
 
-/// Digests of the values that exist; Unknown while one of them could not be read.
-pub fn observe(
-    cache: &Cache,
-    key: &ShopKey,
-    memory: &memory::Shop,
-) -> Seen<BTreeMap<String, BTreeMap<String, String>>> {
-    let mut seen = BTreeMap::new();
-    for name in names_of(cache, key) {
-        let Some(known) = memory.secrets.get(&name) else {
-            return Seen::Unknown(format!("Secret {name} has not been read yet"));
-        };
-        seen.insert(
-            name,
-            known
-                .values
-                .iter()
-                .map(|(key, value)| (key.clone(), digest_of(value)))
-                .collect(),
-        );
+/// Why the values in the memory may not be those of the shop's Secrets.
+pub fn unread(cache: &Cache, key: &ShopKey, memory: &memory::Shop) -> Option<String> {
+    let kind = index_of("Secret").expect("Secret is in the table of kinds");
+    if !cache.known(kind) {
+        return Some("Secret: the first list is not complete".to_owned());
     }
-    Seen::Known(seen)
+    let is_unread = |name: &String| {
+        let read = memory.secrets.get(name).map(|read| read.resource_version.clone());
+        read != cache.entry(key, kind, name).map(|entry| entry.resource_version)
+    };
+    let name = names_of(cache, key).into_iter().find(is_unread)?;
+    Some(format!("Secret {name} has not been read yet"))
+}
+
+/// An edit of the Secret in use counts only if nothing better is known.
+pub fn observe(cache: &Cache, key: &ShopKey, memory: &mut memory::Shop) -> Seen<Passwords> {
+    if let Some(why) = unread(cache, key, memory) {
+        return Seen::Unknown(why);
+    }
+    let live = memory
+        .secrets
+        .get(&names::secret_in_use(&key.name))
+        .map(SecretValues::live);
+    if let Some(live) = live.filter(|live| passwords::is_intact(live) || memory.passwords.is_empty()) {
+        memory.passwords = live;
+    }
+    if memory.passwords.is_empty() {
+        return Seen::Absent;
+    }
+    let wanted = memory.secrets.get(&names::secret(&key.name)).map(SecretValues::live);
+    Seen::Known(passwords::read(&memory.passwords, &wanted.unwrap_or_default()))
 }
 
 /// Makes sure that the values known are those of the newest version seen.
@@ -89,12 +100,20 @@ pub async fn refresh_unwatched(
 async fn read(context: &Context, key: &ShopKey, memory: &Shared, name: &str) -> kube::Result<()> {
     let api: Api<Secret> = Api::namespaced(context.client.clone(), &key.namespace);
     let secret = api.get(name).await?;
-    let values = secret.data.unwrap_or_default().into_iter();
-    let values = values
-        .filter_map(|(key, value)| Some((key, String::from_utf8(value.0).ok()?)))
-        .collect();
-    take_over(memory, name, secret.metadata.resource_version, values);
+    take_over(
+        memory,
+        name,
+        secret.metadata.resource_version.clone(),
+        values_of(secret),
+    );
     Ok(())
+}
+
+pub fn values_of(secret: Secret) -> BTreeMap<String, String> {
+    let values = secret.data.unwrap_or_default().into_iter();
+    values
+        .filter_map(|(key, value)| Some((key, String::from_utf8(value.0).ok()?)))
+        .collect()
 }
 
 /// Takes over the values of a Secret as the API server has just told them.
@@ -134,7 +153,10 @@ fn merged(before: SecretValues, resource_version: String, live: BTreeMap<String,
 /// A value, or which one is missing.
 pub fn value(memory: &Shared, wanted: &SecretRef) -> Result<String, String> {
     let memory = memory.lock();
-    let values = memory.secrets.get(&wanted.secret).map(|known| &known.values);
+    let values = match wanted.secret.ends_with("-secrets-in-use") {
+        true => Some(&memory.passwords),
+        false => memory.secrets.get(&wanted.secret).map(|known| &known.values),
+    };
     let missing = || format!("Secret {} has no key {}", wanted.secret, wanted.key);
     values
         .and_then(|values| values.get(&wanted.key).cloned())

@@ -33,7 +33,8 @@ pub fn nothing() -> Observed {
         pods: Seen::Known(Vec::new()),
         claims: Seen::Known(Vec::new()),
         claims_without_node: BTreeMap::new(),
-        secrets: Seen::Known(BTreeMap::new()),
+        passwords: Seen::Absent,
+        certificates: Seen::Absent,
         shard_map: Seen::Absent,
         accepted_spec: Seen::Absent,
         others: Vec::new(),
@@ -51,6 +52,7 @@ pub fn of_plan(plan: &Plan) -> (Vec<Value>, Observed) {
         .objects
         .iter()
         .map(|object| object.applied().map_or_else(|| secret(object.name()), stamped))
+        .chain(plan.secrets().map(secret))
         .collect();
     let sets = objects.iter().filter(|object| object["kind"] == "StatefulSet");
     let sets: Vec<StatefulSet> = sets

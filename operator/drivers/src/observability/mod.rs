@@ -8,6 +8,6 @@ use std::time::Duration;
 const DEADLINE: Duration = Duration::from_secs(5);
 
 pub async fn read_view(url: &str) -> reqwest::Result<Status> {
-    let client = reqwest::Client::builder().no_proxy().timeout(DEADLINE).build()?;
+    let client = shop_kit_tls::http_client(None).timeout(DEADLINE).build()?;
     client.get(url).send().await?.error_for_status()?.json().await
 }

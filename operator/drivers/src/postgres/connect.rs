@@ -1,7 +1,8 @@
 //! One connection to one server, with a deadline on everything. Does not pool and does not retry: the caller does.
 
 use super::PostgresError;
-use sqlx::postgres::{PgConnectOptions, PgSslMode};
+use shop_kit_tls::{Tls, postgres_options};
+use sqlx::postgres::PgConnectOptions;
 use sqlx::{ConnectOptions, PgConnection};
 use std::time::Duration;
 
@@ -19,6 +20,7 @@ pub struct Login {
     pub user: String,
     pub password: String,
     pub database: String,
+    pub tls: Option<Tls>,
 }
 
 /// A connection whose statements the server itself ends after ten seconds.
@@ -30,12 +32,12 @@ pub async fn connect(login: &Login) -> Result<PgConnection, PostgresError> {
         .username(&login.user)
         .password(&login.password)
         .database(&login.database)
-        .ssl_mode(PgSslMode::Disable)
         .application_name("shop-operator")
         .options([("statement_timeout", "10s"), ("lock_timeout", "5s")])
         // The operator also works on a database that refuses writes because its volume is nearly full.
         .options([("default_transaction_read_only", "off")])
         .disable_statement_logging();
+    let options = postgres_options(options, login.tls.as_ref());
     match tokio::time::timeout(DEADLINE, options.connect()).await {
         Ok(Ok(connection)) => Ok(connection),
         Ok(Err(error)) => Err(named(login, action, error)),

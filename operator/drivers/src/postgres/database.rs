@@ -61,18 +61,23 @@ async fn ensure(login: &Login, wanted: &Database) -> Result<Report, PostgresErro
     {
         write(&mut inside, login, wanted, Step::CloseSchema, &mut report).await?;
     }
-    let own = Login {
-        user: wanted.role.clone(),
-        password: wanted.role_password.clone(),
-        database: wanted.database.clone(),
-        ..login.clone()
-    };
-    if password_refused(&own).await? {
-        write(&mut server, login, wanted, Step::SetPassword, &mut report).await?;
+    if let Some(password) = &wanted.role_password {
+        let own = Login {
+            user: wanted.role.clone(),
+            password: password.clone(),
+            database: wanted.database.clone(),
+            ..login.clone()
+        };
+        if password_refused(&own).await? {
+            write(&mut server, login, wanted, Step::SetPassword, &mut report).await?;
+        }
     }
     // The lock goes with the session; a failure to say goodbye changes nothing.
     let _ = inside.close().await;
     let _ = server.close().await;
+    if wanted.role_password.is_none() {
+        super::logins::remove_password(login, &wanted.role).await?;
+    }
     Ok(report)
 }
 

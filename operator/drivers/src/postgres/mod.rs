@@ -7,6 +7,7 @@ mod connect;
 mod database;
 mod error;
 mod free_space;
+mod logins;
 mod monitor;
 mod patroni;
 mod pooler;
@@ -18,13 +19,15 @@ pub use connect::{Login, connect};
 pub use database::ensure_database;
 pub use error::PostgresError;
 pub use free_space::free_space;
+pub use logins::{ensure_second_login, set_password};
 pub use monitor::ensure_monitor;
 pub use standby::oldest_wal;
 pub use wanted::Database;
 
 use crate::{Error, Secrets};
 use shop_contract::port::POSTGRES;
-use shop_plan::component::postgres::{Cluster, Member, Patroni, SUPERUSER, Task, View};
+use shop_plan::component::postgres::{Cluster, Member, OWN_ROLES, Patroni, SUPERUSER, Task, View};
+use shop_plan::task::SecretRef;
 use std::time::Duration;
 
 /// The database a superuser logs in to before any other exists.
@@ -33,54 +36,69 @@ const FIRST_DATABASE: &str = "postgres";
 const FREE_SPACE_TIMEOUT: Duration = Duration::from_secs(3);
 
 pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Result<View, Error> {
-    let mut view = patroni::read_cluster(&cluster.members).await?;
-    view.read_only = match patroni::is_read_only(&cluster.members).await {
+    let tls = secrets.tls.as_ref();
+    let mut view = patroni::read_cluster(&cluster.members, tls).await?;
+    view.read_only = match patroni::is_read_only(&cluster.members, tls).await {
         // Before its first start a cluster has no configuration yet.
         Err(_) if !view.members.iter().any(Member::is_well) => false,
         answer => answer?,
     };
-    if view.primary().is_some()
-        && let Ok(password) = secrets(&cluster.superuser_password)
-    {
-        let primary = superuser(&cluster.host, password);
-        let told = tokio::time::timeout(FREE_SPACE_TIMEOUT, free_space(&primary)).await;
+    if view.primary().is_some() {
+        let asking = async {
+            Ok::<_, Error>(free_space(&superuser(&cluster.host, &cluster.superuser_password, secrets).await?).await?)
+        };
+        let told = tokio::time::timeout(FREE_SPACE_TIMEOUT, asking).await;
         view.free_space = told.ok().and_then(Result::ok);
     }
     Ok(view)
 }
 
 pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
-    // All have the same one.
-    let password_of = |members: &[Patroni]| members.first().map_or(Ok(String::new()), |one| secrets(&one.password));
+    let tls = secrets.tls.as_ref();
     match task {
         Task::EnsureDatabase {
-            scope: _,
             host,
             superuser_password,
             database,
             password,
             max_connections,
             monitor_password,
+            ..
         } => {
-            let login = superuser(host, secrets(superuser_password)?);
+            let login = superuser(host, superuser_password, secrets).await?;
+            let mut logins = secrets.logins(database, password)?;
+            logins.sort();
+            let [(role, role_password), (second, second_password)] = logins;
             let wanted = Database {
-                role: database.clone(),
-                role_password: secrets(password)?,
+                role,
+                role_password,
                 database: database.clone(),
                 max_connections: *max_connections,
             };
             let mut report = ensure_database(&login, &wanted).await?;
-            for step in ensure_monitor(&login, &secrets(monitor_password)?).await?.steps {
+            ensure_second_login(&login, &wanted, &second, second_password.as_deref()).await?;
+            for step in ensure_monitor(&login, &secrets.get(monitor_password)?).await?.steps {
                 report.wrote(step);
+            }
+            for (role, key) in OWN_ROLES {
+                let key = password.beside(key);
+                let present = secrets.get(&key)?;
+                if secrets.other(&key).is_some_and(|other| other != present) {
+                    set_password(&login, role, &present).await?;
+                }
             }
             Ok(report.to_string())
         }
         Task::EnsureConfig { members, config, .. } => {
-            let wrote = patroni::ensure_config(members, &password_of(members)?, config).await?;
+            let ensure =
+                |password: String| async move { Ok(patroni::ensure_config(members, tls, &password, config).await?) };
+            let wrote = as_operator(members, secrets, ensure).await?;
             Ok(if wrote { "configuration written" } else { "" }.to_owned())
         }
         Task::Switchover { members, from, to, .. } => {
-            patroni::switchover(members, &password_of(members)?, from, to).await?;
+            let switch =
+                |password: String| async move { Ok(patroni::switchover(members, tls, &password, from, to).await?) };
+            as_operator(members, secrets, switch).await?;
             Ok(format!("{to} is the primary"))
         }
         Task::Reinitialize {
@@ -89,19 +107,43 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
             superuser_password,
             standby,
         } => {
-            let primary = superuser(host, secrets(superuser_password)?);
-            standby::replace(&primary, standby, &secrets(&standby.password)?).await?;
+            let primary = superuser(host, superuser_password, secrets).await?;
+            standby::replace(&primary, standby, &secrets.get(&standby.password)?).await?;
             Ok(format!("{} is being cloned", standby.pod))
         }
     }
 }
 
-fn superuser(host: &str, password: String) -> Login {
-    Login {
+/// With the password of Patroni's REST interface, which is the same for all members.
+async fn as_operator<T, Attempt: Future<Output = Result<T, Error>>>(
+    members: &[Patroni],
+    secrets: &Secrets<'_>,
+    attempt: impl Fn(String) -> Attempt,
+) -> Result<T, Error> {
+    match members.first() {
+        Some(one) => {
+            secrets
+                .with_either(&one.password, Error::is_wrong_password, attempt)
+                .await
+        }
+        None => attempt(String::new()).await,
+    }
+}
+
+/// While its password is being changed, with the one that the server takes.
+async fn superuser(host: &str, password: &SecretRef, secrets: &Secrets<'_>) -> Result<Login, Error> {
+    let mut login = Login {
         host: host.to_owned(),
         port: POSTGRES,
         user: SUPERUSER.to_owned(),
-        password,
+        password: secrets.get(password)?,
         database: FIRST_DATABASE.to_owned(),
+        tls: secrets.tls.clone(),
+    };
+    if let Some(other) = secrets.other(password).filter(|other| *other != login.password)
+        && database::password_refused(&login).await?
+    {
+        login.password = other;
     }
+    Ok(login)
 }

@@ -17,15 +17,16 @@ pub(super) async fn replace(primary: &Login, standby: &Patroni, password: &str) 
     let can_catch_up = || PostgresError::CanCatchUp {
         standby: standby.pod.clone(),
     };
-    let position = patroni::read_position(standby).await?;
+    let tls = primary.tls.as_ref();
+    let position = patroni::read_position(standby, tls).await?;
     if position >= oldest_wal(primary).await? {
         return Err(can_catch_up());
     }
     sleep(STUCK_AFTER).await;
-    if patroni::read_position(standby).await? != position {
+    if patroni::read_position(standby, tls).await? != position {
         return Err(can_catch_up());
     }
-    patroni::reinitialize(standby, password).await
+    patroni::reinitialize(standby, tls, password).await
 }
 
 /// Where the WAL begins that a server still has, in bytes. The names of its files say so: 8 digits for the timeline, 8

@@ -6,6 +6,7 @@ use super::{FIRST_DATABASE, Login, PostgresError, connect, pooler};
 use crate::Secrets;
 use crate::statistics::{Failure, Instance, Sample, Session, Statistics};
 use shop_plan::component::postgres::{MONITOR, MONITOR_PASSWORD, POOLER_PORT, POSTGRES_PORT};
+use shop_plan::task::SecretRef;
 use sqlx::PgConnection;
 
 /// SQLSTATE of a missing privilege, and of a login that PgBouncer refuses.
@@ -24,14 +25,22 @@ pub async fn read(instance: &Instance, session: &mut Session, secrets: &Secrets<
         {
             return Ok(statistics);
         }
-        let login = Login {
-            host: instance.ip()?.to_owned(),
-            port,
-            user: MONITOR.to_owned(),
-            password: instance.password(MONITOR_PASSWORD, secrets)?,
-            database: database.to_owned(),
+        let host = instance.ip()?;
+        let log_in = |password| async move {
+            let login = Login {
+                host: host.to_owned(),
+                port,
+                user: MONITOR.to_owned(),
+                password,
+                database: database.to_owned(),
+                tls: secrets.tls.clone(),
+            };
+            Ok((connect(&login).await?, login))
         };
-        let answer = ask(connect(&login).await?, database, session).await;
+        let password = SecretRef::of(&instance.shop, MONITOR_PASSWORD);
+        let is_refused = |failure: &Failure| matches!(failure, Failure::NoAccess(_));
+        let (connection, login) = secrets.with_either(&password, is_refused, log_in).await?;
+        let answer = ask(connection, database, session).await;
         Ok(answer.map_err(|error| named(&login, "reading statistics", error))?)
     };
     Statistics::read(Some(up), reading).await

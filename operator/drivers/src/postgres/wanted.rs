@@ -6,7 +6,8 @@ use super::PostgresError;
 #[derive(Clone)]
 pub struct Database {
     pub role: String,
-    pub role_password: String,
+    /// `None`: the second login is in use.
+    pub role_password: Option<String>,
     pub database: String,
     /// Connection limit of the role.
     pub max_connections: u32,
@@ -100,7 +101,11 @@ pub(super) fn check(wanted: &Database) -> Result<(), PostgresError> {
             return invalid(what, name, "Postgres keeps this name for itself");
         }
     }
-    if wanted.role_password.is_empty() || wanted.role_password.contains('\0') {
+    if wanted
+        .role_password
+        .as_ref()
+        .is_some_and(|password| password.is_empty() || password.contains('\0'))
+    {
         return invalid(
             "password of role",
             &wanted.role,

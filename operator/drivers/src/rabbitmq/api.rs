@@ -4,6 +4,7 @@ use super::{Admin, RabbitError};
 use reqwest::{Client, Method, RequestBuilder, Response, StatusCode, Url};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use shop_kit_tls::{http_client, scheme};
 use shop_plan::names::host_port;
 use std::time::Duration;
 
@@ -34,10 +35,9 @@ impl<'a> Api<'a> {
             action: "preparing the calls".to_owned(),
             cause,
         };
-        let base = format!("http://{}/api", host_port(host, *port));
+        let base = format!("{}://{}/api", scheme(admin.tls.as_ref()), host_port(host, *port));
         let base = Url::parse(&base).map_err(|error| unusable(error.to_string()))?;
-        let client = Client::builder()
-            .no_proxy()
+        let client = http_client(admin.tls.as_ref())
             .connect_timeout(CONNECT_TIMEOUT)
             .timeout(ANSWER_TIMEOUT)
             .build();

@@ -15,8 +15,8 @@ pub use error::RabbitError;
 
 use crate::{Error, Report, Secrets};
 use api::Api;
-use shop_contract::port::RABBITMQ_MANAGEMENT;
-use shop_plan::component::rabbitmq::{ADMIN, Broker, Task, USER, View};
+use shop_kit_tls::Tls;
+use shop_plan::component::rabbitmq::{ADMIN, Broker, Ports, Task, USER, View};
 use std::time::Duration;
 use tokio::time::timeout;
 use topology::Step;
@@ -28,8 +28,8 @@ const ENSURE_TIMEOUT: Duration = Duration::from_secs(60);
 #[derive(Clone)]
 pub struct Admin {
     pub host: String,
-    /// 15672 by default.
     pub port: u16,
+    pub tls: Option<Tls>,
     pub user: String,
     pub password: String,
 }
@@ -44,31 +44,52 @@ pub struct Wanted {
 }
 
 impl Admin {
-    fn of(broker: &Broker, secrets: &Secrets) -> Result<(Self, Wanted), Error> {
-        let admin = Self {
+    fn of(broker: &Broker, password: String, secrets: &Secrets) -> Self {
+        Self {
             host: broker.host.clone(),
-            port: RABBITMQ_MANAGEMENT,
+            port: Ports::of(secrets.tls.is_some()).management,
+            tls: secrets.tls.clone(),
             user: ADMIN.to_owned(),
-            password: secrets(&broker.admin_password)?,
-        };
-        let wanted = Wanted {
-            user: USER.to_owned(),
-            password: secrets(&broker.user_password)?,
-            nodes: broker.nodes,
-        };
-        Ok((admin, wanted))
+            password,
+        }
+    }
+}
+
+impl Wanted {
+    /// With the services' other login.
+    fn of(broker: &Broker, secrets: &Secrets) -> Result<(Self, (String, Option<String>)), Error> {
+        let [(user, password), other] = secrets.logins(USER, &broker.user_password)?;
+        let (password, nodes) = (password.unwrap_or_default(), broker.nodes);
+        Ok((Self { user, password, nodes }, other))
     }
 }
 
 pub(crate) async fn read_view(broker: &Broker, secrets: &Secrets<'_>) -> Result<View, Error> {
-    let (admin, wanted) = Admin::of(broker, secrets)?;
-    Ok(read(&admin, &wanted).await?)
+    let (wanted, _) = &Wanted::of(broker, secrets)?;
+    let ask = |password| async move { Ok(read(&Admin::of(broker, password, secrets), wanted).await?) };
+    secrets
+        .with_either(&broker.admin_password, Error::is_wrong_password, ask)
+        .await
 }
 
-pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
-    let Task::EnsureTopology(broker) = task;
-    let (admin, wanted) = Admin::of(broker, secrets)?;
-    Ok(ensure_topology(&admin, &wanted).await?.to_string())
+pub(crate) async fn run(Task::EnsureTopology(broker): &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
+    let (wanted, (other, others_password)) = &Wanted::of(broker, secrets)?;
+    let present = &secrets.get(&broker.admin_password)?;
+    let ensure = |password| async move {
+        let admin = Admin::of(broker, password, secrets);
+        let report = ensure_topology(&admin, wanted).await?;
+        let api = Api::new(&admin)?;
+        let has_other = api.get::<serde_json::Value>(&["users", other]).await?.is_some();
+        let mut steps = topology::other_login(other, others_password.as_deref(), has_other);
+        steps.extend((admin.password != *present).then(|| topology::administrator(ADMIN, present)));
+        for step in steps {
+            api.send(&step.request, &step.words).await?;
+        }
+        Ok(report.to_string())
+    };
+    secrets
+        .with_either(&broker.admin_password, Error::is_wrong_password, ensure)
+        .await
 }
 
 /// What is there and what is missing, within 10 s.

@@ -111,6 +111,26 @@ fn user(seen: &Seen, wanted: &Wanted) -> Option<Step> {
     ))
 }
 
+/// A user has one password, so services have two, changed in turn. Without a password the other one is removed.
+pub(super) fn other_login(user: &str, password: Option<&str>, exists: bool) -> Vec<Step> {
+    let mut step = put(
+        format!("user {user}"),
+        &["users", user],
+        json!({"password": password, "tags": ""}),
+    );
+    if password.is_none() {
+        step.request.method = Method::DELETE;
+        return Vec::from_iter(exists.then_some(step));
+    }
+    let rights = permissions(&Seen::default(), user, service_rights());
+    [step].into_iter().chain(rights).collect()
+}
+
+pub(super) fn administrator(user: &str, password: &str) -> Step {
+    let body = json!({"password": password, "tags": "administrator"});
+    put(format!("password of user {user}"), &["users", user], body)
+}
+
 /// Services make nothing but the marks of their outboxes; they write to the exchanges, read their own queues and, for the
 /// operators' verbs, the dead letters.
 fn service_rights() -> [String; 3] {

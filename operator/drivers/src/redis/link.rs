@@ -4,9 +4,7 @@ use super::seen::{self, Answer, NodeReport};
 use super::{Auth, RedisError, Server};
 use futures::future::join_all;
 use redis::aio::MultiplexedConnection;
-use redis::{
-    AsyncConnectionConfig, Client, Cmd, ConnectionAddr, FromRedisValue, IntoConnectionInfo, RedisConnectionInfo,
-};
+use redis::{AsyncConnectionConfig, Client, Cmd, FromRedisValue, IntoConnectionInfo, RedisConnectionInfo};
 use shop_plan::names::host_port;
 use std::time::Duration;
 use tokio::time::timeout;
@@ -23,8 +21,8 @@ impl<'a> Link<'a> {
     pub async fn open(server: &'a Server, auth: &Auth) -> Result<Self, RedisError> {
         let action = "connecting";
         let named = |error| named(server, action, &error);
-        let info = ConnectionAddr::Tcp(server.ip.clone(), server.port)
-            .into_connection_info()
+        let info = shop_kit_tls::redis_address(&server.ip, server.port, auth.tls.as_ref())
+            .and_then(IntoConnectionInfo::into_connection_info)
             .map_err(named)?
             .set_redis_settings(
                 RedisConnectionInfo::default()

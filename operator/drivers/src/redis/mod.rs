@@ -19,7 +19,8 @@ use crate::{Error, Report, Secrets};
 use decide::Decision;
 use link::Link;
 use seen::Answer;
-use shop_plan::component::redis::{Cluster, Task, USER};
+use shop_kit_tls::Tls;
+use shop_plan::component::redis::{Cluster, MONITOR, MONITOR_PASSWORD, Task, USER};
 use shop_plan::task::SecretRef;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -35,13 +36,15 @@ const MAX_REFUSALS: u32 = 8;
 pub struct Auth {
     pub user: String,
     pub password: String,
+    pub tls: Option<Tls>,
 }
 
 impl Auth {
     fn of(password: &SecretRef, secrets: &Secrets) -> Result<Self, Error> {
         Ok(Self {
             user: USER.to_owned(),
-            password: secrets(password)?,
+            password: secrets.get(password)?,
+            tls: secrets.tls.clone(),
         })
     }
 }
@@ -56,6 +59,20 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
         Task::Ensure { cluster, .. } => {
             let auth = Auth::of(&cluster.password, secrets)?;
             Ok(ensure(&cluster.servers, cluster.shape, &auth).await?.to_string())
+        }
+        Task::SetPasswords { servers, password, .. } => {
+            let auth = Auth::of(password, secrets)?;
+            for server in servers {
+                let mut link = Link::open(server, &auth).await?;
+                for (user, key) in [(USER, password), (MONITOR, &password.beside(MONITOR_PASSWORD))] {
+                    let accepted = Vec::from_iter(secrets.get(&key.accepted())?.lines().map(|one| format!(">{one}")));
+                    let words = ["ACL", "SETUSER", user, "resetpass"].into_iter();
+                    link.ask::<()>(&Vec::from_iter(words.chain(accepted.iter().map(String::as_str))))
+                        .await?;
+                }
+                link.ask::<()>(&["CONFIG", "SET", "masterauth", &auth.password]).await?;
+            }
+            Ok(String::new())
         }
         Task::Failover { from, to, password, .. } => {
             failover(from, to, &Auth::of(password, secrets)?).await?;

@@ -36,6 +36,7 @@ pub async fn read(instance: &Instance, secrets: &Secrets<'_>) -> Statistics {
         let auth = Auth {
             user: MONITOR.to_owned(),
             password: instance.password(MONITOR_PASSWORD, secrets)?,
+            tls: secrets.tls.clone(),
         };
         let info: String = Link::open(&server, &auth).await?.ask(&["INFO"]).await?;
         Ok(Statistics {

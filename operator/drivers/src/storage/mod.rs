@@ -89,7 +89,7 @@ async fn create(api: &Api, key: &AccessKey, bucket: &str, region: &str) -> Resul
 fn connect(store: &Store, secrets: &Secrets<'_>) -> Result<Api, StorageError> {
     let authority = match &store.keys {
         Keys::Generated { .. } => None,
-        Keys::External { secret } => secrets(&of(secret, AUTHORITY)).ok(),
+        Keys::External { secret } => secrets.get(&of(secret, AUTHORITY)).ok(),
     };
     Api::new(&store.endpoint, &store.region, authority.as_deref())
 }
@@ -100,8 +100,8 @@ fn key_of(store: &Store, bucket: &str, secrets: &Secrets<'_>) -> Result<AccessKe
         Keys::Generated { secret } => generated(secret, bucket, secrets),
         // A file that a Secret was made from often ends with a line break.
         Keys::External { secret } => Ok(AccessKey {
-            id: secrets(&of(secret, ACCESS_KEY))?.trim().to_owned(),
-            secret: secrets(&of(secret, SECRET_KEY))?.trim().to_owned(),
+            id: secrets.get(&of(secret, ACCESS_KEY))?.trim().to_owned(),
+            secret: secrets.get(&of(secret, SECRET_KEY))?.trim().to_owned(),
         }),
     }
 }
@@ -109,7 +109,7 @@ fn key_of(store: &Store, bucket: &str, secrets: &Secrets<'_>) -> Result<AccessKe
 fn generated(secret: &str, id: &str, secrets: &Secrets<'_>) -> Result<AccessKey, Error> {
     Ok(AccessKey {
         id: id.to_owned(),
-        secret: secrets(&secret_key(secret, id))?,
+        secret: secrets.get(&secret_key(secret, id))?,
     })
 }
 

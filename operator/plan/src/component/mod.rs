@@ -6,7 +6,7 @@
 
 mod common_objects;
 mod fragment;
-pub(crate) mod gateway;
+pub mod gateway;
 pub mod observability;
 pub mod postgres;
 mod prerequisites;
@@ -31,6 +31,7 @@ use crate::validate::{Context, Problems};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Pod;
 pub use postgres::Database;
+pub use prerequisites::ID as PREREQUISITES;
 use serde::{Deserialize, Serialize};
 use shop_contract::service::Uses;
 use std::collections::BTreeMap;

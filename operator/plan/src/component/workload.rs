@@ -2,6 +2,7 @@
 //! Template digest, owner reference and suspension are added by `plan()`, not here.
 
 use super::common_objects::Owner;
+use super::fragment::passwords;
 use crate::digest::digest_of;
 use crate::names;
 use crate::object::{Object, Wave};
@@ -54,7 +55,17 @@ impl Pod {
         self
     }
 
-    fn template(self, owner: &Owner<'_>) -> PodTemplateSpec {
+    fn template(mut self, owner: &Owner<'_>) -> PodTemplateSpec {
+        if self
+            .spec
+            .volumes
+            .iter()
+            .flatten()
+            .any(|volume| volume.name == passwords::VOLUME)
+        {
+            self.annotations
+                .insert(names::PASSWORDS_ANNOTATION.into(), "files".into());
+        }
         let labels = owner.labels().into_iter().chain(self.labels).collect();
         let pull_secrets = owner.shop.image_pull_secrets.iter();
         let pull_secrets: Vec<_> = pull_secrets

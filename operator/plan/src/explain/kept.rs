@@ -22,7 +22,14 @@ pub fn kept(shop: &ShopDeployment, inputs: &Inputs, existing: &ValidatedShop) ->
         return Vec::new();
     };
     let pairs = existing.datastores.sizes().into_iter().zip(new.datastores.sizes());
+    let tls = |shop: &ValidatedShop| {
+        (
+            "spec.tls.enabled (until it is suspended)".to_owned(),
+            shop.is_encrypted.to_string(),
+        )
+    };
     pairs
+        .chain([(tls(existing), tls(&new))])
         .filter(|(existing, new)| existing != new)
         .map(|((field, value), (_, new_shop))| Kept { field, value, new_shop })
         .collect()

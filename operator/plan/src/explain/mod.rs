@@ -80,6 +80,15 @@ pub fn explain(shop: &ValidatedShop, plan: &Plan, before: &[Value]) -> Explanati
             }
         }
     }
+    for name in plan.secrets().filter(|name| !live.contains_key(&("Secret", *name))) {
+        let secret = serde_json::json!({"kind": "Secret", "metadata": {"name": name}});
+        let creation = Change {
+            verb: Verb::Create,
+            component: component::PREREQUISITES.into(),
+            ..deletion(&secret)
+        };
+        merge(&mut explanation.changes, &mut restarted, creation, 0);
+    }
     for growth in plan.tasks.iter().filter_map(growth) {
         merge(&mut explanation.changes, &mut restarted, growth, 0);
     }

@@ -43,10 +43,7 @@ pub fn plan_synthetic_order(shop: &ValidatedShop, health: &BTreeMap<ComponentId,
     }
     Some(Task::PlaceSyntheticOrder {
         gateway: names::host(&shop.namespace, &names::gateway(&shop.name)),
-        synthetic_key: SecretRef {
-            secret: names::secret(&shop.name),
-            key: names::key::SYNTHETIC_KEY.into(),
-        },
+        synthetic_key: SecretRef::of(&shop.name, names::key::SYNTHETIC_KEY),
         shards: (0..shop.orders().shards).collect(),
         generation: shop.generation,
         interval: if passed.iter().all(|health| health.serves()) {

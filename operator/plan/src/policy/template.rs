@@ -4,6 +4,7 @@
 //! fields that stay as they are.
 //! See docs/decisions/rolling-restarts.md.
 
+use super::certificates;
 use crate::names;
 use crate::object::{Held, Object};
 use crate::observed::{Observed, Seen};
@@ -76,7 +77,10 @@ fn stays(workload: &Object, planned: &Value, seen: &Observed) -> bool {
         (unknown, live(seen, workload.name()))
     };
     let comes_back = || seen.held_before.contains(workload.name());
-    unknown || live.map_or_else(comes_back, |live| !is_live(live, digest(planned)))
+    // That changes only while nothing runs, and in all parts at once: they could not talk to each other otherwise.
+    let speaks_alike =
+        |live| certificates::has_tls(live) == planned["metadata"]["labels"][names::TLS_LABEL].is_string();
+    unknown || live.map_or_else(comes_back, |live| !is_live(live, digest(planned)) && speaks_alike(live))
 }
 
 fn live_of_deployment<'a>(seen: &'a Observed, name: &str) -> Option<&'a PodTemplateSpec> {

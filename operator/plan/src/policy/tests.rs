@@ -762,3 +762,29 @@ fn a_stateful_set_that_is_deleted_while_its_change_waits_does_not_get_it() {
         "and with it the files that it reads"
     );
 }
+
+#[test]
+fn tls_changes_only_while_no_datastore_runs_and_then_in_all_templates_at_once() {
+    use crate::fixtures::{deployment, empty_world, inputs, shop_of};
+    let plain = crate::plan(
+        &shop_of("{tls: {enabled: false}, storage: {buckets: [files]}}"),
+        &empty_world(),
+    )
+    .unwrap();
+    let with_running = |component: &str| {
+        let sets = plain.objects.iter().filter(|object| object.kind() == "StatefulSet");
+        let set = |object: &crate::Object| {
+            let mut set = object.applied().unwrap().clone();
+            set["spec"]["replicas"] = u8::from(object.component.0 == component).into();
+            serde_json::from_value(set).unwrap()
+        };
+        let seen = Observed {
+            stateful_sets: crate::Seen::Known(sets.map(set).collect()),
+            ..empty_world()
+        };
+        let shop = crate::decide::validated(&deployment("storage: {buckets: [files]}"), &inputs(), &seen).unwrap();
+        assert!(crate::plan(&shop, &seen).unwrap().held.is_empty());
+        shop.is_encrypted
+    };
+    assert_eq!(["redis", "storage", ""].map(with_running), [false, true, true]);
+}

@@ -9,6 +9,7 @@
 mod components;
 mod conditions;
 mod degraded;
+mod encrypted;
 mod ready;
 mod reconciling;
 mod redundant;
@@ -98,6 +99,7 @@ fn describe(facts: &ready::Facts, conditions: &mut Conditions) -> String {
     conditions.set(READY, ready.status, &ready.reason, &ready.message);
     degraded::set(facts, &ready, conditions);
     redundant::set(facts, conditions);
+    encrypted::set(facts.running, conditions);
     conditions.generation = newest;
     if facts.refused.is_none() {
         reconciling::set(facts, &ready, conditions);

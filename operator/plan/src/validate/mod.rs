@@ -18,11 +18,11 @@ pub use shape::{ImmutableShape, Shape};
 use crate::component::Datastores;
 use crate::inputs::Inputs;
 use crate::names;
-use crate::policy::maintenance;
+use crate::policy::{maintenance, template};
 use crate::shop::{Gateway, Release, ValidatedShop};
 use crate::topology::connections;
 use crate::topology::sizing::{self, Sizes, Tier};
-use shop_api::spec::{Audience, Count};
+use shop_api::spec::{Audience, Count, GatewayHttp, GatewayServiceType};
 use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
 
 /// What a check reads.
@@ -36,6 +36,10 @@ pub(crate) struct Context<'a> {
 }
 
 impl Context<'_> {
+    fn is_encrypted(&self) -> bool {
+        self.shape.is_encrypted.unwrap_or(self.spec.tls.enabled)
+    }
+
     /// The image the user wrote, else the one the operator was installed with.
     pub fn image(&self, written: Option<&String>, name: &str) -> String {
         written.cloned().unwrap_or_else(|| self.inputs.images.of(name))
@@ -78,6 +82,13 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
             .flatten(),
         generation: shop.metadata.generation.unwrap_or_default(),
         suspend: shop.spec.suspend,
+        is_encrypted: context.is_encrypted(),
+        rotate: template::annotation(&shop.metadata, names::ROTATE_ANNOTATION)
+            .unwrap_or_default()
+            .to_owned(),
+        password_step: Default::default(),
+        awaiting_their_turn: Default::default(),
+        now: inputs.now,
         installation: managed_by.unwrap_or_else(|| format!("{}/{}", inputs.operator_namespace, names::OPERATOR)),
         image_pull_secrets: inputs.image_pull_secrets.clone(),
         datastores: Datastores::validate(&context, &mut problems),
@@ -133,16 +144,33 @@ fn gateway(context: &Context, problems: &mut Problems) -> Gateway {
     let (spec, sizes) = (&context.spec.gateway, &context.sizes);
     let field = "spec.gateway.resources";
     let (resources, _) = compute::resources(context, field, &spec.resources, sizes.gateway, problems);
-    if let Some(port) = spec.node_port {
-        problems.between("spec.gateway.nodePort", Some(port), port, (30000, 32767));
-        if spec.service_type == shop_api::spec::GatewayServiceType::ClusterIP {
-            problems.add(
-                "spec.gateway.nodePort",
-                port,
-                "needs serviceType NodePort or LoadBalancer",
-            );
+    for (field, port) in [
+        ("spec.gateway.nodePort", spec.node_port),
+        ("spec.gateway.tls.nodePort", spec.tls.node_port),
+    ] {
+        let Some(port) = port else { continue };
+        problems.between(field, Some(port), port, (30000, 32767));
+        if spec.service_type == GatewayServiceType::ClusterIP {
+            problems.add(field, port, "needs serviceType NodePort or LoadBalancer");
         }
     }
+    if let Some(port) = spec.tls.node_port.filter(|port| spec.node_port == Some(*port)) {
+        problems.add(
+            "spec.gateway.tls.nodePort",
+            port,
+            "must differ from spec.gateway.nodePort",
+        );
+    }
+    let is_ours = |name: &&String| name.starts_with(&format!("{}-", context.shop)) && name.ends_with("-certificate");
+    if let Some(name) = spec.tls.secret_ref.as_ref().map(|secret| &secret.name).filter(is_ours) {
+        let rule = format!(
+            "must not be named like the operator's own Secrets, {}",
+            names::certificate(context.shop, "…")
+        );
+        problems.add("spec.gateway.tls.secretRef.name", name, rule);
+    }
+    let is_public = spec.service_type == GatewayServiceType::LoadBalancer;
+    let redirects = spec.tls.http.map_or(is_public, |http| http == GatewayHttp::Redirect);
     Gateway {
         image: context.image(spec.image.as_ref(), "gateway"),
         replicas: problems.between("spec.gateway.replicas", spec.replicas, sizes.gateway_replicas, (1, 100)),
@@ -151,6 +179,7 @@ fn gateway(context: &Context, problems: &mut Problems) -> Gateway {
         node_port: spec.node_port,
         ip_family_policy: spec.ip_family_policy,
         hostname: spec.hostname.clone(),
+        redirects: redirects && context.is_encrypted(),
     }
 }
 

@@ -8,6 +8,10 @@ use k8s_openapi::api::core::v1::{NodeAffinity, NodeSelectorRequirement, Tolerati
 use serde_json::json;
 use shop_api::ShopDeploymentSpec;
 use shop_api::spec::{Pods, ServiceMetadata};
+use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use std::sync::LazyLock;
+
+static NO_METADATA: LazyLock<ServiceMetadata> = LazyLock::new(ServiceMetadata::default);
 
 /// What the spec says of the pods and Services of some components.
 pub struct Section<'a> {
@@ -52,6 +56,7 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
         storage,
         observability,
         network_policy: _,
+        tls: _,
         services,
         maintenance_windows: _,
         suspend: _,
@@ -71,6 +76,15 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
         Section::new("observability", &observability.pods, &observability.service_metadata),
         Section::new("gateway", &gateway.pods, &gateway.service_metadata),
     ];
+    let databases = [
+        (CATALOG, &postgres.catalog),
+        (ORDERS, &postgres.orders.database),
+        (PAYMENTS, &postgres.payments),
+    ];
+    sections.extend(databases.map(|(name, database)| Section {
+        field: format!("spec.postgres.{name}"),
+        ..Section::new(&format!("postgres/{name}"), &database.pods, &NO_METADATA)
+    }));
     sections.extend(
         storage
             .iter()

@@ -6,6 +6,7 @@
 
 use crate::component::CLAIM;
 use crate::observed::{Observed, Seen};
+use crate::policy::certificates;
 use crate::shop::Bytes;
 use crate::{names, pod, quantity};
 use k8s_openapi::api::apps::v1::StatefulSet;
@@ -21,6 +22,8 @@ pub struct ImmutableShape {
     pub claims: BTreeMap<String, Shape>,
     /// Shards of `orders` by the published map.
     pub mapped_shards: Option<u16>,
+    /// Whether the datastores speak TLS; `None` while none runs.
+    pub is_encrypted: Option<bool>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -63,6 +66,7 @@ impl ImmutableShape {
         Ok(Self {
             stateful_sets: all(&seen.stateful_sets)?.iter().map(shape).collect(),
             claims,
+            is_encrypted: certificates::are_in_use(seen),
             mapped_shards: mapped.and_then(|map| u16::try_from(map.shards.len()).ok()),
         })
     }

@@ -2,10 +2,13 @@
 //! the next node, so a lost node costs one attempt.
 
 use lapin::options::ConfirmSelectOptions;
+use lapin::runtime::default_runtime;
+use lapin::tcp::{OwnedIdentity, OwnedTLSConfig};
 use lapin::uri::{AMQPAuthority, AMQPQueryString, AMQPScheme, AMQPUri, AMQPUserInfo};
 use lapin::{Channel, Connection, ConnectionProperties};
 use shop_contract::env;
 use shop_kit_config::{Env, HostPort, Secret};
+use shop_kit_tls::Tls;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -46,6 +49,7 @@ pub struct Broker {
     pub vhost: String,
     pub user: String,
     pub password: Secret,
+    pub tls: Option<Tls>,
     /// For one attempt to connect.
     pub timeout: Duration,
     turn: Arc<AtomicUsize>,
@@ -58,6 +62,7 @@ impl Broker {
             vhost: vhost.to_owned(),
             user: user.to_owned(),
             password,
+            tls: None,
             timeout: CONNECT_TIMEOUT,
             turn: Arc::default(),
         }
@@ -69,7 +74,10 @@ impl Broker {
         let vhost = env
             .optional(env::RABBITMQ_VHOST)
             .unwrap_or_else(|| shop_contract::event::VHOST.to_owned());
-        Some(Self::new(addresses?, &vhost, &user?, password?))
+        Some(Self {
+            tls: Tls::optional(env),
+            ..Self::new(addresses?, &vhost, &user?, password?)
+        })
     }
 
     /// A connection to the node whose turn it is, with one channel in confirm mode.
@@ -94,7 +102,8 @@ impl Broker {
 
     async fn dial(&self, at: &HostPort, name: &str) -> lapin::Result<(Connection, Channel)> {
         let properties = ConnectionProperties::default().with_connection_name(name.into());
-        let connection = Connection::connect_uri(self.uri(at), properties).await?;
+        let tls = self.tls.as_ref().map(tls_config).transpose()?.unwrap_or_default();
+        let connection = Connection::connect_uri_with_config(self.uri(at), properties, tls, default_runtime()?).await?;
         let channel = connection.create_channel().await?;
         channel.confirm_select(ConfirmSelectOptions::default()).await?;
         Ok((connection, channel))
@@ -106,7 +115,11 @@ impl Broker {
             password: self.password.expose().to_owned(),
         };
         AMQPUri {
-            scheme: AMQPScheme::AMQP,
+            scheme: if self.tls.is_some() {
+                AMQPScheme::AMQPS
+            } else {
+                AMQPScheme::AMQP
+            },
             authority: AMQPAuthority {
                 userinfo,
                 host: at.host.clone(),
@@ -120,4 +133,15 @@ impl Broker {
             },
         }
     }
+}
+
+fn tls_config(tls: &Tls) -> io::Result<OwnedTLSConfig> {
+    let identity = tls.identity()?;
+    Ok(OwnedTLSConfig {
+        identity: Some(OwnedIdentity::PKCS8 {
+            pem: identity.certificate.into(),
+            key: identity.key.expose().into(),
+        }),
+        cert_chain: Some(identity.authorities),
+    })
 }

@@ -2,7 +2,7 @@
 //! without a body into a problem, counts it by route template, traces it and logs it once.
 
 use crate::error::problem_response;
-use crate::{ApiError, span};
+use crate::{ApiError, audit, span};
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, MatchedPath, Request, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
@@ -65,6 +65,8 @@ async fn handle(State(layer): State<HttpLayer>, mut request: Request, next: Next
     let route = matched.unwrap_or_else(|| "unmatched".to_owned());
     let id = request_id(request.headers());
     request.extensions_mut().insert(RequestId(id.clone()));
+    let entry = audit::Entry::begin(&mut request);
+    let audit = |status| entry.iter().for_each(|entry| entry.end(method, status));
     let span = span::start(request.headers(), &id, method, &route);
     // One process may run all services.
     let service = shop_contract::service::of_path(&route).unwrap_or(layer.service);
@@ -73,6 +75,7 @@ async fn handle(State(layer): State<HttpLayer>, mut request: Request, next: Next
 
     let answer = async {
         let mut unanswered = Unanswered(Some(|| {
+            audit(CLIENT_CLOSED);
             layer
                 .metrics
                 .request(method, &route, CLIENT_CLOSED, started.elapsed(), None);
@@ -85,6 +88,7 @@ async fn handle(State(layer): State<HttpLayer>, mut request: Request, next: Next
         };
         unanswered.0 = None;
         let (status, took) = (response.status().as_u16(), started.elapsed());
+        audit(status);
         let exported = span::end(span, &response, &id);
         layer.metrics.request(method, &route, status, took, exported);
         tracing::debug!(method, status, took_ms = took.as_millis() as u64, "answered");

@@ -3,6 +3,7 @@
 //! and stops gracefully. Knows no datastore and no business rule.
 
 mod admin;
+mod audit;
 mod error;
 mod extract;
 mod layer;
@@ -12,8 +13,10 @@ mod run_to_completion;
 mod serve;
 mod span;
 mod synthetic;
+mod tls_listener;
 
 pub use admin::{Health, admin_router};
+pub use audit::Actor;
 pub use error::ApiError;
 pub use extract::{Json, Path, Query};
 pub use layer::{HttpLayer, RequestId};

@@ -2,10 +2,12 @@
 //! connections, and the requests under way finish or are cut off at the limit.
 
 use crate::Health;
+use crate::tls_listener::TlsListener;
 use axum::Router;
 use axum::serve::ListenerExt;
+use shop_kit_tls::Tls;
 use std::time::Duration;
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 
 /// How a server shuts down.
@@ -29,21 +31,24 @@ impl Default for Drain {
 /// HTTP/1.1, and HTTP/2 with prior knowledge. Returns when everything is drained.
 pub async fn serve(
     listener: TcpListener,
+    tls: Option<Tls>,
     router: Router,
     health: Health,
     stop: CancellationToken,
     drain: Drain,
 ) -> std::io::Result<()> {
     let closing = CancellationToken::new();
-    // Without it, an answer on a shared connection waits until the one before it was acknowledged, up to 40 ms.
-    let listener = listener.tap_io(|stream| {
-        if let Err(error) = stream.set_nodelay(true) {
-            tracing::debug!("a connection stays as it is: {error}");
+    let closed = closing.clone().cancelled_owned();
+    let mut server = match tls {
+        Some(tls) => {
+            let server = axum::serve(TlsListener::new(listener, tls), router);
+            tokio::spawn(server.with_graceful_shutdown(closed).into_future())
         }
-    });
-    let wait = closing.clone();
-    let server = axum::serve(listener, router).with_graceful_shutdown(async move { wait.cancelled().await });
-    let mut server = tokio::spawn(async move { server.await });
+        None => {
+            let server = axum::serve(listener.tap_io(send_at_once), router);
+            tokio::spawn(server.with_graceful_shutdown(closed).into_future())
+        }
+    };
     health.set_ready(true);
     tokio::select! {
         ended = &mut server => return ended.map_err(std::io::Error::other)?,
@@ -60,5 +65,12 @@ pub async fn serve(
             server.abort();
             Ok(())
         }
+    }
+}
+
+/// Without it, an answer on a shared connection waits until the one before it was acknowledged, up to 40 ms.
+pub(crate) fn send_at_once(stream: &mut TcpStream) {
+    if let Err(error) = stream.set_nodelay(true) {
+        tracing::debug!("a connection stays as it is: {error}");
     }
 }

@@ -6,7 +6,7 @@ use axum::http::request::Parts;
 use shop_contract::probe::SYNTHETIC_HEADER;
 use std::sync::Arc;
 
-/// The key the header has to carry.
+/// The key the header has to carry, or while it is being changed two, each in a line.
 #[derive(Clone)]
 pub struct SyntheticKey(Arc<str>);
 
@@ -19,9 +19,12 @@ impl SyntheticKey {
         Self(key.into())
     }
 
-    /// Takes as long for a nearly right value as for a wrong one.
     fn matches(&self, given: &[u8]) -> bool {
-        let expected = self.0.as_bytes();
+        self.0.lines().any(|key| Self::is_equal(key.as_bytes(), given))
+    }
+
+    /// Takes as long for a nearly right value as for a wrong one.
+    fn is_equal(expected: &[u8], given: &[u8]) -> bool {
         let differences = expected
             .iter()
             .zip(given)

@@ -17,7 +17,7 @@ async fn a_client_that_begins_with_the_preface_is_answered_in_http_2() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let (health, stop) = (Health::default(), CancellationToken::new());
-    tokio::spawn(serve(listener, Router::new(), health, stop, Drain::default()));
+    tokio::spawn(serve(listener, None, Router::new(), health, stop, Drain::default()));
 
     let mut stream = TcpStream::connect(address).await.unwrap();
     stream.write_all(&[PREFACE, &SETTINGS].concat()).await.unwrap();

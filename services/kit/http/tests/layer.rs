@@ -297,7 +297,7 @@ async fn draining_says_not_ready_and_finishes_what_is_under_way() {
         limit: Duration::from_secs(60),
     };
     let router = Router::new().route("/slow", get(slow));
-    let server = tokio::spawn(serve(listener, router, health.clone(), stop.clone(), drain));
+    let server = tokio::spawn(serve(listener, None, router, health.clone(), stop.clone(), drain));
     let client = tokio::spawn(fetch(address, "/slow"));
     tokio::time::timeout(Duration::from_secs(60), inside.recv())
         .await

@@ -17,15 +17,16 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// Looks without an answer after which the server is lost.
 const MAX_UNANSWERED: u32 = 4;
 
-/// Limits of ordinary statements lie at the role in this database, because PgBouncer passes on no session state. The
+/// Limits of ordinary statements lie at the login in this database, because PgBouncer passes on no session state. The
 /// lock is for two services that migrate one database: Postgres refuses to change a role twice at the same time.
 const LIMITS: &str = "do $$ declare statement text; begin
     perform pg_advisory_xact_lock(20261124);
+    set local role none;
     foreach statement in array array[
         format('alter role %I in database %I set statement_timeout = %L',
-            current_user, current_database(), current_setting('shop.statement_timeout')),
+            session_user, current_database(), current_setting('shop.statement_timeout')),
         format('alter role %I in database %I set idle_in_transaction_session_timeout = %L',
-            current_user, current_database(), '60s')]
+            session_user, current_database(), '60s')]
     loop execute statement; end loop;
 end $$";
 

@@ -5,7 +5,7 @@ use crate::connections::{Connections, PooledConnection};
 use crate::database::shard_of_tier;
 use crate::{Credentials, StoreError, Timeouts, Transaction};
 use shop_contract::shard_map::Address;
-use sqlx::postgres::{PgConnectOptions, PgPoolOptions, PgSslMode};
+use sqlx::postgres::{PgConnectOptions, PgPoolOptions};
 use sqlx::{AssertSqlSafe, Connection, PgConnection, SqlSafeStr, SqlStr};
 use std::io;
 use std::sync::Arc;
@@ -144,13 +144,13 @@ async fn is_alive(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
 
 /// PgBouncer refuses start-up parameters it does not track, so none is sent that is not needed.
 pub(crate) fn connect_options(at: &Address, credentials: &Credentials) -> PgConnectOptions {
-    PgConnectOptions::new_without_pgpass()
+    let options = PgConnectOptions::new_without_pgpass()
         .host(&at.host)
         .port(at.port)
         .username(&credentials.user)
         .password(credentials.password.expose())
         .database(&credentials.database)
-        .ssl_mode(PgSslMode::Disable)
         .extra_float_digits(None)
-        .statement_cache_capacity(100)
+        .statement_cache_capacity(100);
+    shop_kit_tls::postgres_options(options, credentials.tls.as_ref())
 }

@@ -3,6 +3,7 @@
 use shop_contract::shard_map::{Address, FILE, MOUNT_PATH};
 use shop_contract::{database, env};
 use shop_kit_config::{Env, Secret};
+use shop_kit_tls::Tls;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -12,6 +13,7 @@ pub struct Credentials {
     pub database: String,
     pub user: String,
     pub password: Secret,
+    pub tls: Option<Tls>,
 }
 
 /// How long to wait for a connection, and how many to hold to one server.
@@ -129,6 +131,7 @@ fn credentials(env: &Env, (database, user, password): (&str, &str, &str)) -> Opt
         database: database.to_owned(),
         user: user?,
         password: password?,
+        tls: Tls::optional(env),
     })
 }
 

@@ -204,6 +204,7 @@ mod tests {
             database: "orders".into(),
             user: "orders".into(),
             password: Secret::new("x"),
+            tls: None,
         };
         let settings = OrdersSettings {
             credentials,

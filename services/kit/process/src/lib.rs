@@ -11,6 +11,7 @@ use shop_contract::{env, port};
 use shop_kit_config::{ConfigError, Env};
 use shop_kit_http::{Drain, Health, HttpLayer, admin_router, serve};
 use shop_kit_telemetry::{Metrics, Resource, start_logs, trace};
+use shop_kit_tls::Tls;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::process::ExitCode;
 use std::time::Duration;
@@ -23,6 +24,7 @@ use tokio_util::sync::CancellationToken;
 pub struct ProcessSettings {
     pub listen: SocketAddr,
     pub listen_admin: SocketAddr,
+    pub tls: Option<Tls>,
     pub log: String,
     pub shop: Option<String>,
     pub pod: Option<String>,
@@ -48,6 +50,7 @@ impl ProcessSettings {
         Some(Self {
             listen: listen?,
             listen_admin: listen_admin?,
+            tls: Tls::optional(env),
             log,
             shop: env.optional(env::SHOP),
             pod: env.optional(env::POD),
@@ -115,6 +118,7 @@ impl Process {
         let router = HttpLayer::new(self.service, self.metrics.clone()).wrap(router);
         serve(
             listener,
+            self.settings.tls.clone(),
             router,
             self.health.clone(),
             self.stop.clone(),

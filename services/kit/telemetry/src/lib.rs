@@ -6,7 +6,7 @@ mod metrics;
 mod scope;
 pub mod trace;
 
-pub use logs::start_logs;
+pub use logs::{AUDIT, start_logs};
 pub use metrics::{Metrics, OPEN_METRICS, counters};
 pub use scope::{BatchItem, Scope};
 pub use shop_contract::redact::redact;

@@ -13,9 +13,13 @@ use tracing_subscriber::fmt::{FmtContext, FormatEvent, FormatFields};
 use tracing_subscriber::prelude::*;
 use tracing_subscriber::registry::LookupSpan;
 
+/// The target of the audit trail, which no filter leaves out.
+pub const AUDIT: &str = "audit";
+
 /// Starts logging, of panics too; a second call in one process does nothing.
 pub fn start_logs(filter: &str, resource: Resource) -> anyhow::Result<()> {
     let filter = EnvFilter::try_new(filter).with_context(|| format!("log filter `{filter}`"))?;
+    let filter = filter.add_directive(format!("{AUDIT}=info").parse()?);
     let lines = tracing_subscriber::fmt::layer().event_format(JsonLines(resource));
     let logs = tracing_subscriber::registry().with(lines).with(filter_fn(may_log));
     if logs.with(filter).try_init().is_ok() {

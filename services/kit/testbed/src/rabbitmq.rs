@@ -127,7 +127,7 @@ impl RabbitMq {
     async fn answers(&self) -> Result<()> {
         TcpStream::connect((self.ip, self.amqp_port)).await.context("AMQP")?;
         let url = format!("http://{}:{}/api/overview", self.ip, self.management_port);
-        let client = reqwest::Client::builder().no_proxy().build()?;
+        let client = shop_kit_tls::plain_http_client();
         client
             .get(url)
             .basic_auth(ADMIN, Some(&self.password))

@@ -51,7 +51,7 @@ async fn make_delays(channel: &Channel) {
 
 pub(crate) async fn make_vhost(server: &RabbitMq, vhost: &str) {
     let base = format!("http://{}:{}/api", server.host(), server.management_port());
-    let client = reqwest::Client::builder().no_proxy().timeout(TIMEOUT).build();
+    let client = shop_kit_tls::http_client(None).timeout(TIMEOUT).build();
     let client = client.expect("an HTTP client");
     let put = |path: String, body: serde_json::Value| {
         let request = client

@@ -31,6 +31,7 @@ impl OneDatabase {
                 database: name.clone(),
                 user: name,
                 password: Secret::new(PASSWORD),
+                tls: None,
             },
             address: Address {
                 host: server.host().to_owned(),

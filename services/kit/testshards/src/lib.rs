@@ -62,6 +62,7 @@ impl TwoShards {
             database: name.clone(),
             user: name,
             password: Secret::new(PASSWORD),
+            tls: None,
         };
         let settings = OrdersSettings {
             credentials,

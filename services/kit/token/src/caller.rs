@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use shop_contract::api::Role;
-use shop_kit_http::ApiError;
+use shop_kit_http::{Actor, ApiError};
 use uuid::Uuid;
 
 /// The account behind a request.
@@ -47,6 +47,9 @@ where
         }
         let claims = Verifier::from_ref(state).check(token.trim(), now());
         let claims = claims.map_err(|error| ApiError::unauthorized(error.to_string()))?;
+        if let Some(actor) = parts.extensions.get::<Actor>() {
+            actor.is(claims.sub, claims.role);
+        }
         Ok(Self {
             user: claims.sub,
             role: claims.role,

@@ -55,7 +55,7 @@ async fn inventory_that_answers_after_the_deadline_is_told_to_let_go() {
     let user = shop.two.user_in(0);
     let mut state = shop.state(shop.pools.clone(), &shop.services.url, &shop.services.url);
     let impatient = ServiceClient::new(
-        reqwest::Client::new(),
+        shop_kit_tls::plain_http_client(),
         "service/inventory",
         &shop.services.url,
         Duration::from_millis(300),

@@ -68,7 +68,7 @@ async fn a_repeated_checkout_keeps_the_stock_of_the_failed_one() {
     let mut state = shop.state(shop.pools.clone(), &shop.services.url, &shop.services.url);
     let url = &shop.services.url;
     let patient = ServiceClient::new(
-        reqwest::Client::new(),
+        shop_kit_tls::plain_http_client(),
         "service/inventory",
         url,
         Duration::from_secs(30),

@@ -5,10 +5,9 @@ use super::Entry;
 use crate::config::RedisSettings;
 use redis::aio::MultiplexedConnection;
 use redis::cluster_async::ClusterConnection;
-use redis::{
-    AsyncConnectionConfig, ConnectionAddr, ConnectionInfo, IntoConnectionInfo, RedisConnectionInfo, RedisError,
-};
+use redis::{AsyncConnectionConfig, ConnectionInfo, IntoConnectionInfo, RedisConnectionInfo, RedisError};
 use shop_kit_telemetry::trace::Span;
+use shop_kit_tls::{redis_address, redis_certificates};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 use tokio::sync::Notify;
@@ -184,17 +183,22 @@ async fn connect(settings: &RedisSettings, timeout: Duration) -> Result<Connecti
             .set_password(settings.password.expose())
     };
     let infos = settings.addresses.iter().map(|at| {
-        let info = ConnectionAddr::Tcp(at.host.clone(), at.port).into_connection_info()?;
+        let info = redis_address(&at.host, at.port, settings.tls.as_ref())?.into_connection_info()?;
         Ok(info.set_redis_settings(login()))
     });
     let infos = infos.collect::<Result<Vec<ConnectionInfo>, RedisError>>()?;
     if settings.cluster {
-        let client = redis::cluster::ClusterClientBuilder::new(infos)
+        let mut client = redis::cluster::ClusterClientBuilder::new(infos)
             .connection_timeout(CONNECT_TIMEOUT)
             .response_timeout(timeout)
-            .retries(1)
-            .build()?;
-        return client.get_async_connection().await.map(Connection::Cluster);
+            .retries(1);
+        if let Some(tls) = &settings.tls {
+            // The servers of a cluster name each other by address.
+            client = client
+                .certs(redis_certificates(tls)?)
+                .danger_accept_invalid_hostnames(true);
+        }
+        return client.build()?.get_async_connection().await.map(Connection::Cluster);
     }
     let Some(info) = infos.into_iter().next() else {
         return Err((redis::ErrorKind::InvalidClientConfig, "no address").into());

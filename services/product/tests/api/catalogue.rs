@@ -56,6 +56,7 @@ impl Catalogue {
     pub async fn start_with(redis: &HostPort, password: &str, cluster: bool, replica: Option<Pool>) -> Self {
         let pool = database().await;
         let settings = RedisSettings {
+            tls: None,
             addresses: vec![redis.clone()],
             cluster,
             user: "shop".to_owned(),

@@ -85,7 +85,7 @@ impl Process {
     }
 
     async fn get(&self, path: &str) -> Result<String> {
-        let http = reqwest::Client::builder().no_proxy().build()?;
+        let http = shop_kit_tls::plain_http_client();
         let request = http
             .get(format!("http://{}{path}", self.admin))
             .header("accept", OPEN_METRICS);

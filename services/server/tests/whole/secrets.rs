@@ -83,7 +83,7 @@ async fn seeded_secrets_are_in_no_log_span_or_metric() -> Result<()> {
 
 /// One that nobody answers. Returns its secret.
 async fn set_webhook(shop: &Shop, token: &str) -> Result<String> {
-    let http = reqwest::Client::builder().no_proxy().build()?;
+    let http = shop_kit_tls::plain_http_client();
     let request = http.put(format!("{}{USERS}/me/webhook", shop.url)).bearer_auth(token);
     let body = json!({"url": format!("http://127.0.0.1:9/{URL_TOKEN}")});
     let answer: Value = request

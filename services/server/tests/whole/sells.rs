@@ -91,3 +91,26 @@ async fn is_for_sale(customer: &Client, product: Uuid) -> Result<()> {
     let stock = async || customer.stock(product).await;
     until(stock, |stock| stock.level == StockLevel::Low).await.map(drop)
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_staff_do_is_in_the_audit_trail_and_what_customers_do_is_not() -> Result<()> {
+    let shop = Shop::open().await?;
+    let (_, customer) = shop.api.new_customer().await?;
+    let forbidden = format!("/api/v1/orders?user_id={}", Uuid::now_v7());
+    for caller in [customer, shop.merchant()?] {
+        caller
+            .get::<serde_json::Value>(forbidden.clone())
+            .await
+            .expect_err("only support may");
+    }
+    let line = shop.process.log_line("GET /api/v1/orders").await?;
+    assert_eq!(
+        [&line["target"], &line["role"], &line["path"]],
+        ["audit", "merchant", "/api/v1/orders"]
+    );
+    assert_eq!(
+        (&line["status"], shop.process.logged("GET /api/v1/orders")?.len()),
+        (&403.into(), 1)
+    );
+    Ok(())
+}

@@ -73,7 +73,7 @@ impl Shop {
         ];
         environment.extend(settings.map(|(name, value)| (name, value.to_owned())));
         let (http, url) = (
-            reqwest::Client::builder().no_proxy().timeout(TIMEOUT),
+            shop_kit_tls::http_client(None).timeout(TIMEOUT),
             format!("http://{own}"),
         );
         Ok(Self {

@@ -20,8 +20,7 @@ const SECOND: &str = "tiny-orders-0-1";
 const NOWHERE: &str = "registry.invalid/nobody/nothing:1";
 
 /// The primary no longer has the WAL that a member needs which left before.
-const DROP_WAL: &str = r#"export PGPASSWORD=$PATRONI_SUPERUSER_PASSWORD
-sql() { psql -h /run/postgresql -U postgres -c "$1" > /dev/null; }
+const DROP_WAL: &str = r#"sql() { psql -c "$1" > /dev/null; }
 sql "select pg_drop_replication_slot(slot_name) from pg_replication_slots"
 for _ in 1 2 3 4 5 6; do sql "select pg_logical_emit_message(true, '', ''), pg_switch_wal()"; sql checkpoint; done"#;
 /// Leaves 3 % of 1 GiB.

@@ -32,5 +32,6 @@ mod repairs_children;
 mod routes_an_order_to_the_right_shard;
 mod scales;
 mod sells_and_refunds;
+mod strangers_are_refused;
 mod two_installations;
 mod volumes_grow;

@@ -275,8 +275,11 @@ async fn exported(shop: &Shop) -> Result<Vec<String>> {
     }
     let operator = Operator::of(&shop.cluster).await.metrics().await?;
     let mut lines: Vec<String> = operator.into_keys().collect();
+    let http = shop_kit_tls::http_client(shop.tls().await?.as_ref()).build()?;
     for address in addresses {
-        let answer = reqwest::get(format!("http://{address}/metrics"))
+        let answer = http
+            .get(format!("{address}/metrics"))
+            .send()
             .await?
             .error_for_status()?;
         let text = answer.text().await.with_context(|| address.clone())?;
@@ -290,5 +293,8 @@ fn scraped(pod: &Pod) -> Vec<String> {
     let ports = containers.flat_map(|container| container.ports.iter().flatten());
     let scraped = ports.filter(|port| port.name.as_deref().is_some_and(|name| PORTS.contains(&name)));
     let host = address_of(pod).unwrap_or_default();
-    scraped.map(|port| format!("{host}:{}", port.container_port)).collect()
+    let scheme = |name: Option<&str>| if name == Some("patroni") { "https" } else { "http" };
+    scraped
+        .map(|port| format!("{}://{host}:{}", scheme(port.name.as_deref()), port.container_port))
+        .collect()
 }

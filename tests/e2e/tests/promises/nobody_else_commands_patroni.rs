@@ -20,6 +20,8 @@ async fn patroni_asks_for_its_password() {
         let members = demo.ready_pods("app.kubernetes.io/component=postgres,role").await;
         let members = members.expect("pods can be listed");
         assert!(!members.is_empty());
+        let tls = demo.tls().await.expect("its Secret can be read");
+        let http = shop_kit_tls::http_client(tls.as_ref()).build().expect("a client");
         for member in members {
             let address = address_of(&member).expect("it runs");
             let containers = member.spec.into_iter().flat_map(|spec| spec.containers);
@@ -27,7 +29,7 @@ async fn patroni_asks_for_its_password() {
             let port = ports.find(|port| port.name.as_deref() == Some("patroni"));
             let port = port.expect("it has that port").container_port;
             for (method, path) in COMMANDS {
-                let request = reqwest::Client::new().request(method, format!("http://{address}:{port}/{path}"));
+                let request = http.request(method, format!("https://{address}:{port}/{path}"));
                 let answer = request
                     .basic_auth("operator", Some("guess"))
                     .json(&json!({}))

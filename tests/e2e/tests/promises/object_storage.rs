@@ -51,7 +51,9 @@ async fn objects_outlive_their_server_and_buckets_have_keys_of_their_own() {
 async fn has_free_space(shop: &Shop) -> Result<()> {
     let pods = shop.ready_pods("app.kubernetes.io/name=collector").await?;
     let address = pods.iter().find_map(address_of).context("no collector is ready")?;
-    let page = reqwest::get(format!("http://{address}:{}/metrics", port::SERVICE_ADMIN))
+    let page = shop_kit_tls::plain_http_client()
+        .get(format!("http://{address}:{}/metrics", port::SERVICE_ADMIN))
+        .send()
         .await?
         .text()
         .await?;
@@ -78,7 +80,11 @@ async fn bucket(shop: &Shop, name: &str) -> Result<Bucket> {
 async fn put(shop: &Shop, name: &str, text: &str) -> Result<()> {
     let (bucket, key) = (bucket(shop, name).await?, key_of(shop, name).await?);
     let url = bucket.put_object(Some(&key), OBJECT).sign(VALID);
-    let answer = reqwest::Client::new().put(url).body(text.to_owned()).send().await?;
+    let answer = shop_kit_tls::plain_http_client()
+        .put(url)
+        .body(text.to_owned())
+        .send()
+        .await?;
     let (status, said) = (answer.status(), answer.text().await?);
     ensure!(status.is_success(), "{status}: {said}");
     Ok(())
@@ -86,7 +92,7 @@ async fn put(shop: &Shop, name: &str, text: &str) -> Result<()> {
 
 async fn get(shop: &Shop, name: &str, key: &Credentials) -> Result<(StatusCode, String)> {
     let url = bucket(shop, name).await?.get_object(Some(key), OBJECT).sign(VALID);
-    let answer = reqwest::get(url).await?;
+    let answer = shop_kit_tls::plain_http_client().get(url).send().await?;
     Ok((answer.status(), answer.text().await?))
 }
 

@@ -47,7 +47,8 @@ async fn an_order_leads_to_its_trace_and_logs_which_hold_no_secret() {
         let gateway = address(&demo, "gateway", shop_contract::port::GATEWAY)
             .await
             .expect("a gateway");
-        let checkout = reqwest::Client::new().post(format!("{gateway}/api/v1/orders?email={}", account.email));
+        let checkout =
+            shop_kit_tls::plain_http_client().post(format!("{gateway}/api/v1/orders?email={}", account.email));
         // Nor does a client choose its trace.
         let chosen = checkout.header("traceparent", format!("00-{mark}-00f067aa0ba902b7-01"));
         chosen.send().await.expect("an answer");
@@ -103,7 +104,7 @@ async fn an_order_leads_to_its_trace_and_logs_which_hold_no_secret() {
 async fn leave_unanswered(shop: &Shop, gateway: &str, word: &str) -> Result<()> {
     let mut catalog = postgres::connect(shop, "catalog", 0).await?;
     sqlx::raw_sql("begin; lock products").execute(&mut catalog).await?;
-    let search = reqwest::Client::new().get(format!("{gateway}/api/v1/products?q={word}"));
+    let search = shop_kit_tls::plain_http_client().get(format!("{gateway}/api/v1/products?q={word}"));
     let answer = search.timeout(Duration::from_secs(3)).send().await;
     ensure!(answer.as_ref().is_err_and(reqwest::Error::is_timeout), "{answer:?}");
     Ok(())
@@ -136,7 +137,10 @@ async fn free_space_is_known(shop: &Shop) -> Result<()> {
 }
 
 async fn metrics(pod_address: &str) -> Result<String> {
-    let page = reqwest::get(format!("http://{pod_address}:{SERVICE_ADMIN}/metrics")).await?;
+    let page = shop_kit_tls::plain_http_client()
+        .get(format!("http://{pod_address}:{SERVICE_ADMIN}/metrics"))
+        .send()
+        .await?;
     Ok(page.text().await?)
 }
 
@@ -280,7 +284,11 @@ async fn gets_traceparent(shop: &Shop) -> Result<()> {
     let slices: Api<EndpointSlice> = shop.cluster.api(shop.namespace());
     slices.patch("e2e-mine", &PatchParams::apply("e2e"), &slice).await?;
     let gateway = self::address(shop, "gateway", shop_contract::port::GATEWAY).await?;
-    let answer = reqwest::get(format!("{gateway}/mine")).await?.error_for_status()?;
+    let answer = shop_kit_tls::plain_http_client()
+        .get(format!("{gateway}/mine"))
+        .send()
+        .await?
+        .error_for_status()?;
     let root = root_span(answer.headers()["x-request-id"].to_str()?).context("not the gateway's id")?;
     let wanted = format!("00-{:032x}-{:016x}-0{}", root.trace, root.span, u8::from(root.sampled));
     let told = answer.text().await?;
@@ -306,7 +314,7 @@ async fn fire(shop: &Shop, run: Uuid) -> Result<()> {
         ("ShopNotReady", "b", "critical", "other-shop"),
     ];
     let url = format!("{}/api/v2/alerts", address(shop, "alertmanager", ALERTMANAGER).await?);
-    reqwest::Client::new()
+    shop_kit_tls::plain_http_client()
         .post(url)
         .json(&alerts.map(alert))
         .send()
@@ -326,7 +334,7 @@ async fn search(shop: &Shop, query: &str) -> Result<Vec<Value>> {
 /// A line of JSON for each record.
 async fn read(shop: &Shop, query: &str) -> Result<String> {
     let url = format!("{}/select/logsql/query", address(shop, "logs", VICTORIA_LOGS).await?);
-    let answer = reqwest::Client::new()
+    let answer = shop_kit_tls::plain_http_client()
         .post(url)
         .form(&[("query", query)])
         .send()

@@ -156,18 +156,27 @@ fn the_table_of_bad_specs_can_be_read() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
-async fn a_password_in_use_cannot_be_changed() {
+async fn a_bad_password_is_named_and_an_edit_of_those_in_use_is_undone() {
     with_demo_shop(|demo| async move {
         let secrets: Api<Secret> = demo.cluster.api(demo.namespace());
-        let another = Patch::Merge(json!({"stringData": {"orders-password": "another"}}));
-        let answer = secrets
-            .patch("demo-secrets", &PatchParams::default().dry_run(), &another)
+        let set = async |secret: &str, value: &str| {
+            let edit = Patch::Merge(json!({"stringData": {"orders-password": value}}));
+            secrets
+                .patch(secret, &PatchParams::default(), &edit)
+                .await
+                .expect("it is admitted");
+        };
+        let before = demo.in_use("orders-password").await.expect("it has one");
+        set("demo-secrets", "short").await;
+        demo.until_condition("Degraded", "True", &["orders-password of Secret demo-secrets must be"])
             .await;
-        let refusal = answer.expect_err("the databases keep the old one").to_string();
-        assert!(
-            refusal.contains("orders-password of Secret demo-secrets cannot be changed"),
-            "{refusal}"
-        );
+        set("demo-secrets", &before).await;
+        set("demo-secrets-in-use", "by-hand-and-long-enough").await;
+        shop_e2e::eventually(shop_e2e::SOON, "the password is as it was", || async {
+            anyhow::ensure!(demo.in_use("orders-password").await? == before, "it is another");
+            anyhow::Ok(())
+        })
+        .await;
     })
     .await;
 }

@@ -57,17 +57,6 @@ fn a_database_is_opened_by_its_own_password_and_by_those_of_postgres() {
     }
 }
 
-/// Datastores go on with the passwords they started with, so the API server refuses others.
-#[test]
-fn the_chart_protects_the_passwords_of_all_datastores() {
-    let policy = include_str!("../../../../../charts/shop-operator/templates/passwords.yaml");
-    let policy = policy.split_whitespace().collect::<Vec<_>>().join(" ");
-    let passwords = component::ENGINES.into_iter().flat_map(|engine| engine.credentials());
-    let passwords: Vec<String> = passwords.map(|key| format!("'{key}'")).collect();
-    let wanted = format!("[{}]", passwords.join(", "));
-    assert!(policy.contains(&wanted), "templates/passwords.yaml lacks {wanted}");
-}
-
 #[test]
 fn the_refusal_names_only_what_is_locked() {
     let data_objects = [

@@ -8,6 +8,7 @@ mod shape;
 
 use super::PostgresError;
 use serde_json::Value;
+use shop_kit_tls::Tls;
 use shop_plan::component::postgres::{Patroni, READ_ONLY, View};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -16,9 +17,9 @@ const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// `GET /cluster` of the first member that answers; an error when none does within 5 s.
-pub async fn read_cluster(members: &[Patroni]) -> Result<View, PostgresError> {
+pub async fn read_cluster(members: &[Patroni], tls: Option<&Tls>) -> Result<View, PostgresError> {
     let action = "reading the cluster";
-    let answer = rest::get(members, "/cluster", action).await?;
+    let answer = rest::get(members, tls, "/cluster", action).await?;
     shape::cluster(&answer.body).map_err(|cause| PostgresError::Unreadable {
         host: answer.host,
         action,
@@ -27,15 +28,15 @@ pub async fn read_cluster(members: &[Patroni]) -> Result<View, PostgresError> {
 }
 
 /// Whether transactions do not write unless they ask to.
-pub async fn is_read_only(members: &[Patroni]) -> Result<bool, PostgresError> {
-    let answer = rest::get(members, "/config", "reading the configuration").await?;
+pub async fn is_read_only(members: &[Patroni], tls: Option<&Tls>) -> Result<bool, PostgresError> {
+    let answer = rest::get(members, tls, "/config", "reading the configuration").await?;
     Ok(answer.body["postgresql"]["parameters"][READ_ONLY] == "on")
 }
 
 /// How far a standby has got in the WAL, in bytes.
-pub async fn read_position(standby: &Patroni) -> Result<u64, PostgresError> {
+pub async fn read_position(standby: &Patroni, tls: Option<&Tls>) -> Result<u64, PostgresError> {
     let action = "reading the position of a standby";
-    let answer = rest::get(std::slice::from_ref(standby), "/patroni", action).await?;
+    let answer = rest::get(std::slice::from_ref(standby), tls, "/patroni", action).await?;
     shape::position(&answer.body).ok_or_else(|| PostgresError::Unreadable {
         host: answer.host,
         action,
@@ -44,25 +45,36 @@ pub async fn read_position(standby: &Patroni) -> Result<u64, PostgresError> {
 }
 
 /// Lets a standby remove its data and begin to copy the primary's. Patroni refuses where there is no primary, or on it.
-pub async fn reinitialize(standby: &Patroni, password: &str) -> Result<(), PostgresError> {
-    rest::post_reinitialize(standby, password).await
+pub async fn reinitialize(standby: &Patroni, tls: Option<&Tls>, password: &str) -> Result<(), PostgresError> {
+    rest::post_reinitialize(standby, tls, password).await
 }
 
 /// Makes the keys of `config` so in Patroni's dynamic configuration and leaves all others alone; a null removes one, and a
 /// parameter of Postgres that `config` does not name is removed. Writes only what differs; true when it wrote.
-pub async fn ensure_config(members: &[Patroni], password: &str, config: &Value) -> Result<bool, PostgresError> {
-    let answer = rest::get(members, "/config", "reading the configuration").await?;
+pub async fn ensure_config(
+    members: &[Patroni],
+    tls: Option<&Tls>,
+    password: &str,
+    config: &Value,
+) -> Result<bool, PostgresError> {
+    let answer = rest::get(members, tls, "/config", "reading the configuration").await?;
     match shape::difference(&answer.body, config) {
         None => Ok(false),
-        Some(patch) => rest::patch_config(members, password, &patch).await.map(|()| true),
+        Some(patch) => rest::patch_config(members, tls, password, &patch).await.map(|()| true),
     }
 }
 
 /// Switches over from `from` to `to` and waits until `to` runs as the primary; nothing to do when it does already.
 /// Fails when another is the primary, when Patroni refuses, or after 60 s.
-pub async fn switchover(members: &[Patroni], password: &str, from: &str, to: &str) -> Result<(), PostgresError> {
+pub async fn switchover(
+    members: &[Patroni],
+    tls: Option<&Tls>,
+    password: &str,
+    from: &str,
+    to: &str,
+) -> Result<(), PostgresError> {
     let end = Instant::now() + SWITCHOVER_TIMEOUT;
-    let before = read_cluster(members).await?;
+    let before = read_cluster(members, tls).await?;
     let is_primary = |view: &View, name: &str| view.primary().is_some_and(|primary| primary.name == name);
     if is_primary(&before, to) {
         return Ok(());
@@ -75,13 +87,13 @@ pub async fn switchover(members: &[Patroni], password: &str, from: &str, to: &st
         return Err(failed(from, to, &format!("{from} is not the primary: {before}")));
     }
     // Patroni answers only when it is done, so a lost answer says nothing: what counts is the primary in the end.
-    let asked = rest::post_switchover(members, password, from, to).await;
+    let asked = rest::post_switchover(members, tls, password, from, to).await;
     if let Err(refused @ PostgresError::Patroni { .. }) = asked {
         return Err(refused);
     }
     let mut seen = String::new();
     while Instant::now() < end {
-        match read_cluster(members).await {
+        match read_cluster(members, tls).await {
             Ok(view) if is_primary(&view, to) => return Ok(()),
             Ok(view) => seen = view.to_string(),
             Err(error) => seen = error.to_string(),

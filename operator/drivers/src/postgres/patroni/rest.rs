@@ -3,6 +3,7 @@
 use super::{Patroni, PostgresError};
 use futures::future::{FutureExt, join_all, select_ok};
 use serde_json::{Value, json};
+use shop_kit_tls::{Tls, http_client, scheme};
 use shop_plan::component::postgres::PATRONI_USER;
 use shop_plan::names::host_port;
 use std::time::Duration;
@@ -19,13 +20,18 @@ pub(super) struct Answer {
     pub body: Value,
 }
 
-pub(super) async fn get(members: &[Patroni], path: &str, action: &'static str) -> Result<Answer, PostgresError> {
-    let client = client(ANSWER_TIMEOUT, action)?;
+pub(super) async fn get(
+    members: &[Patroni],
+    tls: Option<&Tls>,
+    path: &str,
+    action: &'static str,
+) -> Result<Answer, PostgresError> {
+    let client = client(tls, ANSWER_TIMEOUT, action)?;
     if members.is_empty() {
         return Err(none(members, action, "there are no members".to_owned()));
     }
     let asked = members.iter().map(|member| {
-        let (request, member) = (client.get(url(member, path)), member.clone());
+        let (request, member) = (client.get(url(member, tls, path)), member.clone());
         async move {
             let text = send(request, &member, action).await?;
             let unreadable = |cause: serde_json::Error| PostgresError::Unreadable {
@@ -51,12 +57,17 @@ pub(super) async fn get(members: &[Patroni], path: &str, action: &'static str) -
 }
 
 /// One after the other until a member takes it: a patch is the same whoever writes it.
-pub(super) async fn patch_config(members: &[Patroni], password: &str, patch: &Value) -> Result<(), PostgresError> {
+pub(super) async fn patch_config(
+    members: &[Patroni],
+    tls: Option<&Tls>,
+    password: &str,
+    patch: &Value,
+) -> Result<(), PostgresError> {
     let action = "changing the configuration";
-    let client = client(ANSWER_TIMEOUT, action)?;
+    let client = client(tls, ANSWER_TIMEOUT, action)?;
     let mut last = String::from("there are no members");
     for member in members {
-        let request = logged_in(client.patch(url(member, "/config")), password);
+        let request = logged_in(client.patch(url(member, tls, "/config")), password);
         match send(request.json(patch), member, action).await {
             Ok(_) => return Ok(()),
             Err(refused @ PostgresError::Patroni { status: 400..=499, .. }) => return Err(refused),
@@ -67,26 +78,31 @@ pub(super) async fn patch_config(members: &[Patroni], password: &str, patch: &Va
 }
 
 /// Asked of this very member.
-pub(super) async fn post_reinitialize(member: &Patroni, password: &str) -> Result<(), PostgresError> {
+pub(super) async fn post_reinitialize(
+    member: &Patroni,
+    tls: Option<&Tls>,
+    password: &str,
+) -> Result<(), PostgresError> {
     let action = "cloning a standby again";
-    let request = client(ANSWER_TIMEOUT, action)?.post(url(member, "/reinitialize"));
+    let request = client(tls, ANSWER_TIMEOUT, action)?.post(url(member, tls, "/reinitialize"));
     send(logged_in(request, password), member, action).await.map(drop)
 }
 
 /// Asked of the primary, or of the next that can be reached.
 pub(super) async fn post_switchover(
     members: &[Patroni],
+    tls: Option<&Tls>,
     password: &str,
     from: &str,
     to: &str,
 ) -> Result<(), PostgresError> {
     let action = "switching over";
-    let client = client(SWITCHOVER_TIMEOUT, action)?;
+    let client = client(tls, SWITCHOVER_TIMEOUT, action)?;
     let (primary, others): (Vec<_>, Vec<_>) = members.iter().partition(|member| member.pod == from);
     let mut last = String::from("there are no members");
     for member in primary.into_iter().chain(others) {
         let request = client
-            .post(url(member, "/switchover"))
+            .post(url(member, tls, "/switchover"))
             .json(&json!({"leader": from, "candidate": to}));
         match send(logged_in(request, password), member, action).await {
             Ok(_) => return Ok(()),
@@ -141,9 +157,8 @@ async fn send(
     })
 }
 
-fn client(answer: Duration, action: &'static str) -> Result<reqwest::Client, PostgresError> {
-    reqwest::Client::builder()
-        .no_proxy()
+fn client(tls: Option<&Tls>, answer: Duration, action: &'static str) -> Result<reqwest::Client, PostgresError> {
+    http_client(tls)
         .connect_timeout(CONNECT_TIMEOUT)
         .timeout(answer)
         .build()
@@ -154,8 +169,8 @@ fn client(answer: Duration, action: &'static str) -> Result<reqwest::Client, Pos
         })
 }
 
-fn url(member: &Patroni, path: &str) -> String {
-    format!("http://{}{path}", host_port(&member.ip, member.port))
+fn url(member: &Patroni, tls: Option<&Tls>, path: &str) -> String {
+    format!("{}://{}{path}", scheme(tls), host_port(&member.ip, member.port))
 }
 
 /// The innermost cause: the outer ones only repeat the member.

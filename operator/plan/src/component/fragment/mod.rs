@@ -2,7 +2,10 @@
 //! component, so that every pod gets the same security and the same kinds of volumes.
 
 pub mod env;
+pub mod passwords;
 pub mod port;
 pub mod probe;
+pub mod reload;
 pub mod security;
+pub mod tls;
 pub mod volume;

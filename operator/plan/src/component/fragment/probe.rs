@@ -6,6 +6,8 @@ use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 pub enum ProbeAction<'a> {
     Http(&'a str, u16),
+    /// The kubelet checks no certificate, and has none.
+    Https(&'a str, u16),
     Tcp(u16),
     Exec(&'a [&'a str]),
 }
@@ -41,10 +43,11 @@ pub fn startup(ask: &ProbeAction<'_>, minutes: i32) -> Probe {
 fn probe(ask: &ProbeAction<'_>) -> Probe {
     let number = |port: &u16| IntOrString::Int(i32::from(*port));
     match ask {
-        ProbeAction::Http(path, port) => Probe {
+        ProbeAction::Http(path, port) | ProbeAction::Https(path, port) => Probe {
             http_get: Some(HTTPGetAction {
                 path: Some((*path).into()),
                 port: number(port),
+                scheme: matches!(ask, ProbeAction::Https(..)).then(|| "HTTPS".into()),
                 ..HTTPGetAction::default()
             }),
             ..Probe::default()

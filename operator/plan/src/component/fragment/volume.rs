@@ -57,17 +57,12 @@ impl PodVolumes {
         self.mount(name, path, true)
     }
 
-    /// One key of a Secret as a file of the same name.
-    pub fn secret_key(self, name: &str, secret: &str, key: &str, path: &str) -> Self {
-        self.secret(name, secret, &[key], path, None)
-    }
-
     /// Those of these keys that exist: the pod starts without them, and gets them when they are created.
     pub fn optional_secret(self, name: &str, secret: &str, keys: &[impl AsRef<str>], path: &str) -> Self {
         self.secret(name, secret, keys, path, Some(true))
     }
 
-    fn secret(
+    pub(super) fn secret(
         mut self,
         name: &str,
         secret: &str,

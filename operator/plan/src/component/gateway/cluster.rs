@@ -30,7 +30,7 @@ pub fn name(service: &Service) -> String {
 
 pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
     let host = names::host(&shop.namespace, &names::service(&shop.name, &service.name));
-    json!({
+    let mut cluster = json!({
         "name": name(service),
         "type": "STRICT_DNS",
         "dns_lookup_family": "V4_PREFERRED",
@@ -61,7 +61,11 @@ pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
                 "explicit_http_config": protocol(service),
             },
         },
-    })
+    });
+    if shop.scheme_of(service) == "https" {
+        cluster["transport_socket"] = super::tls::upstream(&host);
+    }
+    cluster
 }
 
 /// Built-in services speak HTTP/2: many requests travel in one packet, which halves what a small read costs. A

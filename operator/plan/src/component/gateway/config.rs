@@ -1,11 +1,11 @@
-//! Envoy's bootstrap: a listener for customers and one for metrics, one cluster per service. JSON, built as values;
+//! Envoy's bootstrap: listeners for customers and one for metrics, one cluster per service. JSON, built as values;
 //! nothing is read from outside.
 
-use super::{cluster, host, reply, telemetry};
+use super::{cluster, host, reply, telemetry, tls};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
-use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, SERVICE_ADMIN};
+use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_TLS, SERVICE_ADMIN};
 use shop_contract::probe::METRICS;
 
 pub const FILE: &str = "envoy.json";
@@ -22,10 +22,15 @@ fn bootstrap(shop: &ValidatedShop) -> Value {
     let services = shop.services.iter().map(|service| cluster::cluster(shop, service));
     let collector = sampling(shop).map(|_| telemetry::collector(shop));
     let clusters: Vec<Value> = services.chain([cluster::admin()]).chain(collector).collect();
+    let listeners = Vec::from_iter(
+        [http(shop), metrics()]
+            .into_iter()
+            .chain(shop.is_encrypted.then(|| https(shop))),
+    );
     json!({
         "node": {"id": format!("{}-gateway", shop.name), "cluster": shop.name},
         "admin": {"address": {"socket_address": {"address": "127.0.0.1", "port_value": GATEWAY_ADMIN}}},
-        "static_resources": {"listeners": [public(shop), metrics()], "clusters": clusters},
+        "static_resources": {"listeners": listeners, "clusters": clusters},
         "overload_manager": {"resource_monitors": [{
             "name": "envoy.resource_monitors.global_downstream_max_connections",
             "typed_config": {
@@ -36,12 +41,28 @@ fn bootstrap(shop: &ValidatedShop) -> Value {
     })
 }
 
-fn public(shop: &ValidatedShop) -> Value {
-    let mut manager = connection_manager(shop);
+fn http(shop: &ValidatedShop) -> Value {
+    let routes = if shop.gateway.redirects {
+        host::redirecting
+    } else {
+        host::route_config
+    };
+    public(shop, "public", GATEWAY, routes(shop))
+}
+
+fn https(shop: &ValidatedShop) -> Value {
+    let mut listener = public(shop, "public-tls", GATEWAY_TLS, host::route_config(shop));
+    tls::serve(&mut listener, &host::service_names(shop));
+    listener
+}
+
+/// Both have the same statistics.
+fn public(shop: &ValidatedShop, name: &str, port: u16, routes: Value) -> Value {
+    let mut manager = connection_manager(routes);
     if let Some(sampling) = sampling(shop) {
         telemetry::trace(&mut manager, shop, sampling);
     }
-    let mut listener = listener("public", GATEWAY, manager);
+    let mut listener = listener(name, port, manager);
     listener["per_connection_buffer_limit_bytes"] = json!(MAX_BODY);
     listener
 }
@@ -76,7 +97,7 @@ fn listener(name: &str, port: u16, connection_manager: Value) -> Value {
     })
 }
 
-fn connection_manager(shop: &ValidatedShop) -> Value {
+fn connection_manager(routes: Value) -> Value {
     json!({
         "@type": CONNECTION_MANAGER,
         "stat_prefix": "public",
@@ -94,6 +115,7 @@ fn connection_manager(shop: &ValidatedShop) -> Value {
             "max_connection_duration": "300s",
             "headers_with_underscores_action": "REJECT_REQUEST",
         },
+        "http2_protocol_options": {"max_concurrent_streams": 100},
         // An old connection ends with an answer that says so. Closed while idle, it may have a request on its way.
         "http1_safe_max_connection_duration": true,
         "access_log": [access_log(), telemetry::count_abandoned()],
@@ -102,7 +124,7 @@ fn connection_manager(shop: &ValidatedShop) -> Value {
             filter("buffer", &json!({"max_request_bytes": MAX_BODY})),
             filter("router", &json!({})),
         ],
-        "route_config": host::route_config(shop),
+        "route_config": routes,
     })
 }
 

@@ -5,38 +5,57 @@ use super::{route, telemetry};
 use crate::names;
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
+use shop_api::spec::GatewayServiceType;
 use std::collections::BTreeSet;
 
 pub fn route_config(shop: &ValidatedShop) -> Value {
-    let host =
-        |name: &str, domains: Value, routes: Vec<Value>| json!({"name": name, "domains": domains, "routes": routes});
-    let own = |domains: Value| {
-        let mut own = host("shop", domains, route::routes(shop));
-        own["virtual_clusters"] = json!(telemetry::journeys());
-        own
-    };
     match &shop.gateway.hostname {
-        None => json!({"name": "shop", "virtual_hosts": [own(json!(["*"]))]}),
-        Some(hostname) => json!({
-            "name": "shop",
-            // `shop.example.com:30080` is the same name.
-            "ignore_port_in_host_matching": true,
-            "virtual_hosts": [
-                own(json!(domains(shop, hostname))),
-                // What has no route is answered with 404.
-                host("others", json!(["*"]), vec![route::health()]),
-            ],
-        }),
+        None => json!({"name": "shop", "virtual_hosts": [own(shop, json!(["*"]))]}),
+        // What has no route is answered with 404.
+        Some(hostname) => by_name(shop, Some(hostname), vec![route::health()]),
     }
 }
 
-/// The hostname, and the Service's own names, by which the synthetic order and other pods come. A set, because Envoy refuses
-/// a name that is there twice.
-fn domains(shop: &ValidatedShop, hostname: &str) -> BTreeSet<String> {
-    let service = names::gateway(&shop.name);
-    let host = names::host(&shop.namespace, &service);
-    let in_namespace = format!("{service}.{}", shop.namespace);
+/// Only those inside the cluster are served. With 308 a client keeps its method.
+pub fn redirecting(shop: &ValidatedShop) -> Value {
+    let is_at_node = shop.gateway.service_type == GatewayServiceType::NodePort;
+    let port = shop.spec.gateway.tls.node_port.filter(|_| is_at_node);
+    let mut redirect = json!({"https_redirect": true, "response_code": "PERMANENT_REDIRECT"});
+    if let Some(port) = port {
+        redirect["port_redirect"] = json!(port);
+    }
+    let redirect = json!({"match": {"prefix": "/"}, "redirect": redirect});
+    by_name(shop, None, vec![route::health(), redirect])
+}
+
+fn own(shop: &ValidatedShop, domains: Value) -> Value {
+    json!({"name": "shop", "domains": domains, "routes": route::routes(shop), "virtual_clusters": telemetry::journeys()})
+}
+
+fn by_name(shop: &ValidatedShop, hostname: Option<&String>, for_others: Vec<Value>) -> Value {
     // The cluster's domain is not known here.
-    let in_domain = format!("{host}.*");
-    [hostname.to_owned(), service, in_namespace, host, in_domain].into()
+    let in_domain = format!("{}.*", names::host(&shop.namespace, &names::gateway(&shop.name)));
+    // A set, because Envoy refuses a name that is there twice.
+    let domains = BTreeSet::from_iter(
+        service_names(shop)
+            .into_iter()
+            .chain([in_domain])
+            .chain(hostname.cloned()),
+    );
+    json!({
+        "name": "shop",
+        // `shop.example.com:30080` is the same name.
+        "ignore_port_in_host_matching": true,
+        "virtual_hosts": [own(shop, json!(domains)), {"name": "others", "domains": ["*"], "routes": for_others}],
+    })
+}
+
+/// By which the synthetic order and other pods come.
+pub fn service_names(shop: &ValidatedShop) -> [String; 3] {
+    let service = names::gateway(&shop.name);
+    [
+        names::host(&shop.namespace, &service),
+        format!("{service}.{}", shop.namespace),
+        service,
+    ]
 }

@@ -10,11 +10,12 @@ mod route;
 mod telemetry;
 #[cfg(test)]
 mod tests;
+mod tls;
 
-use super::common_objects::{Backends, Owner};
+use super::common_objects::{self, Backends, Owner};
 use super::workload::deployment;
 use super::workload_status::stateless;
-use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::Health;
 use crate::names;
 use crate::object::{ComponentId, Object};
@@ -23,11 +24,10 @@ use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use shop_api::spec::{GatewayServiceType, IpFamilyPolicy};
-use shop_contract::port::{GATEWAY, SERVICE_ADMIN};
+use shop_contract::port::{GATEWAY, GATEWAY_TLS, SERVICE_ADMIN};
+pub use tls::{PUBLIC_CERTIFICATE, PUBLIC_KEY};
 
 pub const NAME: &str = "gateway";
-/// The port of its Service.
-const PUBLIC_PORT: i32 = 80;
 
 pub struct Gateway;
 
@@ -54,15 +54,18 @@ impl Component for Gateway {
         })
     }
 
-    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
-        vec![
-            Listener::new(
-                NAME,
-                GATEWAY,
-                [Caller::Customers, Caller::Operator, Caller::CustomServices],
-            ),
-            Listener::new(NAME, SERVICE_ADMIN, [Caller::Monitoring]),
-        ]
+    fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
+        let callers = [Caller::Customers, Caller::Operator, Caller::CustomServices];
+        let ports = [GATEWAY].into_iter().chain(shop.is_encrypted.then_some(GATEWAY_TLS));
+        let public = ports.map(|port| Listener::new(NAME, port, callers.clone()));
+        public
+            .chain([Listener::new(NAME, SERVICE_ADMIN, [Caller::Monitoring])])
+            .collect()
+    }
+
+    fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
+        let hosts = host::service_names(shop).into_iter();
+        vec![Holder::new(NAME, hosts.chain(shop.gateway.hostname.clone()))]
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
@@ -75,9 +78,11 @@ fn objects(owner: &Owner<'_>) -> Vec<Object> {
     let (shop, name) = (owner.shop, names::gateway(&owner.shop.name));
     let file = config::file(shop);
     let pod = pod::pod(owner, &file);
+    let mut files = vec![(config::FILE, file)];
+    files.extend(tls::files().into_iter().filter(|_| shop.is_encrypted));
     let mut objects = vec![
         owner.account(&name),
-        owner.config_map(&name, &[(config::FILE, file)]),
+        owner.config_map(&name, &files),
         owner.service_of(&name, service_spec(owner)),
     ];
     if shop.gateway.replicas > 1 {
@@ -99,17 +104,18 @@ fn service_spec(owner: &Owner<'_>) -> ServiceSpec {
         IpFamilyPolicy::PreferDualStack => "PreferDualStack",
         IpFamilyPolicy::RequireDualStack => "RequireDualStack",
     };
-    let port = ServicePort {
-        name: Some("http".into()),
-        port: PUBLIC_PORT,
-        protocol: Some("TCP".into()),
-        target_port: Some(IntOrString::Int(i32::from(GATEWAY))),
-        node_port: gateway.node_port.map(i32::from),
-        ..ServicePort::default()
+    let port = |name, number, target: u16, node_port: Option<u16>| ServicePort {
+        target_port: Some(IntOrString::Int(target.into())),
+        node_port: node_port.map(i32::from),
+        ..common_objects::port(name, number)
     };
+    let mut ports = vec![port("http", 80, GATEWAY, gateway.node_port)];
+    if owner.shop.is_encrypted {
+        ports.push(port("https", 443, GATEWAY_TLS, owner.shop.spec.gateway.tls.node_port));
+    }
     ServiceSpec {
         type_: Some(kind.into()),
         ip_family_policy: Some(families.into()),
-        ..owner.service_spec(Backends::Pods([].into()), vec![port])
+        ..owner.service_spec(Backends::Pods([].into()), ports)
     }
 }

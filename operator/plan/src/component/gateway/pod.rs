@@ -11,9 +11,9 @@ use crate::component::workload::Pod;
 use crate::names;
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{Container, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
-use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, SERVICE_ADMIN};
+use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_TLS, SERVICE_ADMIN};
 
-const CONFIG: &str = "/etc/envoy";
+pub const CONFIG: &str = "/etc/envoy";
 /// Where the kernel has no IPv6, Envoy would not start.
 const START_SCRIPT: &str = r#"if [ ! -e /proc/net/if_inet6 ]; then
   sed 's/"::"/"0.0.0.0"/; s/"ipv4_compat": true/"ipv4_compat": false/' "$CONFIG" > /tmp/envoy.json
@@ -49,7 +49,9 @@ pub fn pod(owner: &Owner<'_>, config: &str) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateless(&owner.selector())
     };
-    Pod::new(spec).with_config_digest(&config)
+    Pod::new(spec)
+        .with_config_digest(&config)
+        .with_certificate(owner.shop, NAME)
 }
 
 fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
@@ -63,13 +65,14 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
         }),
         ..LifecycleHandler::default()
     };
+    let named = [("http", GATEWAY), ("admin", SERVICE_ADMIN), ("https", GATEWAY_TLS)];
     Container {
         name: NAME.into(),
         image: Some(gateway.image.clone()),
         command: Some(["/bin/sh", "-ec", START_SCRIPT, "start"].map(str::to_owned).into()),
         args: Some(args.map(str::to_owned).into()),
         env: Some(vec![env::plain("CONFIG", format!("{CONFIG}/{FILE}"))]),
-        ports: ports(&[("http", GATEWAY), ("admin", SERVICE_ADMIN)]),
+        ports: ports(if owner.shop.is_encrypted { &named } else { &named[..2] }),
         readiness_probe: Some(ready(&health)),
         liveness_probe: Some(live(&health)),
         lifecycle: Some(Lifecycle {

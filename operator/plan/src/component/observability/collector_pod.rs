@@ -69,15 +69,17 @@ fn pod(owner: &Owner<'_>, name: &str, settings: &Settings) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateless(&owner.selector())
     })
+    .with_certificate(owner.shop, COLLECTOR)
 }
 
 fn volumes(shop: &ValidatedShop) -> PodVolumes {
     let keys: Vec<String> = ENGINES
         .iter()
         .flat_map(|engine| engine.monitoring_credentials())
+        .flat_map(|key| [format!("{key}{}", names::key::ACCEPTED), key])
         .collect();
     let mut volumes =
-        PodVolumes::default().optional_secret("credentials", &names::secret(&shop.name), &keys, CREDENTIALS);
+        PodVolumes::default().optional_secret("credentials", &names::secret_in_use(&shop.name), &keys, CREDENTIALS);
     let otlp = shop.spec.observability.traces.otlp.as_ref();
     if let Some(secret) = otlp.and_then(|otlp| otlp.secret_ref.as_ref()) {
         volumes = volumes.optional_secret("otlp", &secret.name, &[HEADERS, AUTHORITY], OTLP_SECRET);

@@ -31,6 +31,10 @@ impl contract::Engine for Engine {
         Vec::new()
     }
 
+    fn quotes_input(&self, container: &str) -> bool {
+        container == super::ALERTMANAGER
+    }
+
     fn is_locked_by(&self, _: &str, _: &str) -> bool {
         false
     }

@@ -100,6 +100,8 @@ fn pods(shop: &ValidatedShop) -> Value {
         "job_name": "shop",
         // The collector speaks of other pods.
         "honor_labels": true,
+        // Patroni has one port for commands and metrics, and is scraped at its address.
+        "tls_config": {"insecure_skip_verify": true},
         "kubernetes_sd_configs": [{
             "role": "pod",
             "namespaces": {"names": [shop.namespace]},
@@ -108,6 +110,12 @@ fn pods(shop: &ValidatedShop) -> Value {
         "relabel_configs": [
             keep("pod_container_port_name", "admin|patroni|metrics"),
             keep("pod_phase", "Running"),
+            {
+                "source_labels": ["__meta_kubernetes_pod_container_port_name", "__meta_kubernetes_pod_label_shop_operator_io_tls"],
+                "regex": "patroni;true",
+                "target_label": "__scheme__",
+                "replacement": "https",
+            },
             copy("namespace", "namespace"),
             copy("pod_name", "pod"),
             copy("pod_label_app_kubernetes_io_instance", "shop"),

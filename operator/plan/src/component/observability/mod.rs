@@ -16,7 +16,7 @@ mod tests;
 
 use super::common_objects::Owner;
 use super::workload_status::stateless;
-use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::{Health, State};
 use crate::names;
 use crate::object::ComponentId;
@@ -140,6 +140,10 @@ impl Component for Part {
                 listener(port::FREE_SPACE, &[Caller::Collector]),
             ],
         }
+    }
+
+    fn certificates(&self, _: &ValidatedShop) -> Vec<Holder> {
+        Vec::from_iter((self.name() == COLLECTOR).then(|| Holder::new(COLLECTOR, [])))
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

@@ -3,6 +3,7 @@
 
 use super::{ShardId, credentials, names};
 use crate::component::fragment::env::{plain, secret};
+use crate::component::fragment::passwords::login;
 use crate::names::host;
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
@@ -15,7 +16,7 @@ pub fn environment(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
     match uses {
         Uses::Orders => vec![
             plain(env::SHARD_MAP, format!("{}/{}", shard_map::MOUNT_PATH, shard_map::FILE)),
-            plain(env::ORDERS_USER, ORDERS),
+            plain(env::ORDERS_USER, login(ORDERS)),
             password(env::ORDERS_PASSWORD, ORDERS, shop),
         ],
         Uses::Catalog => {
@@ -64,7 +65,7 @@ fn database(shop: &ValidatedShop, database: &str, names: &Names) -> Vec<EnvVar> 
         plain(names.port, port::PGBOUNCER.to_string()),
         plain(names.primary_host, host(names::scope(&shop.name, &shard))),
         plain(names.primary_port, port::POSTGRES.to_string()),
-        plain(names.user, database),
+        plain(names.user, login(database)),
         password(names.password, database, shop),
     ]
 }

@@ -9,6 +9,7 @@ use super::shards;
 use crate::names;
 use crate::shop::Bytes;
 use serde::Serialize;
+use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, path};
 use std::collections::BTreeMap;
 
 pub const FILE: &str = "patroni.yml";
@@ -51,6 +52,22 @@ pub const READ_ONLY: &str = "default_transaction_read_only";
 pub const LEAST_SPACE: u64 = 5;
 pub const ENOUGH_SPACE: u64 = 10;
 
+/// The first line is for whoever is in the pod, Patroni included: that needs no password and no certificate.
+const PLAIN_ACCESS: &[&str] = &[
+    "local all postgres peer",
+    "host all all all scram-sha-256",
+    "host replication replicator all scram-sha-256",
+];
+/// Loopback is for `kubectl port-forward`.
+const ENCRYPTED_ACCESS: &[&str] = &[
+    "local all postgres peer",
+    "hostssl all replicator,rewind all cert map=members",
+    "hostssl replication replicator all cert map=members",
+    "host all all 127.0.0.1/32 scram-sha-256",
+    "host all all ::1/128 scram-sha-256",
+    "hostssl all all all scram-sha-256 clientcert=verify-ca",
+];
+
 /// Cluster-wide settings, in the shape of Patroni's `/config`.
 #[derive(Serialize)]
 pub struct Dynamic {
@@ -59,7 +76,7 @@ pub struct Dynamic {
     loop_wait: u32,
     retry_timeout: u32,
     maximum_lag_on_failover: u64,
-    /// Seconds that a crashed primary gets to recover while a standby could take over. None where that loses no commit:
+    /// Seconds that a crashed primary gets to recover while a standby could take over. Zero where that loses no commit:
     /// it may come back just before its lock expires. Else Patroni's default.
     primary_start_timeout: u32,
     /// Also for a lone instance, which waits for nobody: Patroni then keeps a record of whose data are the newest.
@@ -106,7 +123,10 @@ pub fn dynamic(shard: &Shard<'_>, memory: Bytes, disk: Bytes) -> Dynamic {
 pub struct Static {
     scope: String,
     kubernetes: Kubernetes,
-    restapi: RestApi,
+    restapi: Settings,
+    /// How members and `patronictl` call each other.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    ctl: Settings,
     postgresql: Postgresql,
     watchdog: Watchdog,
     log: Log,
@@ -136,10 +156,7 @@ struct Port {
     port: u16,
 }
 
-#[derive(Serialize)]
-struct RestApi {
-    listen: String,
-}
+type Settings = BTreeMap<&'static str, String>;
 
 #[derive(Serialize)]
 struct Watchdog {
@@ -152,9 +169,12 @@ struct Postgresql {
     data_dir: String,
     bin_dir: &'static str,
     pgpass: &'static str,
-    parameters: BTreeMap<&'static str, String>,
-    pg_hba: Vec<&'static str>,
-    authentication: BTreeMap<&'static str, User>,
+    parameters: Settings,
+    use_unix_socket: bool,
+    pg_hba: &'static [&'static str],
+    /// The common name of the members' certificate is their scope.
+    pg_ident: [String; 2],
+    authentication: BTreeMap<&'static str, Settings>,
     basebackup: BTreeMap<&'static str, &'static str>,
     /// After events; see `switchover.sh`. `on_start` comes for the first time when a database is complete.
     callbacks: BTreeMap<&'static str, String>,
@@ -163,11 +183,6 @@ struct Postgresql {
     /// A member that cannot be rewound is cloned from the primary instead of waiting for a person.
     remove_data_directory_on_rewind_failure: bool,
     remove_data_directory_on_diverged_timelines: bool,
-}
-
-#[derive(Serialize)]
-struct User {
-    username: &'static str,
 }
 
 #[derive(Serialize)]
@@ -190,6 +205,22 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
         ("replication", REPLICATION),
         ("rewind", REWIND),
     ];
+    let is_encrypted = shard.shop.is_encrypted;
+    // `names` are those of the authorities, the certificate and the key.
+    let with_tls = |always: &[(&'static str, &str)], names: [&'static str; 3], more: &[(&'static str, &str)]| {
+        let owned = |(name, value): &(&'static str, &str)| (*name, (*value).to_owned());
+        let files = names.into_iter().zip([AUTHORITIES, CERTIFICATE, KEY].map(path));
+        let tls = files.chain(more.iter().map(owned)).filter(|_| is_encrypted);
+        Settings::from_iter(always.iter().map(owned).chain(tls))
+    };
+    // Members call each other by address.
+    let user = |name| {
+        with_tls(
+            &[("username", name)],
+            ["sslrootcert", "sslcert", "sslkey"],
+            &[("sslmode", "verify-ca")],
+        )
+    };
     Static {
         scope: shard.scope(),
         kubernetes: Kubernetes {
@@ -209,21 +240,28 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
                 port: ports.postgres,
             }],
         },
-        restapi: RestApi {
-            listen: format!("*:{}", ports.patroni),
-        },
+        restapi: with_tls(
+            &[("listen", &format!("*:{}", ports.patroni))],
+            ["cafile", "certfile", "keyfile"],
+            // For whatever changes something.
+            &[("verify_client", "optional")],
+        ),
+        // With a certificate of its own, `insecure` only leaves out the check of the name.
+        ctl: with_tls(&[], ["cacert", "certfile", "keyfile"], &[("insecure", "true")]),
         postgresql: Postgresql {
             listen: format!("*:{}", ports.postgres),
             data_dir: format!("{DATA}/postgres"),
             bin_dir: PROGRAMS,
             pgpass: "/tmp/pgpass",
-            parameters: [("unix_socket_directories", SOCKETS.to_owned())].into(),
-            pg_hba: vec![
-                "local all all scram-sha-256",
-                "host all all all scram-sha-256",
-                "host replication replicator all scram-sha-256",
-            ],
-            authentication: users.map(|(role, username)| (role, User { username })).into(),
+            parameters: with_tls(
+                &[("unix_socket_directories", SOCKETS)],
+                ["ssl_ca_file", "ssl_cert_file", "ssl_key_file"],
+                &[("ssl", "on")],
+            ),
+            use_unix_socket: true,
+            pg_hba: if is_encrypted { ENCRYPTED_ACCESS } else { PLAIN_ACCESS },
+            pg_ident: [REPLICATION, REWIND].map(|role| format!("members {} {role}", shard.scope())),
+            authentication: users.map(|(role, name)| (role, user(name))).into(),
             basebackup: [("checkpoint", "fast")].into(),
             callbacks: ["on_start", "on_restart", "on_role_change"]
                 .map(|event| (event, switchover().join(" ")))

@@ -39,6 +39,11 @@ impl contract::Engine for Engine {
         credentials::all()
     }
 
+    /// Members log in to each other with their certificate then.
+    fn credentials_needing_tls(&self) -> Vec<String> {
+        vec![credentials::REPLICATION.into(), credentials::REWIND.into()]
+    }
+
     fn monitoring_credentials(&self) -> Vec<String> {
         vec![credentials::MONITOR.into()]
     }
@@ -50,6 +55,11 @@ impl contract::Engine for Engine {
     /// Patroni 4.0 could leave it out only together with its lines about failovers.
     fn is_heartbeat(&self, line: &str) -> bool {
         line.contains(" INFO: no action. I am (")
+    }
+
+    /// What looks like a mail address in the lines of PgBouncer is a client.
+    fn quotes_input(&self, container: &str) -> bool {
+        container == super::pod::CONTAINER
     }
 
     fn is_locked_by(&self, credential: &str, name: &str) -> bool {

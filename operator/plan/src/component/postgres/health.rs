@@ -173,7 +173,7 @@ fn unfinished(shard: &Shard<'_>, seen: &Observed) -> Option<(State, String)> {
             return Some((pooler.state, pooler.message));
         }
     }
-    let task = Task::from(tasks::database(shard));
+    let task = Task::from(tasks::database(shard, seen));
     if let Some(failure) = seen.failure_of(&task) {
         return Some((State::Degraded, format!("its database could not be created: {failure}")));
     }

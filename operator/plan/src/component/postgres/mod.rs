@@ -25,7 +25,7 @@ mod tests;
 mod view;
 
 use super::common_objects::Owner;
-use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::Health;
 use crate::names::pod as pod_name;
 use crate::object::{ComponentId, Waiting};
@@ -47,6 +47,13 @@ pub use view::{Cluster, Member, Patroni, View};
 
 /// Label value of everything here.
 pub const NAME: &str = "postgres";
+
+/// Patroni's roles, with the keys of their passwords.
+pub const OWN_ROLES: [(&str, &str); 3] = [
+    (config::REPLICATION, credentials::REPLICATION),
+    (config::REWIND, credentials::REWIND),
+    (SUPERUSER, credentials::SUPERUSER),
+];
 
 pub struct Postgres {
     /// `catalog`, `orders` or `payments`.
@@ -105,6 +112,10 @@ impl Component for Postgres {
 
     fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
         self.shards(shop).iter().flat_map(Shard::listeners).collect()
+    }
+
+    fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
+        self.shards(shop).iter().flat_map(Shard::certificates).collect()
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
@@ -171,16 +182,32 @@ impl Shard<'_> {
         }
     }
 
+    /// That of its members is a login for replication, so poolers have another.
+    fn certificates(&self) -> [Holder; 2] {
+        let (shop, id) = (&self.shop.name, &self.id);
+        let host = |service: String| crate::names::host(&self.shop.namespace, &service);
+        let members = [
+            self.scope(),
+            names::replicas(shop, id),
+            format!("*.{}", names::pods(shop, id)),
+        ];
+        let poolers = [names::pooler(shop, id), names::readers_pooler(shop, id)];
+        [
+            Holder::new(&self.label(), members.map(host)),
+            Holder::new(&Upstream::Primary.label(self), poolers.map(host)),
+        ]
+    }
+
     fn listeners(&self) -> Vec<Listener> {
         let (label, ports) = (self.label(), shards::ports(&self.id));
         let members = Caller::Own(label.clone());
         let uses = engine::DATABASES.iter().filter(|(_, name)| *name == self.id.database);
         // Services migrate past the pooler, and members pause it.
         let mut clients = Vec::from_iter(uses.map(|(uses, _)| Caller::UsersOf(*uses)));
-        clients.extend([members.clone(), Caller::Collector]);
+        clients.extend([members.clone(), Caller::Collector, Caller::Operator]);
         // Also a pooler that the spec no longer has: it may still run.
         let poolers = [Upstream::Primary, Upstream::Standbys].map(|upstream| upstream.label(self));
-        let direct = poolers.iter().cloned().map(Caller::Own).chain([Caller::Operator]);
+        let direct = poolers.iter().cloned().map(Caller::Own);
         let mut listeners = vec![
             Listener::new(&label, ports.postgres, clients.iter().cloned().chain(direct)),
             Listener::new(&label, ports.patroni, [members, Caller::Operator, Caller::Monitoring]),

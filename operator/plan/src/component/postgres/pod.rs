@@ -9,7 +9,7 @@ use super::{Shard, credentials, names};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::{self, PodVolumes};
-use crate::component::fragment::{env, security};
+use crate::component::fragment::{env, passwords, reload, security};
 use crate::component::workload::{CLAIM, Pod};
 use crate::task::SecretRef;
 use crate::topology::placement;
@@ -24,6 +24,14 @@ pub fn pod(shard: &Shard<'_>) -> Pod {
     let volumes = PodVolumes::default()
         .claim(CLAIM, DATA)
         .config("config", &names::config(&shop.name, &shard.id), FOLDER)
+        .passwords(
+            shop,
+            &[
+                credentials::PATRONI,
+                credentials::POOLER,
+                crate::names::key::LOGIN_SUFFIX,
+            ],
+        )
         .empty_dir("tmp", "/tmp")
         .empty_dir("sockets", SOCKETS)
         .memory(
@@ -43,7 +51,16 @@ pub fn pod(shard: &Shard<'_>) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateful(&selector)
     };
-    let mut pod = Pod::new(spec).with_config_digest(&(config::fixed(shard), SCRIPTS));
+    let watched = reload::certificate(shop)
+        .into_iter()
+        .chain([passwords::path(credentials::PATRONI)]);
+    let mut pod = Pod::new(spec)
+        .with_config_digest(&(config::fixed(shard), SCRIPTS))
+        .with_certificate(shop, &shard.label())
+        .reloading(
+            watched,
+            &format!("python3 {FOLDER}/{START_SCRIPT} --password && {}", reload::SIGHUP),
+        );
     pod.labels.insert(names::SCOPE_LABEL.into(), shard.scope());
     pod
 }
@@ -52,6 +69,11 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
     let Ports { postgres, patroni } = shards::ports(&shard.id);
     // The primary, and standbys that follow it closely: whoever merely runs must not count when a node is drained.
     let caught_up = format!("/read-only?lag={CAUGHT_UP}");
+    let ask = if shard.shop.is_encrypted {
+        ProbeAction::Https
+    } else {
+        ProbeAction::Http
+    };
     Container {
         name: CONTAINER.into(),
         image: Some(shard.database.image.clone()),
@@ -65,10 +87,10 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
         ]),
         env: Some(environment(shard)),
         ports: ports(&[(POSTGRES_PORT, postgres), (PATRONI_PORT, patroni)]),
-        readiness_probe: Some(ready(&ProbeAction::Http(&caught_up, patroni))),
-        liveness_probe: Some(live(&ProbeAction::Http("/liveness", patroni))),
+        readiness_probe: Some(ready(&ask(&caught_up, patroni))),
+        liveness_probe: Some(live(&ask("/liveness", patroni))),
         // A clone of a large database keeps Patroni's loop busy; it answers all the while.
-        startup_probe: Some(startup(&ProbeAction::Http("/liveness", patroni), 10)),
+        startup_probe: Some(startup(&ask("/liveness", patroni), 10)),
         lifecycle: Some(pre_stop()),
         resources: Some(shard.database.resources.clone()),
         security_context: Some(security::container()),
@@ -103,7 +125,7 @@ fn environment(shard: &Shard<'_>) -> Vec<EnvVar> {
         env::plain("POOLER_PORT", PGBOUNCER.to_string()),
         env::plain("POOLER_FILES", pooler::CONFIG),
         env::plain("POOLER_USER", pooler::ADMIN),
-        password("POOLER_PASSWORD", credentials::POOLER),
+        env::plain("PASSWORDS", passwords::FOLDER),
         env::field_ref("PATRONI_KUBERNETES_POD_IP", "status.podIP"),
         // Patroni puts an IPv6 address in brackets itself.
         env::plain(
@@ -114,8 +136,9 @@ fn environment(shard: &Shard<'_>) -> Vec<EnvVar> {
             "PATRONI_RESTAPI_CONNECT_ADDRESS",
             format!("$(POD_IP):{}", ports.patroni),
         ),
-        env::plain("PATRONI_RESTAPI_USERNAME", config::PATRONI_USER),
-        password("PATRONI_RESTAPI_PASSWORD", credentials::PATRONI),
+        env::plain("REST_USER", config::PATRONI_USER),
+        env::plain("PATRONICTL_CONFIG_FILE", "/tmp/patroni.yml"),
+        // With these the first member creates the roles.
         env::plain("PATRONI_SUPERUSER_USERNAME", config::SUPERUSER),
         password("PATRONI_SUPERUSER_PASSWORD", credentials::SUPERUSER),
         env::plain("PATRONI_REPLICATION_USERNAME", config::REPLICATION),

@@ -1,6 +1,6 @@
 //! PgBouncer in front of a shard's primary, and one in front of the catalogue's standbys: many clients on few connections,
 //! one transaction at a time.
-//! It knows the one role of its database, whose password comes by environment, never through the config map.
+//! It knows the one role of its database, whose password comes from the Secret, never through the config map.
 //! See docs/decisions/connection-pooling.md.
 
 use super::config::{MONITOR, OS_USER, POOLER_PORT};
@@ -10,14 +10,15 @@ use crate::component::common_objects::{Backends, port};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready};
 use crate::component::fragment::volume::PodVolumes;
-use crate::component::fragment::{env, security};
+use crate::component::fragment::{env, passwords, reload, security};
 use crate::component::workload::{Pod, deployment};
 use crate::names::host;
+use crate::names::key::{ACCEPTED, LOGIN_SUFFIX, SUFFIXES, UPDATED};
 use crate::object::Object;
-use crate::task::SecretRef;
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{Container, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
 use shop_contract::port::{PGBOUNCER, POSTGRES};
+use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, path};
 
 const FILE: &str = "pgbouncer.ini";
 pub const CONFIG: &str = "/etc/pgbouncer";
@@ -102,13 +103,16 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
     let host = host(&shard.shop.namespace, &upstream.service(shard));
     let databases = [(role.as_str(), format!("host={host} port={POSTGRES} dbname={role}"))];
     let pooler = &shard.database.pooler;
-    let settings = [
+    let mut settings = vec![
         ("listen_addr", "*".to_owned()),
         ("listen_port", PGBOUNCER.to_string()),
         ("unix_socket_dir", "/tmp".into()),
         ("auth_type", "scram-sha-256".into()),
         ("auth_file", format!("{USERS}/users.txt")),
-        ("admin_users", ADMIN.into()),
+        (
+            "admin_users",
+            SUFFIXES.map(|suffix| format!("{ADMIN}{suffix}")).join(","),
+        ),
         ("stats_users", MONITOR.into()),
         ("pool_mode", "transaction".into()),
         ("default_pool_size", pooler.pool_size.to_string()),
@@ -134,6 +138,18 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
         ("log_disconnections", "0".into()),
         ("log_stats", "0".into()),
     ];
+    if shard.shop.is_encrypted {
+        settings.extend([
+            ("client_tls_sslmode", "verify-ca".into()),
+            ("client_tls_ca_file", path(AUTHORITIES)),
+            ("client_tls_cert_file", path(CERTIFICATE)),
+            ("client_tls_key_file", path(KEY)),
+            ("server_tls_sslmode", "verify-full".into()),
+            ("server_tls_ca_file", path(AUTHORITIES)),
+            ("server_tls_cert_file", path(CERTIFICATE)),
+            ("server_tls_key_file", path(KEY)),
+        ]);
+    }
     format!(
         "{}\n{}",
         section("databases", &databases),
@@ -168,7 +184,21 @@ fn section(name: &str, settings: &[(&str, String)]) -> String {
 
 fn pod(shard: &Shard<'_>, upstream: Upstream) -> Pod {
     let name = upstream.pooler(shard);
+    let [role, admin] =
+        [&credentials::of_database(&shard.id.database), credentials::POOLER].map(|key| format!("{key}{ACCEPTED}"));
+    let keys = [
+        role.as_str(),
+        &admin,
+        credentials::POOLER,
+        credentials::MONITOR,
+        LOGIN_SUFFIX,
+        UPDATED,
+    ];
+    let watched = reload::certificate(shard.shop)
+        .into_iter()
+        .chain([passwords::path(UPDATED)]);
     let volumes = PodVolumes::default()
+        .passwords(shard.shop, &keys)
         .config("config", &name, CONFIG)
         .empty_dir("users", USERS)
         .empty_dir("tmp", "/tmp");
@@ -182,20 +212,33 @@ fn pod(shard: &Shard<'_>, upstream: Upstream) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateless(&shard.pooler_owner(upstream).selector())
     };
-    Pod::new(spec).with_config_digest(&config(shard, upstream))
+    Pod::new(spec)
+        .with_config_digest(&config(shard, upstream))
+        .with_certificate(shard.shop, &Upstream::Primary.label(shard))
+        .reloading(watched, &format!(r#"sh -ec "$WRITE_USERS" && {}"#, reload::SIGHUP))
 }
 
-/// Writes `"role" "password"`, readable by PgBouncer alone, and becomes PgBouncer. The generated passwords have letters
-/// and digits only.
-const START: &str = r#"umask 077
-printf '"%s" "%s"\n' "$ROLE" "$PASSWORD" "$ADMIN" "$ADMIN_PASSWORD" "$MONITOR" "$MONITOR_PASSWORD" > "$USERS"
-exec /usr/sbin/pgbouncer "$0""#;
+/// `"login" "password"`, readable by PgBouncer alone. A second password is that of the other login.
+const WRITE_USERS: &str = r#"cd "$PASSWORDS"
+umask 077
+set -f
+suffix=$(cat login-suffix)
+[ -n "$suffix" ] || other=_b
+logins() { printf '"%s" "%s"\n' "$1$suffix" "$2" ${3:+"$1$other" "$3"}; }
+{
+  logins "$ROLE" $(cat "$ROLE-password.accepted")
+  logins "$ADMIN" $(cat postgres-pooler.accepted)
+  printf '"%s" "%s"\n' "$MONITOR" "$(cat postgres-monitor)"
+} > "$USERS.new"
+mv "$USERS.new" "$USERS""#;
+const START: &str = r#"sh -ec "$WRITE_USERS"; exec /usr/sbin/pgbouncer "$0""#;
 
 /// First, Services need a moment to stop sending new clients here. SIGTERM would wait for clients that never leave. This
 /// shutdown refuses new transactions and ends with the last one, but without a word to clients that are idle or wait for a
 /// server: they could not tell whether what they sent was executed. A timeout tells them, and services send it again.
 const STOP: &str = r#"sleep 2
-PGPASSWORD=$ADMIN_PASSWORD timeout 8 psql --no-psqlrc --host /tmp --port "$0" --username "$ADMIN" pgbouncer \
+cd "$PASSWORDS"
+PGPASSWORD=$(cat postgres-pooler) timeout 8 psql --no-psqlrc --host /tmp --port "$0" --username "$ADMIN$(cat login-suffix)" pgbouncer \
   --command "SET client_idle_timeout = '0.000001'" --command "SET query_wait_timeout = '0.000001'" \
   --command 'SHUTDOWN WAIT_FOR_SERVERS' || kill -INT 1
 sleep 10"#;
@@ -208,19 +251,17 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
                 .into(),
         ),
     };
-    let password = |key: String| SecretRef::of(&shard.shop.name, key);
     Container {
         name: "pgbouncer".into(),
         image: Some(shard.database.image.clone()),
         command: Some(["/bin/sh", "-ec", START].map(str::to_owned).into()),
         args: Some(vec![format!("{CONFIG}/{FILE}")]),
         env: Some(vec![
+            env::plain("PASSWORDS", passwords::FOLDER),
+            env::plain("WRITE_USERS", WRITE_USERS),
             env::plain("ROLE", shard.id.database.as_str()),
-            env::secret("PASSWORD", &password(credentials::of_database(&shard.id.database))),
             env::plain("ADMIN", ADMIN),
-            env::secret("ADMIN_PASSWORD", &password(credentials::POOLER.into())),
             env::plain("MONITOR", MONITOR),
-            env::secret("MONITOR_PASSWORD", &password(credentials::MONITOR.into())),
             env::plain("USERS", format!("{USERS}/users.txt")),
         ]),
         ports: ports(&[(POOLER_PORT, PGBOUNCER)]),

@@ -1,6 +1,6 @@
 """Puts a member of a Patroni cluster in order, then becomes Patroni (the arguments after the cluster's name). Runs
-once it holds the volume. Without those arguments it only records that this member has become the primary, and
-with `--grace-period` it only prints that of its deleted pod."""
+once it holds the volume. Without those arguments it only records that this member has become the primary, with
+`--grace-period` it only prints that of its deleted pod, and with `--password` it gives Patroni's file the present one."""
 
 import json
 import os
@@ -209,6 +209,14 @@ def with_own_buffers(path):
         config = json.load(file)
     if "SHARED_BUFFERS" in os.environ:
         config["postgresql"]["parameters"]["shared_buffers"] = os.environ["SHARED_BUFFERS"]
+    return with_password(config)
+
+
+def with_password(config):
+    """A pod of an earlier release has it in its environment."""
+    if "PASSWORDS" in os.environ:
+        with open(os.environ["PASSWORDS"] + "/postgres-patroni") as file:
+            config["restapi"]["authentication"] = {"username": os.environ["REST_USER"], "password": file.read()}
     with open(OWN_FILE, "w") as file:
         json.dump(config, file)
     return OWN_FILE
@@ -232,6 +240,10 @@ def wait_for_its_turn():
 if sys.argv[1:] == ["--grace-period"]:
     seconds = grace_period()
     sys.exit(1 if seconds is None else print(seconds))
+if sys.argv[1:] == ["--password"]:
+    with open(OWN_FILE) as own:
+        with_password(json.load(own))
+    sys.exit()
 if not sys.argv[2:]:
     sys.exit(record_primary())
 forget_old_address()

@@ -7,15 +7,29 @@
 DATA=/data/postgres
 # See start.py: whatever runs now is whole.
 UNFINISHED=/data/.unfinished
+# A pod of an earlier release has them in its environment.
+if [ -n "$PASSWORDS" ]; then
+  POOLER_USER=$POOLER_USER$(< "$PASSWORDS/login-suffix") POOLER_PASSWORD=$(< "$PASSWORDS/postgres-pooler")
+  login=$REST_USER:$(< "$PASSWORDS/postgres-patroni")
+else
+  login=$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD
+fi
+[ -z "$SHOP_TLS" ] ||
+  export PGSSLMODE=verify-ca PGSSLROOTCERT=$SHOP_TLS/ca.crt PGSSLCERT=$SHOP_TLS/tls.crt PGSSLKEY=$SHOP_TLS/tls.key
 
 # The status with which this member's Patroni answers within so many seconds: SECONDS METHOD PATH BODY
 # While Patroni ends, its port is open and nobody answers.
 patroni() {
-  local login=''
-  [ "$2" = GET ] ||
-    login="Authorization: Basic $(printf %s "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" | base64 -w 0)"$'\r\n'
-  exec 3<> "/dev/tcp/127.0.0.1/$REST_PORT" || return
-  printf '%s %s HTTP/1.0\r\n%sContent-Length: %d\r\n\r\n%s' "$2" "$3" "$login" "${#4}" "$4" >&3
+  local header='' request
+  [ "$2" = GET ] || header="Authorization: Basic $(printf %s "$login" | base64 -w 0)"$'\r\n'
+  printf -v request '%s %s HTTP/1.0\r\n%sContent-Length: %d\r\n\r\n%s' "$2" "$3" "$header" "${#4}" "$4"
+  if [ -n "$SHOP_TLS" ]; then
+    exec 3< <(printf %s "$request" | timeout "$1" openssl s_client -quiet -connect "127.0.0.1:$REST_PORT" \
+      -cert "$PGSSLCERT" -key "$PGSSLKEY" -no-CAfile -no-CApath -no-CAstore 2> /dev/null)
+  else
+    exec 3<> "/dev/tcp/127.0.0.1/$REST_PORT" || return
+    printf %s "$request" >&3
+  fi
   read -r -t "$1" _ status _ <&3
   echo "$status"
 }

@@ -10,6 +10,7 @@ use crate::names;
 use crate::object::Waiting;
 use crate::observed::Observed;
 use crate::pod;
+use crate::policy::passwords::{Round, Step};
 use crate::quantity;
 use crate::shop::Bytes;
 use crate::task::{Disruption, SecretRef, Summary};
@@ -27,6 +28,10 @@ pub enum Task {
         password: SecretRef,
         max_connections: u32,
         monitor_password: SecretRef,
+        /// So that it runs again with each.
+        step: Step,
+        /// While passwords are being changed: a new one may lack the last change.
+        primary: Option<String>,
     },
     /// Patroni's dynamic configuration (`PATCH /config`): ttl, synchronous mode, parameters.
     EnsureConfig {
@@ -62,6 +67,7 @@ impl Task {
                 ..
             } => Summary {
                 secrets: vec![superuser_password.clone(), password.clone(), monitor_password.clone()],
+                sets_passwords: true,
                 ..Summary::new("ensure_database", scope)
             },
             Task::EnsureConfig { scope, members, .. } => Summary {
@@ -108,7 +114,7 @@ pub fn add(shard: &Shard<'_>, seen: &Observed, plan: &mut ComponentPlan) {
     plan.tasks.extend(again);
     let settings = (takes_settings(shard, seen) && !members.is_empty()).then(|| settings(shard, members, seen));
     let database = match require_ready_primary(shard, seen) {
-        Ok(()) => Some(database(shard)),
+        Ok(()) => Some(database(shard, seen)),
         Err(reason) => {
             plan.waiting.push(Waiting {
                 component: shard.component.clone(),
@@ -206,7 +212,11 @@ fn reinitialize(shard: &Shard<'_>, members: &[Patroni], seen: &Observed) -> Opti
     })
 }
 
-pub fn database(shard: &Shard<'_>) -> Task {
+pub fn database(shard: &Shard<'_>, seen: &Observed) -> Task {
+    let primary = shard
+        .view(seen)
+        .known()
+        .and_then(|view| Some(view.primary()?.name.clone()));
     let (shop, database) = (shard.shop, &shard.id.database);
     Task::EnsureDatabase {
         scope: shard.scope(),
@@ -216,5 +226,7 @@ pub fn database(shard: &Shard<'_>) -> Task {
         password: SecretRef::of(&shop.name, credentials::of_database(database)),
         max_connections: shard.database.max_connections,
         monitor_password: SecretRef::of(&shop.name, credentials::MONITOR),
+        step: shop.password_step,
+        primary: primary.filter(|_| shop.password_step.round() != Round::DropFormer),
     }
 }

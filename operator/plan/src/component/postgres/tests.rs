@@ -62,8 +62,10 @@ fn running(shop: &ValidatedShop) -> Observed {
             message: String::new(),
             digest: String::new(),
         };
-        seen.done
-            .insert(crate::Task::from(super::tasks::database(&shard)).key(), outcome);
+        seen.done.insert(
+            crate::Task::from(super::tasks::database(&shard, &empty_world())).key(),
+            outcome,
+        );
     }
     seen.pods = Seen::Known(pods);
     seen
@@ -283,8 +285,8 @@ fn a_successor_waits_until_its_volume_is_free() {
             panic!("a StatefulSet is applied")
         };
         let command = &body["spec"]["template"]["spec"]["containers"][0]["command"];
-        assert_eq!(command[0], "/usr/bin/flock", "{command}");
-        assert!(command[2].as_str().unwrap().starts_with(config::DATA), "{command}");
+        assert_eq!(command[4], "/usr/bin/flock", "{command}");
+        assert!(command[6].as_str().unwrap().starts_with(config::DATA), "{command}");
     }
 }
 
@@ -469,4 +471,17 @@ fn settings_reach_a_shard_whose_postgres_does_not_start() {
     );
     datastores(&mut seen).insert("demo-orders-0".into(), Seen::Unknown("no answer".into()));
     assert_eq!(settings(&seen), None);
+}
+
+#[test]
+fn payments_can_have_nodes_of_their_own() {
+    let shop = crate::fixtures::shop_of("postgres: {payments: {pods: {nodeSelector: {pool: pci}}}}");
+    let plan = crate::plan(&shop, &crate::fixtures::empty_world()).unwrap();
+    let is_apart = |object: &&crate::Object| {
+        object
+            .applied()
+            .is_some_and(|body| body["spec"]["template"]["spec"]["nodeSelector"]["pool"] == "pci")
+    };
+    let apart = Vec::from_iter(plan.objects.iter().filter(is_apart).map(crate::Object::name));
+    assert_eq!(apart, ["demo-payments-0", "demo-payments-0-pooler"]);
 }

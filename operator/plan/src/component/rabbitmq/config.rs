@@ -1,9 +1,10 @@
 //! RabbitMQ's files: rabbitmq.conf has `key = value` lines. Passwords come by environment.
 
-use super::pods_service;
+use super::{Ports, pods_service};
 use crate::names;
 use crate::shop::ValidatedShop;
-use shop_contract::port::{AMQP, RABBITMQ_MANAGEMENT, RABBITMQ_METRICS};
+use shop_contract::port::{RABBITMQ_MANAGEMENT, RABBITMQ_METRICS};
+use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, path};
 
 pub const FILE: &str = "rabbitmq.conf";
 pub const PLUGINS_FILE: &str = "enabled_plugins";
@@ -14,19 +15,19 @@ pub const MEMBERSHIP: &str = "shop_membership";
 /// The one that keeps a node's replicas of queues running.
 pub const REPLICAS: &str = "shop_replicas";
 
-pub fn files(shop: &ValidatedShop) -> [(&'static str, String); 4] {
+pub fn files(shop: &ValidatedShop) -> [(&'static str, String); 5] {
     [
         (FILE, file(shop)),
         (PLUGINS_FILE, plugins()),
         (ENVIRONMENT_FILE, ENVIRONMENT.into()),
         (INETRC_FILE, INETRC.into()),
+        (DISTRIBUTION_FILE, distribution()),
     ]
 }
 
 pub fn file(shop: &ValidatedShop) -> String {
     let nodes = shop.datastores.rabbitmq.nodes;
     let sized = [
-        ("listeners.tcp.default", AMQP.to_string()),
         ("management.tcp.port", RABBITMQ_MANAGEMENT.to_string()),
         ("prometheus.tcp.port", RABBITMQ_METRICS.to_string()),
         ("vm_memory_high_watermark.absolute", memory(shop).to_string()),
@@ -44,7 +45,44 @@ pub fn file(shop: &ValidatedShop) -> String {
     fixed
         .chain(sized)
         .map(|(name, value)| format!("{name} = {value}\n"))
+        .chain([listeners(shop)])
         .collect()
+}
+
+/// With TLS, management in clear text is left for `kubectl port-forward`.
+fn listeners(shop: &ValidatedShop) -> String {
+    let Ports { amqp, management } = Ports::of(shop.is_encrypted);
+    if !shop.is_encrypted {
+        return format!("listeners.tcp.default = {amqp}\n");
+    }
+    let options = ["ssl_options", "management.ssl"].map(|of| {
+        let lines = tls_options().map(|(name, value)| format!("{of}.{name} = {}\n", value.trim_matches('"')));
+        lines.concat()
+    });
+    format!(
+        "listeners.tcp = none\nlisteners.ssl.default = {amqp}\nmanagement.tcp.ip = $(LOOPBACK)\n\
+         management.ssl.port = {management}\n{}",
+        options.concat()
+    )
+}
+
+/// Of a server, as Erlang terms. The last is not for clients.
+fn tls_options() -> [(&'static str, String); 5] {
+    let quoted = |file| format!("{:?}", path(file));
+    [
+        ("cacertfile", quoted(AUTHORITIES)),
+        ("certfile", quoted(CERTIFICATE)),
+        ("keyfile", quoted(KEY)),
+        ("verify", "verify_peer".into()),
+        ("fail_if_no_peer_cert", "true".into()),
+    ]
+}
+
+/// TLS between nodes. Names are not checked: those of the command line tools end with the cluster's domain.
+fn distribution() -> String {
+    let [client @ .., last] = tls_options().map(|(name, value)| format!("{{{name}, {value}}}"));
+    let client = client.join(", ");
+    format!("[{{server, [{client}, {last}]}},\n {{client, [{client}, {{server_name_indication, disable}}]}}].\n")
 }
 
 /// An Erlang term: the list of plugins.
@@ -70,11 +108,18 @@ fn memory(shop: &ValidatedShop) -> u64 {
         .map_or(UNLIMITED, |bytes| bytes / 10 * 6)
 }
 
-/// Erlang speaks IPv4 unless it is told otherwise, and never both.
+/// Erlang speaks IPv4 unless it is told otherwise, and never both. It looks for new certificates every 10 s.
+/// Not in `ERL_AFLAGS`: a joining node hands its flags to a helper, which would have them twice and not start.
 pub const ENVIRONMENT: &str = r#"case $POD_IP in
-  *:*) export ERL_AFLAGS='-proto_dist inet6_tcp' ERL_INETRC="${RABBITMQ_CONF_ENV_FILE%/*}/inetrc" ;;
+  *:*) family=inet6; export LOOPBACK=::1 ERL_INETRC="${RABBITMQ_CONF_ENV_FILE%/*}/inetrc" ;;
+  *) family=inet; export LOOPBACK=127.0.0.1 ;;
 esac
+SERVER_START_ARGS="-proto_dist ${family}_tcp"
+[ -z "$SHOP_TLS" ] ||
+  SERVER_START_ARGS="-proto_dist ${family}_tls -ssl_dist_optfile ${RABBITMQ_CONF_ENV_FILE%/*}/distribution -ssl ssl_pem_cache_clean 10000"
+CTL_ERL_ARGS=$SERVER_START_ARGS
 "#;
+const DISTRIBUTION_FILE: &str = "distribution";
 const INETRC_FILE: &str = "inetrc";
 /// How Erlang looks up names, and listens where RabbitMQ does not say at which address: for management and metrics.
 const INETRC: &str = "{inet6, true}.\n{tcp, inet6_tcp}.\n";

@@ -2,19 +2,21 @@
 
 use super::tasks::{broker, majority};
 use super::view::View;
-use super::{ADMIN_PASSWORD, ERLANG_COOKIE, NAME, USER, USER_PASSWORD, object_name};
+use super::{ADMIN_PASSWORD, ERLANG_COOKIE, NAME, Ports, USER, USER_PASSWORD, object_name};
 use crate::component::fragment::env::{plain, secret};
+use crate::component::fragment::passwords::login;
 use crate::component::workload_status::existing_replicas;
 use crate::component::{self, Target};
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
+use crate::policy::passwords;
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
 use crate::{contract, names, pod};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{EnvVar, Pod};
 use shop_contract::service::Uses;
-use shop_contract::{env, event, port};
+use shop_contract::{env, event};
 
 pub struct Engine;
 
@@ -28,11 +30,12 @@ impl contract::Engine for Engine {
     }
 
     fn environment(&self, _: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
-        let address = names::address(&shop.namespace, &object_name(&shop.name), port::AMQP);
+        let port = Ports::of(shop.is_encrypted).amqp;
+        let address = names::address(&shop.namespace, &object_name(&shop.name), port);
         vec![
             plain(env::RABBITMQ_ADDRESSES, address),
             plain(env::RABBITMQ_VHOST, event::VHOST),
-            plain(env::RABBITMQ_USER, USER),
+            plain(env::RABBITMQ_USER, login(USER)),
             secret(env::RABBITMQ_PASSWORD, &SecretRef::of(&shop.name, USER_PASSWORD)),
         ]
     }
@@ -56,7 +59,7 @@ impl contract::Engine for Engine {
         let host = pod::ip(ready.or(pods.first())?)?.to_owned();
         let nodes = existing_replicas(seen, stateful_set).and_then(|nodes| u16::try_from(nodes).ok());
         let nodes = nodes.or(u16::try_from(pods.len()).ok())?;
-        Some(Target::RabbitMq(broker(shop, host, nodes)))
+        Some(Target::RabbitMq(broker(shop, host, nodes, passwords::step(seen))))
     }
 
     fn healthy(&self, stateful_set: &StatefulSet) -> Option<component::View> {

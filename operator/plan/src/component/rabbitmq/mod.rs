@@ -13,7 +13,7 @@ mod view;
 
 use super::common_objects::{Backends, Owner, port};
 use super::workload::{Stateful, stateful_set};
-use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError, Rollout};
+use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError, Rollout};
 use crate::health::Health;
 use crate::names;
 use crate::object::{ComponentId, Object, Waiting};
@@ -21,7 +21,9 @@ use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub use engine::Engine;
 pub use settings::Settings;
-use shop_contract::port::{AMQP, RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_MANAGEMENT, RABBITMQ_METRICS};
+use shop_contract::port::{
+    AMQP, AMQP_TLS, RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_MANAGEMENT, RABBITMQ_MANAGEMENT_TLS, RABBITMQ_METRICS,
+};
 use shop_contract::service::Uses;
 pub use tasks::Task;
 pub use view::{Broker, View};
@@ -40,6 +42,23 @@ const ERLANG_COOKIE: &str = "erlang-cookie";
 const TOOL_PORTS: std::ops::RangeInclusive<u16> = 35672..=35682;
 
 pub struct RabbitMq;
+
+/// Those that are others with TLS.
+#[derive(Clone, Copy)]
+pub struct Ports {
+    pub amqp: u16,
+    pub management: u16,
+}
+
+impl Ports {
+    pub fn of(is_encrypted: bool) -> Self {
+        let (amqp, management) = match is_encrypted {
+            true => (AMQP_TLS, RABBITMQ_MANAGEMENT_TLS),
+            false => (AMQP, RABBITMQ_MANAGEMENT),
+        };
+        Self { amqp, management }
+    }
+}
 
 /// Its StatefulSet, Service and account.
 fn object_name(shop: &str) -> String {
@@ -86,10 +105,11 @@ impl Component for RabbitMq {
         Ok(plan)
     }
 
-    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
+    fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
+        let Ports { amqp, management } = Ports::of(shop.is_encrypted);
         vec![
-            Listener::new(NAME, AMQP, [Caller::UsersOf(Uses::RabbitMq)]),
-            Listener::new(NAME, RABBITMQ_MANAGEMENT, [Caller::Operator]),
+            Listener::new(NAME, amqp, [Caller::UsersOf(Uses::RabbitMq), Caller::Operator]),
+            Listener::new(NAME, management, [Caller::Operator]),
             Listener::new(NAME, RABBITMQ_METRICS, [Caller::Monitoring, Caller::Collector]),
             Listener::new(NAME, RABBITMQ_EPMD, [Caller::Own(NAME.into())]),
             Listener::new(NAME, RABBITMQ_CLUSTER, [Caller::Own(NAME.into())]),
@@ -99,6 +119,13 @@ impl Component for RabbitMq {
                 callers: vec![Caller::Own(NAME.into())],
             },
         ]
+    }
+
+    fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
+        vec![Holder::new(
+            NAME,
+            [names::host(&shop.namespace, &object_name(&shop.name))],
+        )]
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
@@ -134,9 +161,10 @@ fn objects(owner: &Owner<'_>, seen: &Observed) -> Vec<Object> {
     let (name, pods) = (object_name(&shop.name), pods_service(&shop.name));
     let all = || Backends::Pods([].into());
     let between = [("epmd", RABBITMQ_EPMD), ("cluster", RABBITMQ_CLUSTER)].map(|(name, number)| port(name, number));
+    let Ports { amqp, management } = Ports::of(shop.is_encrypted);
     let clients = [
-        ("amqp", AMQP),
-        ("management", RABBITMQ_MANAGEMENT),
+        ("amqp", amqp),
+        ("management", management),
         ("metrics", RABBITMQ_METRICS),
     ];
     let mut objects = vec![

@@ -1,24 +1,23 @@
 //! The pod of one node.
 
 use super::config::{self, ENVIRONMENT_FILE, FILE, MEMBERSHIP, PLUGINS_FILE, REPLICAS};
-use super::{ADMIN, ADMIN_PASSWORD, ERLANG_COOKIE, NAME, object_name};
+use super::{ADMIN, ADMIN_PASSWORD, ERLANG_COOKIE, NAME, Ports, object_name};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::{self, PodVolumes};
-use crate::component::fragment::{env, security};
+use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::{CLAIM, Pod};
 use crate::names;
 use crate::task::SecretRef;
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{Container, EnvVar, PodSpec, Probe};
-use shop_contract::port::{AMQP, RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_MANAGEMENT, RABBITMQ_METRICS};
+use shop_contract::port::{RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_METRICS};
 
 const PROGRAM: &str = "/usr/sbin/rabbitmq-server";
 /// Where RabbitMQ keeps everything it writes: its home.
 const DATA: &str = "/var/lib/rabbitmq";
 const CONFIG: &str = "/etc/shop/rabbitmq";
-const COOKIE: &str = "/etc/shop/cookie";
 
 pub fn pod(owner: &Owner<'_>) -> Pod {
     let shop = owner.shop;
@@ -26,7 +25,7 @@ pub fn pod(owner: &Owner<'_>) -> Pod {
     let volumes = PodVolumes::default()
         .claim(CLAIM, DATA)
         .config("config", &name, CONFIG)
-        .secret_key("cookie", &names::secret(&shop.name), ERLANG_COOKIE, COOKIE)
+        .passwords(shop, &[ERLANG_COOKIE])
         .empty_dir("tmp", "/tmp")
         .empty_dir("logs", "/var/log/rabbitmq");
     let spec = PodSpec {
@@ -39,8 +38,15 @@ pub fn pod(owner: &Owner<'_>) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateful(&owner.selector())
     };
-    Pod::new(spec).with_config_digest(&config::files(shop))
+    Pod::new(spec)
+        .with_config_digest(&config::files(shop))
+        .with_certificate(shop, NAME)
+        .reloading([passwords::path(ERLANG_COOKIE)], CHANGE_COOKIE)
 }
+
+/// Nodes that are connected stay so.
+const CHANGE_COOKIE: &str = r#"rabbitmqctl eval "erlang:set_cookie(binary_to_atom(element(2, file:read_file(\"$COOKIE_FILE\"))))." > /dev/null &&
+    install -m 0400 "$COOKIE_FILE" "$HOME/.erlang.cookie""#;
 
 /// Puts the cookie where only its owner reads it. A node without data first learns whether it founds the cluster or
 /// whom it joins; meanwhile it answers at the port between nodes, so that it is not killed for waiting.
@@ -50,7 +56,7 @@ install -m 0400 "$COOKIE_FILE" "$HOME/.erlang.cookie"
 own=${RABBITMQ_NODENAME#*@}
 until getent hosts "$own" > /dev/null; do sleep 1; done
 if [ "$NODES" != "$own" ] && [ ! -e "$HOME/mnesia/$RABBITMQ_NODENAME/schema.DAT" ]; then
-  erl -noinput -hidden -name "start@$own" -kernel inet_dist_listen_min "$RABBITMQ_DIST_PORT" \
+  erl $CTL_ERL_ARGS -noinput -hidden -name "start@$own" -kernel inet_dist_listen_min "$RABBITMQ_DIST_PORT" \
     inet_dist_listen_max "$RABBITMQ_DIST_PORT" -run "$MEMBERSHIP" decide $NODES &
   wait "$!"
 fi
@@ -58,6 +64,7 @@ exec "$@"
 "#;
 
 fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
+    let Ports { amqp, management } = Ports::of(owner.shop.is_encrypted);
     Container {
         name: NAME.into(),
         image: Some(owner.shop.datastores.rabbitmq.image.clone()),
@@ -65,15 +72,15 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
         args: Some(volume::lock_command(DATA).into_iter().chain([PROGRAM.into()]).collect()),
         env: Some(environment(owner)),
         ports: ports(&[
-            ("amqp", AMQP),
-            ("management", RABBITMQ_MANAGEMENT),
+            ("amqp", amqp),
+            ("management", management),
             ("metrics", RABBITMQ_METRICS),
             ("epmd", RABBITMQ_EPMD),
             ("cluster", RABBITMQ_CLUSTER),
         ]),
         // Only a member of the cluster that sees a majority answers there. The command line tools would say no more and
         // start an Erlang machine each time.
-        readiness_probe: Some(ready(&ProbeAction::Tcp(AMQP))),
+        readiness_probe: Some(ready(&ProbeAction::Tcp(amqp))),
         // The port between nodes is open while a node still waits for the others, so it is not killed for waiting.
         startup_probe: Some(startup(&ProbeAction::Tcp(RABBITMQ_CLUSTER), 5)),
         // That port closes between the decision of a node without data and its start, which a busy machine makes long.
@@ -100,7 +107,7 @@ fn environment(owner: &Owner<'_>) -> Vec<EnvVar> {
         env::plain("HOME", DATA),
         env::plain("NODES", nodes.join(" ")),
         env::plain("MEMBERSHIP", MEMBERSHIP),
-        env::plain("COOKIE_FILE", format!("{COOKIE}/{}", ERLANG_COOKIE)),
+        env::plain("COOKIE_FILE", passwords::path(ERLANG_COOKIE)),
         env::plain(
             "RABBITMQ_NODENAME",
             format!("rabbit@{}", config::host(shop, "$(POD_NAME)")),

@@ -5,6 +5,7 @@ use super::{ADMIN_PASSWORD, NAME, USER_PASSWORD, object_name, view};
 use crate::component::workload_status::WorkloadStatus;
 use crate::names;
 use crate::observed::Observed;
+use crate::policy::passwords::Step;
 use crate::shop::ValidatedShop;
 use crate::task::{SecretRef, Summary};
 use serde::{Deserialize, Serialize};
@@ -20,6 +21,7 @@ impl Task {
         let Task::EnsureTopology(broker) = self;
         Summary {
             secrets: vec![broker.admin_password.clone(), broker.user_password.clone()],
+            sets_passwords: true,
             ..Summary::new("ensure_rabbitmq", &broker.host)
         }
     }
@@ -46,14 +48,21 @@ pub fn majority(shop: &ValidatedShop) -> u32 {
 
 pub fn task(shop: &ValidatedShop) -> crate::Task {
     let host = names::host(&shop.namespace, &object_name(&shop.name));
-    Task::EnsureTopology(broker(&shop.name, host, shop.datastores.rabbitmq.nodes)).into()
+    Task::EnsureTopology(broker(
+        &shop.name,
+        host,
+        shop.datastores.rabbitmq.nodes,
+        shop.password_step,
+    ))
+    .into()
 }
 
-pub fn broker(shop: &str, host: String, nodes: u16) -> Broker {
+pub fn broker(shop: &str, host: String, nodes: u16, step: Step) -> Broker {
     Broker {
         host,
         admin_password: SecretRef::of(shop, ADMIN_PASSWORD),
         user_password: SecretRef::of(shop, USER_PASSWORD),
         nodes,
+        step,
     }
 }

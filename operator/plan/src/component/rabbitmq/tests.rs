@@ -60,14 +60,19 @@ fn a_node_without_data_asks_all_others_before_it_starts() {
 
 #[test]
 fn erlang_speaks_the_address_family_of_its_pod() {
-    let flags = |address: &str| {
-        let script = format!("{}printf %s \"$ERL_AFLAGS\"", config::ENVIRONMENT);
+    let flags = |address: &str, tls: &str| {
+        let script = format!("{}printf %s \"$SERVER_START_ARGS\"", config::ENVIRONMENT);
         let mut shell = std::process::Command::new("/bin/sh");
-        let told = shell.args(["-ec", &script]).env("POD_IP", address).output().unwrap();
+        let told = shell
+            .args(["-ec", &script])
+            .envs([("POD_IP", address), ("SHOP_TLS", tls)])
+            .output()
+            .unwrap();
         String::from_utf8(told.stdout).unwrap()
     };
-    assert_eq!(flags("10.0.0.1"), "");
-    assert_eq!(flags("fd00::1"), "-proto_dist inet6_tcp");
+    assert_eq!(flags("10.0.0.1", ""), "-proto_dist inet_tcp");
+    assert_eq!(flags("fd00::1", ""), "-proto_dist inet6_tcp");
+    assert!(flags("fd00::1", "/tls").starts_with("-proto_dist inet6_tls "));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! What RabbitMQ says of itself, and whom to ask. Pure data, shared with the driver.
 
+use crate::policy::passwords::Step;
 use crate::task::SecretRef;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -13,6 +14,8 @@ pub struct Broker {
     pub user_password: SecretRef,
     /// Nodes the cluster should have; a quorum queue gets one replica on each.
     pub nodes: u16,
+    /// So that a task runs again with each.
+    pub step: Step,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

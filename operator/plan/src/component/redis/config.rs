@@ -1,20 +1,35 @@
 //! valkey.conf: `directive value` lines. The password is not here: an included file, written at start, holds it.
 
-use super::Settings;
+use crate::shop::ValidatedShop;
 use shop_contract::port::REDIS;
+use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, path};
 
 pub const FILE: &str = "valkey.conf";
 /// Folder of the included file.
 pub const SECRETS: &str = "/run/valkey";
 pub const SECRET_FILE: &str = "/run/valkey/users.conf";
+/// For whoever is in the pod.
+pub const SOCKET: &str = "/run/valkey/socket";
 pub const DATA: &str = "/data";
 
-pub fn file(redis: &Settings) -> String {
+pub fn file(shop: &ValidatedShop) -> String {
+    let redis = &shop.datastores.redis;
     let mut lines: Vec<(&str, String)> = COMMON_SETTINGS
         .iter()
         .map(|(name, value)| (*name, (*value).to_owned()))
         .collect();
-    lines.push(("port", REDIS.to_string()));
+    if shop.is_encrypted {
+        lines.extend([
+            ("port", "0".into()),
+            ("tls-port", REDIS.to_string()),
+            ("tls-ca-cert-file", path(AUTHORITIES)),
+            ("tls-cert-file", path(CERTIFICATE)),
+            ("tls-key-file", path(KEY)),
+        ]);
+        lines.extend(["tls-auth-clients", "tls-replication", "tls-cluster"].map(|name| (name, "yes".into())));
+    } else {
+        lines.push(("port", REDIS.to_string()));
+    }
     lines.push(("maxmemory", redis.max_memory.0.to_string()));
     if redis.cluster() {
         lines.extend(
@@ -29,6 +44,7 @@ pub fn file(redis: &Settings) -> String {
 const COMMON_SETTINGS: &[(&str, &str)] = &[
     ("include", SECRET_FILE),
     ("bind", "* -::*"),
+    ("unixsocket", SOCKET),
     ("protected-mode", "no"),
     ("dir", DATA),
     ("daemonize", "no"),

@@ -15,7 +15,7 @@ mod view;
 
 use super::common_objects::{Backends, Owner, port};
 use super::workload::{Stateful, stateful_set};
-use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::Health;
 use crate::names;
 use crate::object::{ComponentId, Object, Waiting};
@@ -79,6 +79,7 @@ impl Component for Redis {
                 Err(why) => waiting.insert(0, why),
             }
         }
+        plan.tasks.extend(tasks::set_passwords(shop, seen));
         plan.waiting.extend(waiting.into_iter().map(|reason| Waiting {
             component: self.id(),
             reason,
@@ -106,6 +107,13 @@ impl Component for Redis {
         ]
     }
 
+    fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
+        vec![Holder::new(
+            NAME,
+            [names::host(&shop.namespace, &object_name(&shop.name))],
+        )]
+    }
+
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
         health::health(shop, seen)
     }
@@ -127,7 +135,7 @@ fn objects(owner: &Owner<'_>, servers: u32, seen: &Observed) -> Vec<Object> {
     let all = || Backends::Pods([].into());
     let mut objects = vec![
         owner.account(&name),
-        owner.config_map(&name, &[(config::FILE, config::file(redis))]),
+        owner.config_map(&name, &[(config::FILE, config::file(owner.shop))]),
         owner.service(&name, all(), vec![port(PORT, REDIS)]),
         owner.headless(&pods, all(), vec![port(PORT, REDIS), port("bus", REDIS_BUS)]),
     ];

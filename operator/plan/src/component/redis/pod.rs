@@ -1,12 +1,12 @@
 //! The pod of one server.
 
-use super::config::{DATA, FILE, SECRET_FILE, SECRETS};
-use super::{MONITOR, MONITOR_PASSWORD, MONITOR_RULES, PORT, USER, config, object_name, password};
+use super::config::{DATA, FILE, SECRET_FILE, SECRETS, SOCKET};
+use super::{MONITOR, MONITOR_PASSWORD, MONITOR_RULES, NAME, PORT, USER, config, object_name, password};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::{PodVolumes, tell_free_space};
-use crate::component::fragment::{env, security};
+use crate::component::fragment::{env, passwords, reload, security};
 use crate::component::workload::{CLAIM, Pod};
 use crate::task::SecretRef;
 use crate::topology::placement;
@@ -18,10 +18,10 @@ const CONFIG: &str = "/etc/valkey";
 
 pub fn pod(owner: &Owner<'_>) -> Pod {
     let name = object_name(&owner.shop.name);
-    let redis = &owner.shop.datastores.redis;
     let volumes = PodVolumes::default()
         .claim(CLAIM, DATA)
         .config("config", &name, CONFIG)
+        .passwords(owner.shop, &[super::PASSWORD])
         .empty_dir("users", SECRETS)
         .empty_dir("tmp", "/tmp");
     let spec = PodSpec {
@@ -34,22 +34,44 @@ pub fn pod(owner: &Owner<'_>) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateful(&owner.selector())
     };
-    Pod::new(spec).with_config_digest(&config::file(redis))
+    Pod::new(spec)
+        .with_config_digest(&config::file(owner.shop))
+        .with_certificate(owner.shop, NAME)
+        // Setting one file reads all three again.
+        .reloading(
+            reload::certificate(owner.shop),
+            r#"sh $CLI -e config set tls-cert-file "$SHOP_TLS/tls.crt" > /dev/null"#,
+        )
 }
+
+/// `valkey-cli` with the present password, to this server unless `-h` comes first. Not in the ConfigMap, which a rollback
+/// changes under running pods.
+const CLI: &str = "/run/valkey/cli";
+const CLI_SCRIPT: &str = r#"read -r REDISCLI_AUTH < "$PASSWORD_FILE"
+export REDISCLI_AUTH
+case $1 in
+  -h) to=${SHOP_TLS:+--tls --cacert $SHOP_TLS/ca.crt --cert $SHOP_TLS/tls.crt --key $SHOP_TLS/tls.key} ;;
+  *) to="-s $SOCKET" ;;
+esac
+exec /usr/bin/valkey-cli $to --user "$SHOP_USER" --no-auth-warning "$@"
+"#;
 
 /// Writes the users' file, then becomes the server: `default` is off, `shop` may do everything, replicas log in as `shop`.
 const START_SCRIPT: &str = r#"umask 077
-printf 'user default off\nuser %s on >%s ~* &* +@all\nmasteruser %s\nmasterauth %s\n' \
-  "$SHOP_USER" "$REDISCLI_AUTH" "$SHOP_USER" "$REDISCLI_AUTH" > "$USERS_FILE"
-printf 'user %s on >%s %s\n' "$MONITOR" "$MONITOR_PASSWORD" "$MONITOR_RULES" >> "$USERS_FILE"
+set -f
+{
+  printf 'user default off\nuser %s on %s~* &* +@all\n' "$SHOP_USER" "$(printf '>%s ' $PASSWORDS)"
+  printf 'masteruser %s\nmasterauth %s\n' "$SHOP_USER" "$PASSWORD"
+  printf 'user %s on %s%s\n' "$MONITOR" "$(printf '>%s ' $MONITOR_PASSWORDS)" "$MONITOR_RULES"
+} > "$USERS_FILE"
+printf %s "$CLI_SCRIPT" > "$CLI"
 exec "$@"
 "#;
 
 /// Whether a server of a cluster has caught up after its start. Until then no other pod may be evicted, because it
 /// might hold the only other copy. While no slot is assigned there is nothing to catch up with, and the cluster is
 /// formed only when all servers are ready.
-const CAUGHT_UP_SCRIPT: &str = r#"told=$(printf 'cluster info\ninfo replication\n' |
-  /usr/bin/valkey-cli --user "$SHOP_USER" --no-auth-warning -t 1)
+const CAUGHT_UP_SCRIPT: &str = r#"told=$(printf 'cluster info\ninfo replication\n' | sh $CLI -t 1)
 case $told in
   *cluster_slots_assigned:0[!0-9]*) exit 0 ;;
   *master_link_status:down*) exit 1 ;;
@@ -60,13 +82,12 @@ exit 1
 
 /// Lets a replica take over from a primary, within 5 s. A drain may stop several primaries together, and those left could
 /// not elect successors for them.
-const FAILOVER_SCRIPT: &str = r#"ask() { /usr/bin/valkey-cli --user "$SHOP_USER" --no-auth-warning -t 1 "$@"; }
-online='^slave[0-9]*:ip=\([^,]*\),port=\([0-9]*\),state=online.*'
-replica=$(ask info replication | sed -n "s/$online/-h \1 -p \2/p" | sed 1q)
+const FAILOVER_SCRIPT: &str = r#"online='^slave[0-9]*:ip=\([^,]*\),port=\([0-9]*\),state=online.*'
+replica=$(sh $CLI -t 1 info replication | sed -n "s/$online/-h \1 -p \2/p" | sed 1q)
 [ -n "$replica" ] || exit 0
-ask $replica cluster failover
+sh $CLI $replica -t 1 cluster failover
 for _ in 1 2 3 4 5 6 7 8 9 10; do
-  case $(ask role) in slave*) exit 0 ;; esac
+  case $(sh $CLI -t 1 role) in slave*) exit 0 ;; esac
   sleep 0.5
 done
 "#;
@@ -75,16 +96,15 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
     let redis = &owner.shop.datastores.redis;
     let config = format!("{CONFIG}/{FILE}");
     let start = tell_free_space(DATA) + START_SCRIPT;
-    let ping = ProbeAction::Exec(&[
-        "/usr/bin/valkey-cli",
-        "--user",
-        USER,
-        "--no-auth-warning",
-        "-t",
-        "3",
-        "ping",
-    ]);
+    let ping = ProbeAction::Exec(&["/bin/sh", CLI, "-t", "3", "ping"]);
+    let (password, monitor) = (
+        password(&owner.shop.name),
+        SecretRef::of(&owner.shop.name, MONITOR_PASSWORD),
+    );
     let caught_up = ProbeAction::Exec(&["/bin/sh", "-c", CAUGHT_UP_SCRIPT]);
+    // At the port for clients, each connection without a handshake would be a line in the log.
+    let bus = ProbeAction::Tcp(REDIS_BUS);
+    let is_ready = if redis.cluster() { &bus } else { &ping };
     Container {
         name: "redis".into(),
         image: Some(redis.image.clone()),
@@ -92,10 +112,15 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
         args: Some(vec![PROGRAM.into(), config]),
         env: Some(vec![
             env::plain("SHOP_USER", USER),
-            env::secret("REDISCLI_AUTH", &password(&owner.shop.name)),
+            env::secret("PASSWORD", &password),
+            env::secret("PASSWORDS", &password.accepted()),
+            env::plain("PASSWORD_FILE", passwords::path(&password.key)),
+            env::plain("CLI", CLI),
+            env::plain("CLI_SCRIPT", CLI_SCRIPT),
             env::plain("MONITOR", MONITOR),
-            env::secret("MONITOR_PASSWORD", &SecretRef::of(&owner.shop.name, MONITOR_PASSWORD)),
+            env::secret("MONITOR_PASSWORDS", &monitor.accepted()),
             env::plain("MONITOR_RULES", MONITOR_RULES),
+            env::plain("SOCKET", SOCKET),
             env::plain("USERS_FILE", SECRET_FILE),
         ]),
         ports: ports(&[(PORT, REDIS), ("bus", REDIS_BUS)]),
@@ -107,7 +132,7 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
             timeout_seconds: Some(5),
             ..startup(&caught_up, 60)
         }),
-        readiness_probe: Some(ready(&ProbeAction::Tcp(REDIS))),
+        readiness_probe: Some(ready(is_ready)),
         // Starts a process each time, so only now and then.
         liveness_probe: Some(live(&ping)),
         resources: Some(redis.resources.clone()),

@@ -5,6 +5,7 @@ use super::{NAME, password, view};
 use crate::component::workload_status::WorkloadStatus;
 use crate::observed::{Observed, Seen};
 use crate::pod;
+use crate::policy::passwords::Step;
 use crate::shop::ValidatedShop;
 use crate::task::{Disruption, SecretRef, Summary};
 use k8s_openapi::api::core::v1::Pod;
@@ -15,6 +16,12 @@ use shop_contract::port::REDIS;
 pub enum Task {
     /// Form, join, heal: the driver compares these servers with what the cluster says and takes the next steps.
     Ensure { stateful_set: String, cluster: Cluster },
+    /// Servers that started at an earlier step accept what is accepted at this one.
+    SetPasswords {
+        servers: Vec<Server>,
+        password: SecretRef,
+        step: Step,
+    },
     /// Makes a replica the primary of another's slots, before the pod of the present one is restarted or removed.
     Failover {
         stateful_set: String,
@@ -30,6 +37,11 @@ impl Task {
             Task::Ensure { stateful_set, cluster } => Summary {
                 secrets: vec![cluster.password.clone()],
                 ..Summary::new("ensure_redis", stateful_set)
+            },
+            Task::SetPasswords { password, .. } => Summary {
+                secrets: vec![password.clone()],
+                sets_passwords: true,
+                ..Summary::new("set_redis_passwords", "")
             },
             Task::Failover {
                 stateful_set,
@@ -81,6 +93,17 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, servers: u32) -> Result<Optio
             password: password(&shop.name),
         },
     }))
+}
+
+pub fn set_passwords(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
+    let pods = pod::of_stateful_set(seen, &super::object_name(&shop.name)).into_iter();
+    let ready = pods.filter(|pod| pod::is_ready(pod) && !pod::is_terminating(pod));
+    let task = Task::SetPasswords {
+        servers: ready.filter_map(server).collect(),
+        password: password(&shop.name),
+        step: shop.password_step,
+    };
+    seen.due(task.into()).filter(|_| shop.password_step > Step(0))
 }
 
 /// The shape of so many servers. The driver is told of those there are: a silent server that is to go is no reason to

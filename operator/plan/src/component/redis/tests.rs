@@ -138,7 +138,7 @@ fn lost_slots_are_unavailable() {
 fn a_single_server_is_no_cluster() {
     let mut shop = tiny_shop();
     (shop.datastores.redis.shards, shop.datastores.redis.replicas) = (1, 0);
-    assert!(!config::file(&shop.datastores.redis).contains("cluster-enabled"));
+    assert!(!config::file(&shop).contains("cluster-enabled"));
     assert_eq!(
         Redis.health(&shop, &with_pods(&shop, empty_world())).state,
         State::Ready
@@ -182,7 +182,7 @@ fn shrunk(shop: &ValidatedShop, seen: &Observed) -> (u64, Option<[String; 2]>, V
         .unwrap();
     let failover = tasks(&plan).into_iter().find_map(|task| match task {
         Task::Failover { from, to, .. } => Some([from.pod.clone(), to.pod.clone()]),
-        Task::Ensure { .. } => None,
+        _ => None,
     });
     // The component's own step: a restart could plan the same failover a second time.
     assert_eq!(plan.rollouts.is_empty(), failover.is_some());

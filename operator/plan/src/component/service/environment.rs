@@ -26,7 +26,7 @@ pub fn environment(program: &Program<'_>) -> Vec<EnvVar> {
         plain(env::LISTEN, format!("[::]:{}", service.port)),
         plain(env::LISTEN_ADMIN, format!("[::]:{}", port::SERVICE_ADMIN)),
         plain(env::POOL_SIZE, service.pool_size.to_string()),
-        key_of(shop, env::SYNTHETIC_KEY, key::SYNTHETIC_KEY),
+        accepted(shop, env::SYNTHETIC_KEY, key::SYNTHETIC_KEY),
     ];
     always
         .into_iter()
@@ -39,6 +39,10 @@ fn key_of(shop: &ValidatedShop, name: &str, key: &str) -> EnvVar {
     secret(name, &SecretRef::of(&shop.name, key))
 }
 
+fn accepted(shop: &ValidatedShop, name: &str, key: &str) -> EnvVar {
+    secret(name, &SecretRef::of(&shop.name, key).accepted())
+}
+
 /// A datastore tells itself how it is found.
 pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
     if let Some((_, engine)) = provider(uses) {
@@ -49,7 +53,7 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
         Uses::TokenPublicKey => vec![key_of(shop, env::TOKEN_PUBLIC_KEY, key::TOKEN_PUBLIC_KEY)],
         Uses::Product => vec![plain(env::PRODUCT_URL, url(shop, &PRODUCT))],
         Uses::Inventory => vec![plain(env::INVENTORY_URL, url(shop, &INVENTORY))],
-        Uses::WebhookSecret => vec![key_of(shop, env::WEBHOOK_SECRET, key::WEBHOOK_SECRET)],
+        Uses::WebhookSecret => vec![accepted(shop, env::WEBHOOK_SECRET, key::WEBHOOK_SECRET)],
         Uses::Smtp => smtp(shop),
         // Whatever is neither here nor an engine's fails a test.
         _ => Vec::new(),
@@ -86,5 +90,6 @@ fn url(shop: &ValidatedShop, service: &BuiltIn) -> String {
         names::address(&shop.namespace, &host, found.port)
     };
     let address = found.map_or_else(|| format!("127.0.0.1:{}", port::SERVICE), of);
-    format!("http://{address}")
+    let scheme = if shop.is_encrypted { "https" } else { "http" };
+    format!("{scheme}://{address}")
 }

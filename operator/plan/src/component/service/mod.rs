@@ -9,7 +9,7 @@ mod tests;
 
 use super::provider;
 use super::workload_status::{deployment, stateless};
-use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError};
+use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::{Health, State};
 use crate::names;
 use crate::object::ComponentId;
@@ -69,10 +69,21 @@ impl Component for Service {
             Some(built_in) if *built_in == INVENTORY => Some(Caller::UsersOf(Uses::Inventory)),
             Some(_) => None,
         };
-        let api = Listener::new(&self.name, service.port, callers.into_iter().chain([Caller::Gateway]));
+        // To see its certificate.
+        let operator = self.built_in.map(|_| Caller::Operator);
+        let api = Listener::new(
+            &self.name,
+            service.port,
+            callers.into_iter().chain([Caller::Gateway]).chain(operator),
+        );
         let admin = |program: Program<'_>| Listener::new(&program.label(), SERVICE_ADMIN, [Caller::Monitoring]);
         let scraped = programs(shop, service).into_iter().filter(|_| self.built_in.is_some());
         scraped.map(admin).chain([api]).collect()
+    }
+
+    fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
+        let host = names::host(&shop.namespace, &names::service(&shop.name, &self.name));
+        Vec::from_iter(self.built_in.map(|_| Holder::new(&self.name, [host])))
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

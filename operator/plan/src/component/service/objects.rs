@@ -23,7 +23,7 @@ pub fn objects(program: &Program<'_>, component: ComponentId) -> Vec<Object> {
         objects.push(owner.service(
             &name,
             Backends::Pods([].into()),
-            vec![port("http", program.service.port)],
+            vec![port(program.shop.scheme_of(program.service), program.service.port)],
         ));
     }
     if program.replicas().max() > 1 {

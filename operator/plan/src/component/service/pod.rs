@@ -8,6 +8,7 @@ use crate::component::fragment::security;
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::workload::Pod;
 use crate::names;
+use crate::policy::certificates::CLIENT;
 use crate::topology::placement;
 use crate::validate::ALL_IN_ONE;
 use k8s_openapi::api::core::v1::{Container, PodSpec};
@@ -30,7 +31,13 @@ pub fn pod(program: &Program<'_>, owner: &Owner<'_>) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateless(&owner.selector())
     };
-    Pod::new(spec)
+    let (shop, pod) = (program.shop, Pod::new(spec));
+    match program.service.built_in {
+        Some(_) => pod
+            .with_certificate(shop, &program.service.name)
+            .replaced_with_passwords(shop, &program.object()),
+        None => pod.with_certificate(shop, CLIENT),
+    }
 }
 
 fn uses(program: &Program<'_>, what: Uses) -> bool {
@@ -58,7 +65,10 @@ fn container(program: &Program<'_>, volumes: &PodVolumes) -> Container {
     let port = program.service.port;
     let (named, is_ready, is_live) = match program.service.built_in {
         Some(_) => (
-            vec![("http", port), ("admin", SERVICE_ADMIN)],
+            vec![
+                (program.shop.scheme_of(program.service), port),
+                ("admin", SERVICE_ADMIN),
+            ],
             ProbeAction::Http(probe::READY, SERVICE_ADMIN),
             ProbeAction::Http(probe::LIVE, SERVICE_ADMIN),
         ),

@@ -80,16 +80,22 @@ fn payment_has_its_database_and_its_secret() {
     let payment = environment(&shop(), "payment");
     assert_eq!(payment["SHOP_PAYMENTS_HOST"], "demo-payments-0-pooler.default.svc");
     assert_eq!(payment["SHOP_PAYMENTS_PRIMARY_HOST"], "demo-payments-0.default.svc");
-    assert_eq!(payment["SHOP_PAYMENTS_PASSWORD"], "demo-secrets/payments-password");
-    assert_eq!(payment["SHOP_WEBHOOK_SECRET"], "demo-secrets/webhook-secret");
+    assert_eq!(
+        payment["SHOP_PAYMENTS_PASSWORD"],
+        "demo-secrets-in-use/payments-password"
+    );
+    assert_eq!(
+        payment["SHOP_WEBHOOK_SECRET"],
+        "demo-secrets-in-use/webhook-secret.accepted"
+    );
     assert!(!payment.contains_key("SHOP_CATALOG_PASSWORD") && !payment.contains_key("SHOP_ORDERS_PASSWORD"));
 }
 
 #[test]
 fn order_finds_product_and_inventory() {
     let order = environment(&shop(), "order");
-    assert_eq!(order["SHOP_PRODUCT_URL"], "http://demo-product.default.svc:8080");
-    assert_eq!(order["SHOP_INVENTORY_URL"], "http://demo-inventory.default.svc:8080");
+    assert_eq!(order["SHOP_PRODUCT_URL"], "https://demo-product.default.svc:8080");
+    assert_eq!(order["SHOP_INVENTORY_URL"], "https://demo-inventory.default.svc:8080");
 }
 
 #[test]
@@ -168,7 +174,7 @@ fn the_smallest_shop_is_one_process_with_everything() {
             .collect();
         assert!(missing.is_empty(), "{}: {missing:?}", known.name);
     }
-    assert_eq!(whole["SHOP_INVENTORY_URL"], "http://127.0.0.1:8080");
+    assert_eq!(whole["SHOP_INVENTORY_URL"], "https://127.0.0.1:8080");
     assert_eq!(shop.services.len(), 1);
     let named = shop_of("{audience: {dailyActiveUsers: 10k}, services: {order: {replicas: 2}}}");
     assert_eq!(named.services.len(), ALL.len());
@@ -212,7 +218,10 @@ fn a_custom_service_gets_your_environment() {
     let own = "services: {reviews: {image: 'registry.example/reviews:1', port: 3000, route: /r, env: {COLOUR: blue}}}";
     let shop = shop_of(own);
     let deployment = object(&shop, "reviews", "Deployment", "demo-reviews").unwrap();
-    assert_eq!(variables(&deployment), BTreeSet::from(["COLOUR".to_owned()]));
+    assert_eq!(
+        variables(&deployment),
+        BTreeSet::from(["COLOUR", "SHOP_TLS"].map(str::to_owned))
+    );
     assert!(deployment["spec"]["template"]["spec"]["containers"][0]["args"].is_null());
 }
 

@@ -37,7 +37,7 @@ pub fn start(endpoint: &str, resource: Resource, registry: &Registry) -> anyhow:
     );
     let exporter = Exporter {
         url: format!("{}/v1/traces", endpoint.trim_end_matches('/')),
-        client: reqwest::Client::builder().no_proxy().timeout(TIMEOUT).build()?,
+        client: shop_kit_tls::http_client(None).timeout(TIMEOUT).build()?,
         resource,
         queue: Mutex::default(),
         spans: counters(registry, "shop_spans_total", help, "outcome", outcomes)?,

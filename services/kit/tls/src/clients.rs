@@ -1,0 +1,76 @@
+//! The same rules for each library that connects. Without a [`Tls`] they speak clear text.
+
+use crate::{Tls, config};
+use redis::{ClientTlsConfig, ConnectionAddr, RedisResult, TlsCertificates};
+use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY};
+use sqlx::postgres::{PgConnectOptions, PgSslMode};
+use std::net::IpAddr;
+
+/// It uses no proxy.
+#[allow(clippy::disallowed_methods)]
+pub fn http_client(tls: Option<&Tls>) -> reqwest::ClientBuilder {
+    let config = tls.map_or_else(config::without_authorities, Tls::client_config);
+    reqwest::Client::builder().no_proxy().tls_backend_preconfigured(config)
+}
+
+pub fn plain_http_client() -> reqwest::Client {
+    http_client(None).build().expect("nothing of it depends on the system")
+}
+
+/// Of a URL.
+pub fn scheme(tls: Option<&Tls>) -> &'static str {
+    if tls.is_some() { "https" } else { "http" }
+}
+
+/// `options` have their host already. sqlx also trusts the system's authorities, of which the images have none.
+pub fn postgres_options(options: PgConnectOptions, tls: Option<&Tls>) -> PgConnectOptions {
+    let mode = match is_address(options.get_host()) {
+        true => PgSslMode::VerifyCa,
+        false => PgSslMode::VerifyFull,
+    };
+    match tls {
+        None => options.ssl_mode(PgSslMode::Disable),
+        Some(Tls::Folder(folder)) => options
+            .ssl_mode(mode)
+            .ssl_root_cert(folder.join(AUTHORITIES))
+            .ssl_client_cert(folder.join(CERTIFICATE))
+            .ssl_client_key(folder.join(KEY)),
+        Some(Tls::Fixed(identity)) => options
+            .ssl_mode(mode)
+            .ssl_root_cert_from_pem(identity.authorities.clone().into())
+            .ssl_client_cert_from_pem(&identity.certificate)
+            .ssl_client_key_from_pem(identity.key.expose()),
+    }
+}
+
+/// With the certificate of this moment.
+pub fn redis_address(host: &str, port: u16, tls: Option<&Tls>) -> RedisResult<ConnectionAddr> {
+    let Some(tls) = tls else {
+        return Ok(ConnectionAddr::Tcp(host.to_owned(), port));
+    };
+    let address = ConnectionAddr::TcpTls {
+        host: host.to_owned(),
+        port,
+        insecure: false,
+        tls_params: None,
+    };
+    let client = redis::Client::build_with_tls(address, redis_certificates(tls)?)?;
+    let mut address = client.get_connection_info().addr().clone();
+    address.set_danger_accept_invalid_hostnames(is_address(host));
+    Ok(address)
+}
+
+pub fn redis_certificates(tls: &Tls) -> RedisResult<TlsCertificates> {
+    let identity = tls.identity()?;
+    Ok(TlsCertificates {
+        client_tls: Some(ClientTlsConfig {
+            client_cert: identity.certificate.into(),
+            client_key: identity.key.expose().into(),
+        }),
+        root_cert: Some(identity.authorities.into()),
+    })
+}
+
+fn is_address(host: &str) -> bool {
+    host.parse::<IpAddr>().is_ok()
+}

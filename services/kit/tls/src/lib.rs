@@ -1,0 +1,69 @@
+//! Mutual TLS between the parts of a shop. Each new connection uses the files as they are then, so a renewed certificate
+//! needs no restart. Only the shop's authority is trusted. A server that is called by a name must have that name in its
+//! certificate; of one that is called by its address, which no certificate knows, only the authority is checked.
+//! See docs/decisions/tls.md.
+
+mod clients;
+mod config;
+
+pub use clients::{http_client, plain_http_client, postgres_options, redis_address, redis_certificates, scheme};
+pub use config::signing_key;
+
+use shop_contract::env;
+use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY};
+use shop_kit_config::{Env, Secret};
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+/// Who a part is, and whom it trusts: PEM.
+#[derive(Clone, Debug)]
+pub struct Identity {
+    pub authorities: String,
+    pub certificate: String,
+    pub key: Secret,
+}
+
+/// Where an [`Identity`] comes from.
+#[derive(Clone, Debug)]
+pub enum Tls {
+    /// With the files of [`shop_contract::tls`].
+    Folder(PathBuf),
+    Fixed(Arc<Identity>),
+}
+
+impl Identity {
+    /// From the keys of a Secret, or the files of a folder.
+    pub fn read<E>(value: impl Fn(&str) -> Result<String, E>) -> Result<Self, E> {
+        Ok(Self {
+            authorities: value(AUTHORITIES)?,
+            certificate: value(CERTIFICATE)?,
+            key: Secret::new(value(KEY)?),
+        })
+    }
+}
+
+impl From<Identity> for Tls {
+    fn from(identity: Identity) -> Self {
+        Self::Fixed(Arc::new(identity))
+    }
+}
+
+impl Tls {
+    /// `None`: clear text.
+    pub fn optional(env: &Env) -> Option<Self> {
+        env.optional(env::TLS).map(|folder| Self::Folder(folder.into()))
+    }
+
+    pub fn identity(&self) -> io::Result<Identity> {
+        let folder = match self {
+            Self::Fixed(identity) => return Ok(Identity::clone(identity)),
+            Self::Folder(folder) => folder,
+        };
+        Identity::read(|file| {
+            let path = folder.join(file);
+            let named = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", path.display()));
+            std::fs::read_to_string(&path).map_err(named)
+        })
+    }
+}
