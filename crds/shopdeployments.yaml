@@ -573,6 +573,32 @@ spec:
                         - Redirect
                         - null
                         type: string
+                      issuerRef:
+                        description: |-
+                          Instead of `secretRef`: an issuer of cert-manager, which is asked for a certificate for `hostname`. A change restarts
+                          nothing.
+                        properties:
+                          group:
+                            default: cert-manager.io
+                            description: API group of that kind; default `cert-manager.io`.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          kind:
+                            default: Issuer
+                            description: "`Issuer` (default), in the shop's namespace; `ClusterIssuer`; or the kind of an external issuer."
+                            maxLength: 63
+                            minLength: 1
+                            type: string
+                          name:
+                            description: Name of the issuer.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
                       nodePort:
                         description: |-
                           Port for HTTPS on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing, unless
@@ -4971,6 +4997,32 @@ spec:
                       the gateway serves HTTPS. Default true; false suits a service mesh that encrypts. A change takes effect the next
                       time the shop is suspended.
                     type: boolean
+                  issuerRef:
+                    description: |-
+                      An issuer of cert-manager that signs these certificates; default: an authority of the shop's own. Give each shop its own
+                      issuer. It has to name its root, which ACME does not. A change takes some minutes and restarts nothing.
+                    properties:
+                      group:
+                        default: cert-manager.io
+                        description: API group of that kind; default `cert-manager.io`.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      kind:
+                        default: Issuer
+                        description: "`Issuer` (default), in the shop's namespace; `ClusterIssuer`; or the kind of an external issuer."
+                        maxLength: 63
+                        minLength: 1
+                        type: string
+                      name:
+                        description: Name of the issuer.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
                 type: object
             type: object
           status:

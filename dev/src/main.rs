@@ -82,7 +82,7 @@ enum Verb {
     Audit(load::ShopLoadArgs),
     /// Measure the running shop; ./shop bench -- --help lists the parts
     Bench(load::ShopLoadArgs),
-    /// Measure what observability costs, with one shop that has it and one that has not
+    /// Measure what observability or TLS costs, with one shop that has it and one that has not
     Overhead(overhead::Overhead),
     /// Send generated requests to every operation of the running shop and check the answers against its OpenAPI documents
     Fuzz(fuzz::Fuzz),

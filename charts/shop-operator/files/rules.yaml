@@ -51,3 +51,7 @@
 - apiGroups: [metrics.k8s.io]
   resources: [pods]
   verbs: [list]
+# For shops that name an issuer.
+- apiGroups: [cert-manager.io]
+  resources: [certificates, certificaterequests]
+  verbs: [get, create, patch, delete]

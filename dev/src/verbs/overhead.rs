@@ -1,4 +1,4 @@
-//! `./shop overhead`: starts two shops of the smallest size, one with observability and one without, has `shop-load`
+//! `./shop overhead`: starts two shops of the smallest size, one with observability or TLS and one without, has `shop-load`
 //! compare them, and removes them.
 
 use anyhow::{Context, Result, ensure};
@@ -18,11 +18,14 @@ pub struct Overhead {
     /// Trace as a small shop does, every checkout, instead of a tenth as a large one does
     #[arg(long)]
     trace_all: bool,
+    /// Measure what TLS between the shop's parts costs instead
+    #[arg(long, conflicts_with = "trace_all")]
+    tls: bool,
     #[command(flatten)]
     passed: ShopLoadArgs,
 }
 
-pub fn run(place: &Place, Overhead { trace_all, passed }: &Overhead) -> Result<()> {
+pub fn run(place: &Place, Overhead { trace_all, tls, passed }: &Overhead) -> Result<()> {
     if passed.asks_for_help() {
         return load::run(place, "overhead", passed);
     }
@@ -30,13 +33,18 @@ pub fn run(place: &Place, Overhead { trace_all, passed }: &Overhead) -> Result<(
     let (kube, program) = (Cluster::kube(place)?, load::program(place)?);
     screen_line!("Two shops start in the namespace {NAMESPACE}; this takes about 15 minutes in all.");
     let namespace = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}});
-    let mut observed = shop("embedded");
-    if !trace_all {
-        observed["spec"]["observability"]["traces"] = json!({"checkoutSamplePercent": 10, "samplePercent": 0.1});
+    let (mut off, mut on) = (shop("without"), shop("with"));
+    if *tls {
+        off["spec"]["tls"] = json!({"enabled": false});
+    } else if *trace_all {
+        on["spec"]["observability"] = json!({"mode": "embedded"});
+    } else {
+        let traces = json!({"checkoutSamplePercent": 10, "samplePercent": 0.1});
+        on["spec"]["observability"] = json!({"mode": "embedded", "traces": traces});
     }
-    kube.apply(&[namespace, shop("none"), observed])?;
+    kube.apply(&[namespace, off, on])?;
     let compare = || {
-        let (off, on) = (prepare(place, &kube, "none")?, prepare(place, &kube, "embedded")?);
+        let (off, on) = (prepare(place, &kube, "without")?, prepare(place, &kube, "with")?);
         let mut command = user::command(program);
         command
             .args(["overhead", "--off", &off, "--on", &on])
@@ -48,18 +56,17 @@ pub fn run(place: &Place, Overhead { trace_all, passed }: &Overhead) -> Result<(
     compared.and(kube.run(&["delete", "namespace", NAMESPACE, "--timeout=5m"]).map(drop))
 }
 
-/// Named as its mode.
-fn shop(mode: &str) -> Value {
+fn shop(name: &str) -> Value {
     json!({
         "apiVersion": "shop-operator.io/v1alpha1",
         "kind": "ShopDeployment",
-        "metadata": {"name": mode, "namespace": NAMESPACE},
+        "metadata": {"name": name, "namespace": NAMESPACE},
         "spec": {
             "audience": {"dailyActiveUsers": "10k"},
             "deletionProtection": false,
             "overcommit": true,
             "gateway": {"serviceType": "NodePort"},
-            "observability": {"mode": mode},
+            "observability": {"mode": "none"},
             // Or their packets would take different ways.
             "pods": {"nodeSelector": {"kubernetes.io/hostname": "node1"}},
         },

@@ -41,10 +41,47 @@ pub struct Tls {
     /// the gateway serves HTTPS. Default true; false suits a service mesh that encrypts. A change takes effect the next
     /// time the shop is suspended.
     pub enabled: bool,
+    /// An issuer of cert-manager that signs these certificates; default: an authority of the shop's own. Give each shop its own
+    /// issuer. It has to name its root, which ACME does not. A change takes some minutes and restarts nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub issuer_ref: Option<IssuerRef>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct IssuerRef {
+    /// Name of the issuer.
+    #[schemars(length(min = 1, max = 253), regex(pattern = r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"))]
+    pub name: String,
+    /// `Issuer` (default), in the shop's namespace; `ClusterIssuer`; or the kind of an external issuer.
+    #[serde(default = "issuer_kind")]
+    #[schemars(length(min = 1, max = 63))]
+    pub kind: String,
+    /// API group of that kind; default `cert-manager.io`.
+    #[serde(default = "issuer_group")]
+    #[schemars(length(min = 1, max = 253))]
+    pub group: String,
+}
+
+fn issuer_kind() -> String {
+    "Issuer".into()
+}
+
+fn issuer_group() -> String {
+    "cert-manager.io".into()
+}
+
+/// As kubectl names it.
+impl std::fmt::Display for IssuerRef {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}.{}/{}", self.kind.to_lowercase(), self.group, self.name)
+    }
 }
 
 impl Default for Tls {
     fn default() -> Self {
-        Self { enabled: true }
+        Self {
+            enabled: true,
+            issuer_ref: None,
+        }
     }
 }

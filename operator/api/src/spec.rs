@@ -17,7 +17,7 @@ pub use crate::component::resources::{ResourceList, Resources, Storage};
 pub use crate::component::service::{Autoscaling, Service};
 pub use crate::component::storage::{ExternalStorage, ObjectStorage, StorageSecretRef};
 pub use crate::maintenance::{Day, MaintenanceWindow};
-pub use crate::network::{NetworkPolicy, Tls};
+pub use crate::network::{IssuerRef, NetworkPolicy, Tls};
 pub use crate::quantity::{Count, Quantity};
 use crate::rule;
 use crate::status::ShopDeploymentStatus;
@@ -154,7 +154,8 @@ impl ShopDeploymentSpec {
     pub fn clear_live_settings(&mut self) {
         self.volumes_mut().for_each(|volume| *volume = Storage::default());
         self.network_policy = NetworkPolicy::default();
-        (self.tls, self.gateway.tls.secret_ref) = (Tls::default(), None);
+        self.tls = Tls::default();
+        (self.gateway.tls.secret_ref, self.gateway.tls.issuer_ref) = (None, None);
         let Self { postgres, redis, .. } = self;
         for database in [
             &mut postgres.catalog,

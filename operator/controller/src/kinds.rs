@@ -199,6 +199,9 @@ mod tests {
             "endpoints",
             // For the collector's Role.
             "pods/log",
+            // Not watched, because most clusters lack them.
+            "certificates",
+            "certificaterequests",
             "shopdeployments",
             "shopdeployments/status",
             "events",

@@ -23,13 +23,17 @@ pub fn client<Body: BodyExt<Data: Send> + Send>(authority: Option<&str>) -> Resu
         .with_safe_default_protocol_versions()?
         .with_root_certificates(roots)
         .with_no_client_auth();
+    Ok(client_with(tls))
+}
+
+pub fn client_with<Body: BodyExt<Data: Send> + Send>(tls: ClientConfig) -> Client<Body> {
     let connector = HttpsConnectorBuilder::new().with_tls_config(tls);
     let connector = connector.https_or_http().enable_http1().build();
     // Many servers close a connection after a minute of silence, and a request of that moment fails.
     let idle = std::time::Duration::from_secs(20);
-    Ok(legacy::Client::builder(TokioExecutor::new())
+    legacy::Client::builder(TokioExecutor::new())
         .pool_idle_timeout(idle)
-        .build(connector))
+        .build(connector)
 }
 
 /// The outer causes only repeat the address.

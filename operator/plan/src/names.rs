@@ -102,6 +102,10 @@ pub fn authority(shop: &str) -> String {
 pub fn certificate(shop: &str, holder: &str) -> String {
     format!("{shop}-{holder}-certificate")
 }
+/// The Certificate of cert-manager for customers, and its Secret.
+pub fn public_certificate(shop: &str) -> String {
+    format!("{shop}-gateway-public")
+}
 pub fn shard_map(shop: &str) -> String {
     format!("{shop}-shard-map")
 }

@@ -13,7 +13,7 @@ use crate::{command, kube};
 
 const WITH_CERTIFICATE: &str = "shop-operator.io/tls";
 /// Names of ports.
-const SERVED: [&str; 9] = [
+const SERVED: [&str; 10] = [
     "postgres",
     "patroni",
     "pgbouncer",
@@ -23,6 +23,7 @@ const SERVED: [&str; 9] = [
     "management",
     "cluster",
     "https",
+    "s3",
 ];
 
 pub fn rotate(admin: &mut Admin<'_>) -> Result<String> {

@@ -1,10 +1,16 @@
 //! Every password is changed while no datastore restarts. Afterwards the servers themselves are asked which they take.
 
+use std::time::Duration;
+
 use anyhow::{Result, ensure};
 use serde_json::Value;
 
 use super::{Admin, certificate};
 use crate::shop::datastores;
+use crate::wait;
+
+/// All pods of services are replaced in it.
+const ROUND: Duration = Duration::from_secs(600);
 
 const DATASTORES: &str = "statefulset.kubernetes.io/pod-name";
 /// Labels of pods, a key, and a script that succeeds there if the password `$0` is taken. `$1` is the suffix of the login.
@@ -74,11 +80,16 @@ pub fn rotate(admin: &mut Admin<'_>) -> Result<String> {
     let first = step()?;
     certificate::ask_for(admin, "passwords")?;
     for round in 1..=3 {
-        admin.until(&format!("round {round} begins"), || {
+        wait::until_ok(&format!("round {round} begins"), ROUND, Duration::from_secs(5), || {
             ensure!(step()? >= first + round, "{}", admin.shop()?["status"]["message"]);
             Ok(())
         })?;
     }
+    wait::until_ok("round 3 ends", ROUND, Duration::from_secs(5), || {
+        let message = admin.shop()?["status"]["message"].to_string();
+        ensure!(!message.contains("passwords"), "{message}");
+        Ok(())
+    })?;
     admin.wait_until_settled()?;
     let after = datastores::secrets(admin.kube)?;
     for (labels, key, script) in LOGINS {

@@ -2,6 +2,7 @@
 
 use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::Resources;
+use crate::network::IssuerRef;
 use crate::rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -52,6 +53,10 @@ pub struct GatewayTls {
     /// the shop's own authority. New content is in force within two minutes. A change restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret_ref: Option<GatewaySecretRef>,
+    /// Instead of `secretRef`: an issuer of cert-manager, which is asked for a certificate for `hostname`. A change restarts
+    /// nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub issuer_ref: Option<IssuerRef>,
     /// What customers get at port 80: `Redirect` to HTTPS (default with a LoadBalancer), or `Serve` (default otherwise), for
     /// an Ingress or a load balancer that has ended TLS. A change replaces the gateway's pods gradually.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -5,8 +5,8 @@ use crate::component::resources::{Resources, Storage};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// An object store with the S3 API: a server of the shop's own, reached inside the cluster as `http://<shop>-storage:7070`
-/// (path style, region us-east-1), or one that exists (`external`).
+/// An object store with the S3 API: a server of the shop's own, reached inside the cluster as `https://<shop>-storage:7070`
+/// (path style, region us-east-1; `http` without `spec.tls`), or one that exists (`external`).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ObjectStorage {

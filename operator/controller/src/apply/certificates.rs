@@ -8,8 +8,11 @@ use futures::{StreamExt, stream};
 use shop_plan::policy::certificates::{Round, Wanted};
 
 pub async fn ensure(applier: &Applier<'_>, wanted: &Wanted) -> Vec<Written> {
-    let present = applier.memory.lock().certificates.usable.clone();
-    let mut all = match issue::all(wanted, &present, jiff::Timestamp::now()) {
+    let (present, offers) = {
+        let known = &applier.memory.lock().certificates;
+        (known.usable.clone(), known.offers.clone())
+    };
+    let mut all = match issue::all(wanted, &present, &offers, jiff::Timestamp::now()) {
         Ok(all) => all.into_iter(),
         Err(error) => return vec![Err(failure(&wanted.authority, Class::Invalid, error.to_string()))],
     };
@@ -35,6 +38,7 @@ pub async fn ensure(applier: &Applier<'_>, wanted: &Wanted) -> Vec<Written> {
                 .await,
         );
     }
+    super::cert_manager::order(applier, wanted).await;
     written
 }
 

@@ -2,6 +2,7 @@
 //! that is there as wanted costs no request. Decides nothing: what is wanted, and who owns it, comes from the plan.
 
 mod admission;
+mod cert_manager;
 mod certificates;
 mod credentials_in_use;
 mod drift;
@@ -15,6 +16,8 @@ mod replace;
 mod scale;
 mod secret;
 mod values;
+
+pub use cert_manager::Orders;
 
 use crate::cache::ShopKey;
 use crate::context::Context;

@@ -1,6 +1,6 @@
 //! New values for the Secrets. Every certificate has a new key: ECDSA on P-256, which all engines take.
 
-use super::{NEXT_CERTIFICATE, NEXT_KEY, ROTATE, Values, get, read};
+use super::{ISSUER, NEXT, ROTATE, SIGNED_BY, SIGNER, Values, get, read};
 use jiff::{SignedDuration, Timestamp};
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, Error, ExtendedKeyUsagePurpose, IsCa, Issuer,
@@ -8,7 +8,7 @@ use rcgen::{
 };
 use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, UPDATED};
 use shop_plan::component::gateway::{PUBLIC_CERTIFICATE, PUBLIC_KEY};
-use shop_plan::policy::certificates::{AUTHORITY_LIFETIME, LIFETIME, Public, Round, Secret, Wanted};
+use shop_plan::policy::certificates::{AUTHORITY_LIFETIME, LIFETIME, Public, Request, Round, Secret, Wanted};
 use std::collections::BTreeMap;
 use std::time::SystemTime;
 
@@ -19,7 +19,12 @@ const BACKDATED_BY: SignedDuration = SignedDuration::from_hours(1);
 pub type Secrets = BTreeMap<String, Values>;
 
 /// What all Secrets are to hold, that of the authority first. `present` are those that can be used, and the user's.
-pub fn all(wanted: &Wanted, present: &Secrets, now: Timestamp) -> Result<Vec<(String, Values)>, Error> {
+pub fn all(
+    wanted: &Wanted,
+    present: &Secrets,
+    offers: &Secrets,
+    now: Timestamp,
+) -> Result<Vec<(String, Values)>, Error> {
     let authority = &wanted.authority;
     let mut signing = present.get(authority).cloned().unwrap_or_default();
     if signing.is_empty() {
@@ -33,51 +38,73 @@ pub fn all(wanted: &Wanted, present: &Secrets, now: Timestamp) -> Result<Vec<(St
         );
     }
     if let Some(round) = wanted.round {
-        take(round, &mut signing, &wanted.rotate, now)?;
+        let offer = wanted.next_from.as_ref().and_then(|name| offers.get(name));
+        take(round, &mut signing, offer, &wanted.rotate, now)?;
     }
-    let can_sign = read::given(&signing).is_ok_and(|signer| now < signer.not_after);
+    let signer = read::authority(&signing).and_then(|authority| authority.signer);
+    let signer = signer.filter(|signer| now < signer.root.not_after);
     let mut all = vec![(authority.to_owned(), signing.clone())];
     for (name, secret) in &wanted.secrets {
-        let mut values = present.get(name).cloned().unwrap_or_default();
-        if values.is_empty() && !can_sign {
+        let before = present.get(name).cloned().unwrap_or_default();
+        let renewed = match &signer {
+            Some(signer) if secret.is_due && signer.issuer.is_none() => {
+                Some((sign(name, secret, &signing, now)?, signer))
+            }
+            Some(signer) if secret.request == Request::Signed => {
+                offers.get(name).map(|offer| (pair(offer, [CERTIFICATE, KEY]), signer))
+            }
+            _ => None,
+        };
+        let mut values = before.clone();
+        let is_updated = renewed.is_some() || get(&before, AUTHORITIES) != get(&signing, AUTHORITIES);
+        if let Some(([certificate, key], signer)) = renewed {
+            values.extend([(CERTIFICATE.into(), certificate), (KEY.into(), key)]);
+            set(&mut values, SIGNED_BY, &signer.id());
+            set(&mut values, ROTATE, &wanted.rotate);
+        }
+        if values.is_empty() {
             continue;
         }
-        if secret.is_due {
-            if can_sign {
-                values = certificate(name, secret, &signing, present, now)?;
-                set(&mut values, ROTATE, &wanted.rotate);
-            }
+        if is_updated {
             set(&mut values, AUTHORITIES, get(&signing, AUTHORITIES));
             set(&mut values, UPDATED, &now.to_string());
+        }
+        if let Some(public) = &secret.public {
+            let shown = given(public, &before, present).unwrap_or_else(|| pair(&values, [CERTIFICATE, KEY]));
+            values.extend([PUBLIC_CERTIFICATE.into(), PUBLIC_KEY.into()].into_iter().zip(shown));
         }
         all.push((name.clone(), values));
     }
     Ok(all)
 }
 
-fn take(round: Round, values: &mut Values, rotate: &str, now: Timestamp) -> Result<(), Error> {
+/// Without an `offer` of the issuer, the next authority is the operator's own.
+fn take(round: Round, values: &mut Values, offer: Option<&Values>, rotate: &str, now: Timestamp) -> Result<(), Error> {
     match round {
         Round::Create => {
             values.clear();
-            take(Round::TrustNext, values, rotate, now)?;
-            take(Round::SignWithNext, values, rotate, now)?;
+            take(Round::TrustNext, values, offer, rotate, now)?;
+            take(Round::SignWithNext, values, offer, rotate, now)?;
         }
         Round::TrustNext => {
-            // A name of its own, because libraries look an issuer up by that.
-            let name = format!("shop-operator {:016x}", rand::random::<u64>());
-            let (key, mut parameters) = (KeyPair::generate()?, parameters(&name, [], now, AUTHORITY_LIFETIME)?);
-            parameters.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-            parameters.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-            let certificate = parameters.self_signed(&key)?.pem();
-            values.entry(AUTHORITIES.into()).or_default().push_str(&certificate);
-            set(values, NEXT_CERTIFICATE, &certificate);
-            set(values, NEXT_KEY, &key.serialize_pem());
+            let [certificate, key, issuer] = NEXT;
+            let ([root, signs], by) = match offer {
+                Some(offer) => (pair(offer, [AUTHORITIES, ISSUER]), issuer),
+                None => (own_root(now)?, key),
+            };
+            if !get(values, AUTHORITIES).contains(&root) {
+                values.entry(AUTHORITIES.into()).or_default().push_str(&root);
+            }
+            set(values, certificate, &root);
+            set(values, by, &signs);
             set(values, ROTATE, rotate);
         }
         Round::SignWithNext => {
-            for (from, to) in [(NEXT_CERTIFICATE, CERTIFICATE), (NEXT_KEY, KEY)] {
-                let next = values.remove(from).unwrap_or_default();
-                set(values, to, &next);
+            for (from, to) in NEXT.into_iter().zip(SIGNER) {
+                match values.remove(from) {
+                    Some(next) => values.insert(to.into(), next),
+                    None => values.remove(to),
+                };
             }
         }
         Round::DropFormer => {
@@ -88,19 +115,26 @@ fn take(round: Round, values: &mut Values, rotate: &str, now: Timestamp) -> Resu
     Ok(())
 }
 
-fn certificate(
-    name: &str,
-    secret: &Secret,
-    signing: &Values,
-    present: &Secrets,
-    now: Timestamp,
-) -> Result<Values, Error> {
+/// Certificate and key.
+pub(super) fn own_root(now: Timestamp) -> Result<[String; 2], Error> {
+    // A name of its own, because libraries look an issuer up by that.
+    let name = format!("shop-operator {:016x}", rand::random::<u64>());
+    let (key, mut parameters) = (KeyPair::generate()?, parameters(&name, [], now, AUTHORITY_LIFETIME)?);
+    parameters.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    parameters.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+    Ok([parameters.self_signed(&key)?.pem(), key.serialize_pem()])
+}
+
+/// The common name in the certificate of a Secret.
+pub(super) fn holder(secret: &str) -> &str {
+    secret.trim_end_matches("-certificate")
+}
+
+/// Certificate and key.
+pub(super) fn sign(name: &str, secret: &Secret, signing: &Values, now: Timestamp) -> Result<[String; 2], Error> {
     let issuer = Issuer::from_ca_cert_pem(get(signing, CERTIFICATE), KeyPair::from_pem(get(signing, KEY))?)?;
-    let holder = name.trim_end_matches("-certificate");
-    let (key, mut parameters) = (
-        KeyPair::generate()?,
-        parameters(holder, secret.hosts.clone(), now, LIFETIME)?,
-    );
+    let key = KeyPair::generate()?;
+    let mut parameters = parameters(holder(name), secret.hosts.clone(), now, LIFETIME)?;
     parameters.is_ca = IsCa::ExplicitNoCa;
     parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     parameters.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
@@ -108,25 +142,25 @@ fn certificate(
         parameters.extended_key_usages.push(ExtendedKeyUsagePurpose::ServerAuth);
     }
     parameters.use_authority_key_identifier_extension = true;
-    let own = [parameters.signed_by(&key, &issuer)?.pem(), key.serialize_pem()];
-    let pair = |values: &Values, keys: [&str; 2]| keys.map(|key| get(values, key).to_owned());
-    let has_given = |values: &&Values| read::issued(values).is_some_and(|issued| issued.given.is_some());
-    let public = secret.public.as_ref().map(|public| match public {
-        Public::Given(given) => present.get(given).map(|given| pair(given, [CERTIFICATE, KEY])),
-        Public::Kept => present
-            .get(name)
-            .filter(has_given)
-            .map(|before| pair(before, [PUBLIC_CERTIFICATE, PUBLIC_KEY])),
-        Public::Own => None,
-    });
-    let public = public
-        .into_iter()
-        .flat_map(|given| given.unwrap_or_else(|| own.clone()));
-    let keys = [CERTIFICATE, KEY, PUBLIC_CERTIFICATE, PUBLIC_KEY].map(str::to_owned);
-    Ok(keys.into_iter().zip(own.clone().into_iter().chain(public)).collect())
+    Ok([parameters.signed_by(&key, &issuer)?.pem(), key.serialize_pem()])
 }
 
-fn parameters(
+/// Certificate and key for customers, unless they are shown the gateway's own.
+fn given(public: &Public, before: &Values, present: &Secrets) -> Option<[String; 2]> {
+    match public {
+        Public::Given(name) => Some(pair(present.get(name)?, [CERTIFICATE, KEY])),
+        Public::Kept => read::issued(before)?
+            .given
+            .map(|_| pair(before, [PUBLIC_CERTIFICATE, PUBLIC_KEY])),
+        Public::Own => None,
+    }
+}
+
+fn pair(values: &Values, keys: [&str; 2]) -> [String; 2] {
+    keys.map(|key| get(values, key).to_owned())
+}
+
+pub(super) fn parameters(
     name: &str,
     hosts: impl IntoIterator<Item = String>,
     now: Timestamp,

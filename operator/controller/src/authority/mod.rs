@@ -3,18 +3,24 @@
 
 pub mod issue;
 pub mod read;
+pub mod request;
 #[cfg(test)]
 mod tests;
 
+use shop_contract::tls::{CERTIFICATE, KEY};
 use std::collections::BTreeMap;
 
 /// Of a Secret, by key.
 pub type Values = BTreeMap<String, String>;
 
-/// Keys besides those of [`shop_contract::tls`]: the authority that is to sign next, and what the annotation said.
-const NEXT_CERTIFICATE: &str = "next.crt";
-const NEXT_KEY: &str = "next.key";
+/// Keys besides those of [`shop_contract::tls`]. What the annotation said, and who has signed a certificate.
 const ROTATE: &str = "rotate";
+const SIGNED_BY: &str = "signed-by";
+/// In the place of a key: the issuer of cert-manager that has it.
+const ISSUER: &str = "issuer";
+/// Certificate, key and issuer of the authority that signs, and of the one that is to.
+const SIGNER: [&str; 3] = [CERTIFICATE, KEY, ISSUER];
+const NEXT: [&str; 3] = ["next.crt", "next.key", "next.issuer"];
 
 fn get<'a>(values: &'a Values, key: &str) -> &'a str {
     values.get(key).map_or("", String::as_str)

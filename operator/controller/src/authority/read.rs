@@ -1,11 +1,11 @@
 //! What the values of a Secret say. A certificate counts only together with its key.
 
-use super::{NEXT_CERTIFICATE, NEXT_KEY, ROTATE, Values, get};
+use super::{ISSUER, NEXT, ROTATE, SIGNED_BY, SIGNER, Values, get};
 use jiff::Timestamp;
 use sha2::{Digest, Sha256};
 use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, UPDATED};
 use shop_plan::component::gateway::{PUBLIC_CERTIFICATE, PUBLIC_KEY};
-use shop_plan::policy::certificates::{Authority, Certificate, Issued};
+use shop_plan::policy::certificates::{Authority, Certificate, Issued, Offer, Signer};
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 use x509_parser::extensions::GeneralName;
@@ -15,19 +15,35 @@ use x509_parser::public_key::PublicKey;
 /// `None` unless it trusts whoever signs, and has somebody who does or will.
 pub fn authority(values: &Values) -> Option<Authority> {
     let trusted = trusted(values)?;
-    let of = |certificate, key| match values.contains_key(certificate) {
-        true => pair(values, certificate, key)
-            .ok()
-            .filter(|found| trusted.contains(&found.fingerprint))
+    let of = |keys: [&str; 3]| match values.contains_key(keys[0]) {
+        true => signer(values, keys)
+            .filter(|found| trusted.contains(&found.root.fingerprint))
             .map(Some),
         false => Some(None),
     };
-    let (signer, next) = (of(CERTIFICATE, KEY)?, of(NEXT_CERTIFICATE, NEXT_KEY)?);
+    let (signer, next) = (of(SIGNER)?, of(NEXT)?);
     (signer.is_some() || next.is_some()).then(|| Authority {
         signer,
         has_next: next.is_some(),
         trusted,
         rotate: get(values, ROTATE).to_owned(),
+    })
+}
+
+fn signer(values: &Values, [certificate, key, issuer]: [&str; 3]) -> Option<Signer> {
+    let issuer = values.get(issuer).cloned();
+    let root = match issuer {
+        Some(_) => described(get(values, certificate))?,
+        None => pair(values, certificate, key).ok()?,
+    };
+    Some(Signer { root, issuer })
+}
+
+pub fn offer(values: &Values) -> Result<Offer, String> {
+    let signer = signer(values, [AUTHORITIES, KEY, ISSUER]);
+    Ok(Offer {
+        certificate: pair(values, CERTIFICATE, KEY)?,
+        signer: signer.ok_or("it does not name its root in status.ca")?,
     })
 }
 
@@ -40,13 +56,14 @@ pub fn issued(values: &Values) -> Option<Issued> {
     Some(Issued {
         given: public.filter(|public| *public != certificate),
         certificate,
+        signer: get(values, SIGNED_BY).to_owned(),
         trusted: trusted(values)?,
         updated: get(values, UPDATED).parse().ok()?,
         rotate: get(values, ROTATE).to_owned(),
     })
 }
 
-/// The user's Secret for the gateway, or what is wrong with it. Its fingerprint is that of the whole chain.
+/// The user's Secret for the gateway, or what is wrong with it.
 pub fn given(values: &Values) -> Result<Certificate, String> {
     pair(values, CERTIFICATE, KEY)
 }
@@ -61,7 +78,7 @@ fn trusted(values: &Values) -> Option<BTreeSet<String>> {
 }
 
 /// `None` unless it has certificates, and nothing else.
-fn chain(text: &str) -> Option<Vec<Pem>> {
+pub(super) fn chain(text: &str) -> Option<Vec<Pem>> {
     let read = |pem: Result<Pem, _>| pem.ok().filter(|pem| pem.parse_x509().is_ok());
     let all: Vec<Pem> = Pem::iter_from_buffer(text.as_bytes())
         .map(read)
@@ -84,7 +101,13 @@ fn pair(values: &Values, certificate: &str, key: &str) -> Result<Certificate, St
              bits), P-256 or P-384"
         ));
     }
-    let names = first.subject_alternative_name().map_err(|_| unreadable())?;
+    described(get(values, certificate)).ok_or_else(unreadable)
+}
+
+fn described(text: &str) -> Option<Certificate> {
+    let chain = chain(text)?;
+    let first = chain[0].parse_x509().ok()?;
+    let names = first.subject_alternative_name().ok()?;
     let hosts = names.iter().flat_map(|names| &names.value.general_names);
     let host = |name: &GeneralName<'_>| match name {
         GeneralName::DNSName(host) => Some(host.to_lowercase()),
@@ -92,12 +115,13 @@ fn pair(values: &Values, certificate: &str, key: &str) -> Result<Certificate, St
         _ => None,
     };
     let time = |seconds| Timestamp::from_second(seconds).unwrap_or(Timestamp::MAX);
-    Ok(Certificate {
-        fingerprint: fingerprint(&Vec::from_iter(
-            chain.iter().flat_map(|pem| pem.contents.iter().copied()),
-        )),
-        subject: first.subject().to_string(),
-        issuer: first.issuer().to_string(),
+    let intermediate = |pem: &Pem| {
+        let end = pem.parse_x509().ok()?.validity().not_after.timestamp();
+        Some((fingerprint(&pem.contents), time(end)))
+    };
+    Some(Certificate {
+        fingerprint: fingerprint(&chain[0].contents),
+        chain: chain[1..].iter().map(intermediate).collect::<Option<_>>()?,
         hosts: hosts.filter_map(host).collect(),
         not_before: time(first.validity().not_before.timestamp()),
         not_after: time(first.validity().not_after.timestamp()),

@@ -1,5 +1,7 @@
 //! The plan's decisions and real certificates together, on a clock of their own.
 
+mod issuer;
+
 use super::{Values, issue, read};
 use crate::body::body_of;
 use crate::kinds::{index_of, kind_at};
@@ -65,7 +67,7 @@ impl World {
 
     fn pass(&mut self) -> Wanted {
         let wanted = certificates::plan(&self.shop, &component::all(&self.shop), &self.seen()).unwrap();
-        for (name, values) in issue::all(&wanted, &self.known.usable, self.shop.now).unwrap() {
+        for (name, values) in issue::all(&wanted, &self.known.usable, &self.known.offers, self.shop.now).unwrap() {
             self.known.learn("demo", &name, values);
         }
         wanted
@@ -211,7 +213,7 @@ fn a_lost_authority_is_replaced_in_the_same_rounds_and_a_spoilt_one_is_not_belie
     world.known.learn("demo", AUTHORITY, spoilt.clone());
     assert_ne!(world.known.usable[AUTHORITY], spoilt);
     world.known.forget(AUTHORITY);
-    let rounds = [0, 2, 2, 2].map(|minutes| world.gentle_pass(minutes));
+    let rounds = [0, 4, 2, 2].map(|minutes| world.gentle_pass(minutes));
     assert_eq!(
         rounds,
         [

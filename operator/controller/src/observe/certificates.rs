@@ -1,6 +1,7 @@
 //! What the shop's Secrets of certificates hold, and what its servers present. Of a Secret that somebody has deleted or
 //! spoilt, the last values that could be used count, and are written again.
 
+use crate::apply::Orders;
 use crate::authority::issue::Secrets;
 use crate::authority::{Values, read};
 use crate::cache::{Cache, ShopKey};
@@ -11,7 +12,7 @@ use k8s_openapi::api::core::v1::Secret;
 use kube::Api;
 use shop_api::ShopDeployment;
 use shop_kit_tls::{Identity, Tls};
-use shop_plan::policy::certificates::{Certificates, OPERATOR, are_in_use};
+use shop_plan::policy::certificates::{Certificates, OPERATOR, are_in_use, given_name};
 use shop_plan::{Observed, Seen, names, pod};
 use std::time::{Duration, Instant};
 
@@ -24,7 +25,10 @@ const PARALLEL_HANDSHAKES: usize = 8;
 pub struct Known {
     /// With the user's own.
     pub usable: Secrets,
+    /// The values of [`Certificates::offers`].
+    pub offers: Secrets,
     pub facts: Certificates,
+    pub orders: Orders,
     /// How the operator calls the shop.
     pub tls: Option<Tls>,
     given_read: Option<Instant>,
@@ -42,15 +46,30 @@ impl Known {
                 return;
             };
             self.facts.authority = Some(authority);
+            (self.offers, self.facts.offers) = Default::default();
         } else {
             let Some(issued) = read::issued(&values) else { return };
             self.facts.issued.insert(name.to_owned(), issued);
+            self.withdraw(name);
         }
         self.usable.insert(name.to_owned(), values);
     }
 
+    pub fn offer(&mut self, name: &str, values: Values) {
+        if let Ok(offer) = read::offer(&values) {
+            self.facts.offers.insert(name.to_owned(), offer);
+            self.offers.insert(name.to_owned(), values);
+        }
+    }
+
+    fn withdraw(&mut self, name: &str) {
+        self.offers.remove(name);
+        self.facts.offers.remove(name);
+    }
+
     /// A Secret that is no longer wanted.
     pub fn forget(&mut self, name: &str) {
+        self.withdraw(name);
         if self.usable.remove(name).is_some() && self.facts.issued.remove(name).is_none() {
             self.facts.authority = None;
         }
@@ -79,7 +98,7 @@ pub fn choose_tls(key: &ShopKey, memory: &Shared, seen: &Observed) {
 
 /// What cannot be read stays as it was known.
 pub async fn refresh_given(context: &Context, key: &ShopKey, shop: &ShopDeployment, memory: &Shared) {
-    let Some(name) = shop.spec.gateway.tls.secret_ref.as_ref().map(|secret| &secret.name) else {
+    let Some(name) = &given_name(&key.name, &shop.spec.gateway.tls) else {
         return;
     };
     // Such a spec is refused.

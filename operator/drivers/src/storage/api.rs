@@ -1,7 +1,7 @@
 //! Signed HTTP calls to an S3 endpoint, in clear text or with TLS.
 
 use super::{AccessKey, StorageError, sign};
-use crate::https::{self, Client, innermost};
+use crate::https::{Client, innermost};
 use http::{Method, Request, StatusCode};
 use http_body_util::BodyExt;
 use jiff::Timestamp;
@@ -54,17 +54,12 @@ impl Call {
 }
 
 impl Api {
-    /// `authority` is trusted besides the public ones: certificates in PEM.
-    pub fn new(endpoint: &str, region: &str, authority: Option<&str>) -> Result<Self, StorageError> {
-        let client = https::client(authority).map_err(|error| StorageError::Invalid {
-            endpoint: endpoint.to_owned(),
-            cause: error.to_string(),
-        })?;
-        Ok(Self {
+    pub fn new(endpoint: &str, region: &str, client: Client<String>) -> Self {
+        Self {
             endpoint: endpoint.to_owned(),
             region: region.to_owned(),
             client,
-        })
+        }
     }
 
     pub async fn ask(&self, key: &AccessKey, call: Call, action: &str) -> Result<Answer, StorageError> {

@@ -11,7 +11,7 @@ mod sign;
 pub use error::StorageError;
 
 use crate::statistics::{Instance, Statistics};
-use crate::{Error, Secrets};
+use crate::{Error, Secrets, https};
 use api::{Answer, Api, Call, element};
 use http::{Method, StatusCode};
 use shop_plan::component::storage::{ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Store, Task, View, secret_key};
@@ -87,11 +87,16 @@ async fn create(api: &Api, key: &AccessKey, bucket: &str, region: &str) -> Resul
 }
 
 fn connect(store: &Store, secrets: &Secrets<'_>) -> Result<Api, StorageError> {
-    let authority = match &store.keys {
-        Keys::Generated { .. } => None,
-        Keys::External { secret } => secrets.get(&of(secret, AUTHORITY)).ok(),
+    let client = match (&store.keys, &secrets.tls) {
+        (Keys::Generated { .. }, Some(tls)) => Ok(https::client_with(tls.client_config())),
+        (Keys::Generated { .. }, None) => https::client(None),
+        (Keys::External { secret }, _) => https::client(secrets.get(&of(secret, AUTHORITY)).ok().as_deref()),
     };
-    Api::new(&store.endpoint, &store.region, authority.as_deref())
+    let client = client.map_err(|error| StorageError::Invalid {
+        endpoint: store.endpoint.clone(),
+        cause: error.to_string(),
+    })?;
+    Ok(Api::new(&store.endpoint, &store.region, client))
 }
 
 /// What a bucket is used with.

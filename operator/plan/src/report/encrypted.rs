@@ -2,25 +2,36 @@
 
 use super::Running;
 use super::conditions::Conditions;
+use crate::policy::certificates::given_name;
 use shop_api::condition::ENCRYPTED;
 
 pub fn set(Running { shop, plan, .. }: Running, conditions: &mut Conditions) {
     let status = if shop.is_encrypted { "True" } else { "False" };
-    let waiting = plan.certificates.as_ref().and_then(|wanted| wanted.waiting.as_deref());
+    let waiting = plan
+        .certificates
+        .as_ref()
+        .and_then(|wanted| Some((wanted, wanted.waiting.as_deref()?)));
     let (reason, message) = if shop.is_encrypted != shop.spec.tls.enabled {
         let how = "spec.tls.enabled takes effect when no datastore runs: set spec.suspend, wait until the shop's pods are \
                    gone, and unset it";
         ("NeedsSuspension", how)
     } else if !shop.is_encrypted {
         ("Disabled", "spec.tls.enabled is false")
-    } else if let Some(waiting) = waiting {
-        ("ReplacingAuthority", waiting)
+    } else if let Some((wanted, waiting)) = waiting {
+        (
+            if wanted.waits_for_issuer {
+                "WaitingForIssuer"
+            } else {
+                "ReplacingAuthority"
+            },
+            waiting,
+        )
     } else if plan.certificates.as_ref().is_some_and(|wanted| wanted.round.is_none())
         || conditions.before(ENCRYPTED).is_none()
     {
-        let is_unknown = shop.gateway.redirects && shop.spec.gateway.tls.secret_ref.is_none();
-        let hint = "customers are sent to HTTPS with a certificate that no browser trusts: set spec.gateway.tls.secretRef, or \
-                    spec.gateway.tls.http to Serve where a load balancer ends TLS";
+        let is_unknown = shop.gateway.redirects && given_name(&shop.name, &shop.spec.gateway.tls).is_none();
+        let hint = "customers are sent to HTTPS with a certificate that no browser trusts: set spec.gateway.tls.secretRef or \
+                    issuerRef, or spec.gateway.tls.http to Serve where a load balancer ends TLS";
         ("AsExpected", if is_unknown { hint } else { "" })
     } else {
         // Between two rounds, or while the Secrets are being read.

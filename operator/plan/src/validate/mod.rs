@@ -169,6 +169,15 @@ fn gateway(context: &Context, problems: &mut Problems) -> Gateway {
         );
         problems.add("spec.gateway.tls.secretRef.name", name, rule);
     }
+    if let Some(issuer) = &spec.tls.issuer_ref {
+        let field = "spec.gateway.tls.issuerRef";
+        if spec.tls.secret_ref.is_some() {
+            problems.add(field, issuer, "must not be set together with secretRef");
+        }
+        if spec.hostname.is_none() {
+            problems.add(field, issuer, "needs spec.gateway.hostname");
+        }
+    }
     let is_public = spec.service_type == GatewayServiceType::LoadBalancer;
     let redirects = spec.tls.http.map_or(is_public, |http| http == GatewayHttp::Redirect);
     Gateway {

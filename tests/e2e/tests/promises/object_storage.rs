@@ -73,18 +73,18 @@ async fn key_of(shop: &Shop, bucket: &str) -> Result<Credentials> {
 async fn bucket(shop: &Shop, name: &str) -> Result<Bucket> {
     let pods = shop.ready_pods(STORAGE).await?;
     let address = pods.iter().find_map(address_of).context("no pod is ready")?;
-    let endpoint = format!("http://{address}:{}", port::STORAGE).parse()?;
+    let endpoint = format!("https://{address}:{}", port::STORAGE).parse()?;
     Ok(Bucket::new(endpoint, UrlStyle::Path, name.to_owned(), "us-east-1")?)
+}
+
+async fn client(shop: &Shop) -> Result<reqwest::Client> {
+    Ok(shop_kit_tls::http_client(shop.tls().await?.as_ref()).build()?)
 }
 
 async fn put(shop: &Shop, name: &str, text: &str) -> Result<()> {
     let (bucket, key) = (bucket(shop, name).await?, key_of(shop, name).await?);
     let url = bucket.put_object(Some(&key), OBJECT).sign(VALID);
-    let answer = shop_kit_tls::plain_http_client()
-        .put(url)
-        .body(text.to_owned())
-        .send()
-        .await?;
+    let answer = client(shop).await?.put(url).body(text.to_owned()).send().await?;
     let (status, said) = (answer.status(), answer.text().await?);
     ensure!(status.is_success(), "{status}: {said}");
     Ok(())
@@ -92,7 +92,7 @@ async fn put(shop: &Shop, name: &str, text: &str) -> Result<()> {
 
 async fn get(shop: &Shop, name: &str, key: &Credentials) -> Result<(StatusCode, String)> {
     let url = bucket(shop, name).await?.get_object(Some(key), OBJECT).sign(VALID);
-    let answer = shop_kit_tls::plain_http_client().get(url).send().await?;
+    let answer = client(shop).await?.get(url).send().await?;
     Ok((answer.status(), answer.text().await?))
 }
 

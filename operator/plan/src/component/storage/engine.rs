@@ -8,7 +8,7 @@ use crate::component::{self, Target};
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
-use crate::{contract, pod};
+use crate::{contract, names, pod};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{EnvVar, Pod};
 use shop_contract::service::Uses;
@@ -44,7 +44,9 @@ impl contract::Engine for Engine {
 
     fn target(&self, shop: &str, _: &str, pods: &[&Pod], seen: &Observed) -> Option<Target> {
         let spec = seen.accepted_spec.known()?.spec.storage.as_ref()?;
-        let (endpoint, keys) = own_endpoint(shop, pods.first().and_then(|pod| pod::ip(pod))?);
+        let server = pods.first()?;
+        let is_encrypted = server.metadata.labels.as_ref()?.contains_key(names::TLS_LABEL);
+        let (endpoint, keys) = own_endpoint(shop, pod::ip(server)?, is_encrypted);
         Some(Target::Storage(Store {
             endpoint,
             region: REGION.into(),

@@ -12,7 +12,7 @@ mod view;
 
 use super::common_objects::{Backends, Owner, port};
 use super::workload::{Stateful, stateful_set};
-use crate::contract::{Caller, Component, ComponentPlan, Listener, PlanError, Rollout};
+use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError, Rollout};
 use crate::health::Health;
 use crate::names;
 use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Waiting, Wave};
@@ -63,6 +63,12 @@ impl Component for Storage {
             Listener::new(NAME, STORAGE, [Caller::Operator, Caller::CustomServices]),
             Listener::new(NAME, FREE_SPACE, [Caller::Collector]),
         ]
+    }
+
+    fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
+        let name = object_name(&shop.name);
+        let hosts = [names::host(&shop.namespace, &name), name];
+        Vec::from_iter(matches!(self.0.server, Server::Own { .. }).then(|| Holder::new(NAME, hosts)))
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

@@ -50,7 +50,11 @@ pub fn task(shop: &ValidatedShop, settings: &Settings) -> crate::Task {
         server,
     } = settings;
     let (endpoint, keys) = match server {
-        Server::Own { .. } => own_endpoint(&shop.name, &names::host(&shop.namespace, &object_name(&shop.name))),
+        Server::Own { .. } => own_endpoint(
+            &shop.name,
+            &names::host(&shop.namespace, &object_name(&shop.name)),
+            shop.is_encrypted,
+        ),
         Server::External { endpoint, secret } => (endpoint.clone(), Keys::External { secret: secret.clone() }),
     };
     Task::EnsureBuckets(Store {
@@ -63,8 +67,9 @@ pub fn task(shop: &ValidatedShop, settings: &Settings) -> crate::Task {
 }
 
 /// The endpoint and keys of the shop's own server, asked at a name or an IP.
-pub fn own_endpoint(shop: &str, host: &str) -> (String, Keys) {
+pub fn own_endpoint(shop: &str, host: &str, is_encrypted: bool) -> (String, Keys) {
     let secret = object_name(shop);
-    let endpoint = format!("http://{}", names::host_port(host, STORAGE));
+    let scheme = if is_encrypted { "https" } else { "http" };
+    let endpoint = format!("{scheme}://{}", names::host_port(host, STORAGE));
     (endpoint, Keys::Generated { secret })
 }

@@ -38,7 +38,10 @@ fn store(plan: &ComponentPlan) -> &Store {
 /// The server is ready and every bucket opens.
 fn running(shop: &ValidatedShop) -> Observed {
     let mut seen = settled(shop, empty_world());
-    seen.pods = Seen::Known(vec![pod(&shop.name, NAME, NAME, "demo-storage-0")]);
+    let mut server = pod(&shop.name, NAME, NAME, "demo-storage-0");
+    let labels = server.metadata.labels.get_or_insert_default();
+    labels.insert(crate::names::TLS_LABEL.into(), "true".into());
+    seen.pods = Seen::Known(vec![server]);
     seen
 }
 
@@ -98,7 +101,7 @@ fn buckets_wait_for_the_server_and_a_lost_one_is_made_again() {
     }
     assert_eq!(
         store(&planned(&shop, &seen)).endpoint,
-        "http://demo-storage.default.svc:7070"
+        "https://demo-storage.default.svc:7070"
     );
     let (state, message) = health(&shop, &seen);
     assert_eq!(state, State::Progressing);
@@ -123,7 +126,7 @@ fn the_server_is_asked_for_the_buckets_of_the_accepted_spec() {
     };
     assert_eq!(
         (store.endpoint.as_str(), &store.buckets[..]),
-        ("http://10.0.0.1:7070", &["images".to_owned()][..])
+        ("https://10.0.0.1:7070", &["images".to_owned()][..])
     );
 }
 

@@ -9,7 +9,7 @@ pub const ROOT: &str = "shop_root";
 /// An S3 endpoint and the buckets it should have.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Store {
-    /// `http://demo-storage.default.svc:7070`.
+    /// `https://demo-storage.default.svc:7070`.
     pub endpoint: String,
     pub region: String,
     pub buckets: Vec<String>,

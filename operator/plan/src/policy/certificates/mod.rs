@@ -2,9 +2,13 @@
 //! Secrets hold, and what servers present. Goes out: at most one round, and for each Secret whether it is renewed.
 //! A round begins only when every pod has the one before. See docs/decisions/tls.md.
 
+mod problems;
+mod public;
 mod seen;
 
-pub use seen::{Authority, Certificate, Certificates, Issued, Server, are_in_use, has_tls};
+pub use problems::problems;
+pub use public::{Public, PublicOrder, given_name};
+pub use seen::{Authority, Certificate, Certificates, Issued, Offer, Server, Signer, are_in_use, has_tls};
 
 use super::rotate;
 use crate::component::gateway;
@@ -12,21 +16,19 @@ use crate::contract::{Component, Holder};
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 use crate::{names, pod};
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use serde::{Deserialize, Serialize};
+use shop_api::spec::IssuerRef;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// After a third of it a certificate is renewed. For the rest the operator may be away.
 pub const LIFETIME: SignedDuration = days(30);
-/// So long the operator may be away.
-const RENEWED_BEFORE: SignedDuration = days(20);
 pub const AUTHORITY_LIFETIME: SignedDuration = days(360);
 const REPLACED_BEFORE: SignedDuration = days(180);
-/// By default cert-manager renews one of 90 days when 30 are left.
-const GIVEN_EXPIRES_SOON: SignedDuration = days(14);
 /// For pods that only call, and so cannot be asked. A kubelet updates their files every 60 to 90 s.
 const FILES_ARRIVE_WITHIN: SignedDuration = SignedDuration::from_mins(2);
-const LOADED_WITHIN: SignedDuration = SignedDuration::from_mins(5);
-const STUCK_AFTER: SignedDuration = SignedDuration::from_hours(1);
+/// For a round in which only the trusted authorities change, which no server shows.
+const UNSEEN_WITHIN: SignedDuration = SignedDuration::from_mins(4);
 
 /// The holder of the certificate with which the operator calls.
 pub const OPERATOR: &str = "operator";
@@ -48,6 +50,13 @@ pub struct Wanted {
     pub rotate: String,
     /// What the next round waits for, in words.
     pub waiting: Option<String>,
+    /// Who signs, or is to; `None`: the operator.
+    pub issuer: Option<IssuerRef>,
+    /// The Secret whose offer names the authority that this round brings in.
+    pub next_from: Option<String>,
+    /// No round can begin before the issuer has signed one of each.
+    pub waits_for_issuer: bool,
+    pub public: Option<PublicOrder>,
 }
 
 /// After each, all Secrets are renewed.
@@ -64,17 +73,18 @@ pub enum Round {
 pub struct Secret {
     pub hosts: BTreeSet<String>,
     pub is_due: bool,
+    pub request: Request,
     /// What the gateway shows to customers.
     pub public: Option<Public>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Public {
-    Own,
-    /// From the user's Secret of this name.
-    Given(String),
-    /// What was given before stays in force.
-    Kept,
+/// To the issuer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Request {
+    None,
+    Open,
+    /// Its offer goes into the Secret.
+    Signed,
 }
 
 pub fn plan(shop: &ValidatedShop, components: &[Box<dyn Component>], seen: &Observed) -> Option<Wanted> {
@@ -101,55 +111,100 @@ pub fn plan(shop: &ValidatedShop, components: &[Box<dyn Component>], seen: &Obse
     let mounted = mounted.filter_map(|name| Some((name.to_owned(), found.issued.get(name)?.certificate.hosts.clone())));
     let secret = |(name, hosts): (String, _)| (name.clone(), secret(shop, found, &name, hosts));
     let mut secrets: BTreeMap<String, Secret> = mounted.chain(holders).map(secret).collect();
-    let (round, waiting) = match next_round(shop, found, &secrets, seen) {
+    let (mut round, mut waiting) = match next_round(shop, found, &secrets, seen) {
         Ok(round) => (round, None),
         Err(waiting) => (None, Some(waiting)),
     };
-    secrets.values_mut().for_each(|secret| secret.is_due |= round.is_some());
+    let next_from = foreign_offers(shop, found).next().cloned();
+    // Nobody is given up for an issuer that signs only some of the certificates.
+    let is_new = |issuer: &String| signer(shop, found).is_none_or(|signer| signer.issuer.as_ref() != Some(issuer));
+    let mut awaited = None;
+    if let Some(issuer) =
+        issuer(shop).filter(|issuer| matches!(round, Some(Round::Create | Round::TrustNext)) && is_new(issuer))
+    {
+        let signed = BTreeSet::from_iter(foreign_offers(shop, found));
+        for (name, secret) in secrets.iter_mut().filter(|(name, _)| !signed.contains(name)) {
+            secret.request = Request::Open;
+            awaited = Some(format!("{issuer} has not signed CertificateRequest {name}"));
+        }
+    }
+    if awaited.is_some() {
+        (round, waiting) = (None, awaited.clone());
+    }
+    for secret in secrets.values_mut().filter(|_| round.is_some()) {
+        (secret.is_due, secret.request) = (true, Request::None);
+    }
     Some(Wanted {
         authority: names::authority(&shop.name),
         round,
         secrets,
         rotate: shop.rotate.clone(),
         waiting,
+        issuer: shop.spec.tls.issuer_ref.clone(),
+        next_from,
+        waits_for_issuer: awaited.is_some(),
+        public: public::order(shop),
     })
 }
 
 fn secret(shop: &ValidatedShop, found: &Certificates, name: &str, hosts: BTreeSet<String>) -> Secret {
-    let given = given(shop, found).map(Result::ok);
-    let public = (name == names::certificate(&shop.name, gateway::NAME)).then(|| match (given_name(shop), given) {
-        (None, _) => Public::Own,
-        (Some(name), Some(Some(_))) => Public::Given(name.to_owned()),
-        (Some(_), _) => Public::Kept,
-    });
+    let public = (name == names::certificate(&shop.name, gateway::NAME)).then(|| public::choose(shop, found));
+    let (signer, issued) = (signer(shop, found), found.issued.get(name));
+    let is_fresh = |issued: &Issued, signer: &Signer| {
+        let is_asked = |what| rotate::is_asked(shop, what, &issued.rotate);
+        let end = issued
+            .certificate
+            .not_after
+            .min(issued.certificate.chain_ends())
+            .min(signer.root.not_after);
+        issued.signer == signer.id()
+            && issued.certificate.hosts == hosts
+            && shop.now < issued.updated + end.duration_since(issued.updated) / 3
+            // Only a new certificate tells whether an issuer has another root by now.
+            && !(is_asked(rotate::CERTIFICATES) || signer.issuer.is_some() && is_asked(rotate::AUTHORITY))
+    };
     let is_current = |(authority, issued): (&Authority, &Issued)| {
-        let Issued { certificate, .. } = issued;
-        let is_fresh = |signer: &Certificate| {
-            certificate.issuer == signer.subject
-                && certificate.hosts == hosts
-                && shop.now < certificate.not_after - RENEWED_BEFORE
-                && !rotate::is_asked(shop, rotate::CERTIFICATES, &issued.rotate)
-                && match public {
-                    Some(Public::Own) => issued.given.is_none(),
-                    Some(Public::Given(_)) => issued.given.as_ref() == given.flatten(),
-                    Some(Public::Kept) | None => true,
-                }
-        };
-        issued.trusted == authority.trusted && signer(authority, shop.now).is_none_or(is_fresh)
+        issued.trusted == authority.trusted && signer.is_none_or(|signer| is_fresh(issued, signer))
+    };
+    let is_due = !found.authority.as_ref().zip(issued).is_some_and(is_current);
+    let request = match (
+        signer.filter(|signer| is_due && signer.issuer.is_some()),
+        found.offers.get(name),
+    ) {
+        (None, _) => Request::None,
+        (Some(signer), Some(offer)) if offer.signer == *signer && offer.certificate.hosts == hosts => Request::Signed,
+        (Some(_), _) => Request::Open,
     };
     Secret {
-        is_due: !found
-            .authority
-            .as_ref()
-            .zip(found.issued.get(name))
-            .is_some_and(is_current),
         hosts,
+        is_due,
+        request,
         public,
     }
 }
 
-fn signer(authority: &Authority, now: Timestamp) -> Option<&Certificate> {
-    authority.signer.as_ref().filter(|signer| now < signer.not_after)
+fn issuer(shop: &ValidatedShop) -> Option<String> {
+    shop.spec.tls.issuer_ref.as_ref().map(ToString::to_string)
+}
+
+/// `None`: nobody can sign with the present root. An issuer cannot once it has another, and is not asked unless the spec names it.
+fn signer<'a>(shop: &ValidatedShop, found: &'a Certificates) -> Option<&'a Signer> {
+    let authority = found.authority.as_ref()?;
+    let can_sign = |signer: &&Signer| {
+        shop.now < signer.root.not_after
+            && (signer.issuer.is_none() || signer.issuer == issuer(shop) && !authority.has_next)
+    };
+    authority.signer.as_ref().filter(can_sign)
+}
+
+/// The Secrets for which the issuer has signed with another root than the present one, or as another issuer.
+fn foreign_offers<'a>(shop: &ValidatedShop, found: &'a Certificates) -> impl Iterator<Item = &'a String> {
+    let is_foreign = move |offered: &Signer| offered.issuer == issuer(shop) && Some(offered) != signer(shop, found);
+    found
+        .offers
+        .iter()
+        .filter(move |(_, offer)| is_foreign(&offer.signer))
+        .map(|(name, _)| name)
 }
 
 /// `Err` says what is waited for.
@@ -161,27 +216,43 @@ fn next_round(
 ) -> Result<Option<Round>, String> {
     let mut pods = seen.pods.known().into_iter().flatten();
     let is_relied_on = pods.any(|pod| pod::ip(pod).is_some()) && !found.issued.is_empty();
-    let begin = if is_relied_on { Round::TrustNext } else { Round::Create };
+    // An issuer may fail to replace what has been issued.
+    let begin = if is_relied_on || issuer(shop).is_some() && !found.issued.is_empty() {
+        Round::TrustNext
+    } else {
+        Round::Create
+    };
     let Some(authority) = &found.authority else {
         return Ok(Some(begin));
     };
-    let signer = signer(authority, shop.now);
+    let signer = signer(shop, found);
     let (number, next) = match signer {
         _ if authority.has_next => (1, Round::SignWithNext),
         None => return Ok(Some(begin)),
+        Some(_) if foreign_offers(shop, found).next().is_some() => return Ok(Some(begin)),
         Some(_) if authority.trusted.len() > 1 => (2, Round::DropFormer),
         Some(signer) => {
-            let is_due = shop.now >= signer.not_after - REPLACED_BEFORE
+            let is_old = shop.now >= signer.root.not_after - REPLACED_BEFORE
                 || rotate::is_asked(shop, rotate::AUTHORITY, &authority.rotate);
+            let is_due = signer.issuer != issuer(shop) || signer.issuer.is_none() && is_old;
             return Ok(is_due.then_some(begin));
         }
     };
-    if !is_relied_on {
+    if !is_relied_on
+        && !secrets
+            .iter()
+            .any(|(name, secret)| secret.is_due && found.issued.contains_key(name))
+    {
         return Ok(Some(next));
     }
     let waits = |what: &str| format!("the authority is being replaced: round {number} of 3 waits for {what}");
+    let patience = if signer.is_some() {
+        FILES_ARRIVE_WITHIN
+    } else {
+        UNSEEN_WITHIN
+    };
     let is_on_its_way = |(name, secret): (&String, &Secret)| match found.issued.get(name) {
-        Some(issued) => secret.is_due || shop.now < issued.updated + FILES_ARRIVE_WITHIN,
+        Some(issued) => secret.is_due || shop.now < issued.updated + patience,
         None => signer.is_some(),
     };
     if secrets.iter().any(is_on_its_way) {
@@ -195,69 +266,4 @@ fn next_round(
             _ => format!("pod {pod} to load its certificate"),
         })),
     }
-}
-
-fn given_name(shop: &ValidatedShop) -> Option<&str> {
-    Some(&shop.spec.gateway.tls.secret_ref.as_ref()?.name)
-}
-
-/// The user's certificate, or why it is not used. `None`: there is none, or it has not been read.
-fn given<'a>(shop: &ValidatedShop, found: &'a Certificates) -> Option<Result<&'a Certificate, String>> {
-    let certificate = match found.given.get(given_name(shop)?)? {
-        Ok(certificate) => certificate,
-        Err(why) => return Some(Err(why.clone())),
-    };
-    let hostname = shop.gateway.hostname.as_ref();
-    Some(if shop.now >= certificate.not_after {
-        Err(format!("its certificate expired at {}", certificate.not_after))
-    } else if shop.now < certificate.not_before {
-        Err(format!(
-            "its certificate is not valid before {}",
-            certificate.not_before
-        ))
-    } else if let Some(hostname) = hostname.filter(|hostname| !certificate.is_for(hostname)) {
-        Err(format!("its certificate is not for {hostname}"))
-    } else {
-        Ok(certificate)
-    })
-}
-
-/// What a person has to see to, in words.
-pub fn problems(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
-    let mut problems = Vec::new();
-    let Some(found) = seen.certificates.known().filter(|_| shop.is_encrypted) else {
-        return problems;
-    };
-    let secret = format!("Secret {} of spec.gateway.tls", given_name(shop).unwrap_or_default());
-    match given(shop, found) {
-        Some(Err(why)) => problems.push(format!(
-            "{secret} is not used, and the gateway keeps the certificate it has: {why}"
-        )),
-        Some(Ok(given))
-            if shop.now
-                >= given.not_after - GIVEN_EXPIRES_SOON.min(given.not_after.duration_since(given.not_before) / 6) =>
-        {
-            problems.push(format!("the certificate in {secret} expires at {}", given.not_after));
-        }
-        _ => {}
-    }
-    let is_replacing = found
-        .authority
-        .as_ref()
-        .is_some_and(|authority| authority.trusted.len() > 1);
-    let late = |Server { pod, uid, secret, .. }: Server| {
-        let waited = shop.now.duration_since(found.issued[&secret].updated);
-        match found.presented.get(&uid)? {
-            Ok(_) => (waited >= LOADED_WITHIN)
-                .then(|| format!("pod {pod} has not loaded its new certificate: delete the pod")),
-            Err(why) if why.starts_with("invalid peer certificate") => {
-                (waited >= LOADED_WITHIN).then(|| format!("pod {pod} has an {why}: delete the pod"))
-            }
-            Err(why) => {
-                (is_replacing && waited >= STUCK_AFTER).then(|| format!("pod {pod} holds up the new authority: {why}"))
-            }
-        }
-    };
-    problems.extend(found.unconfirmed(seen).into_iter().find_map(late));
-    problems
 }

@@ -10,12 +10,13 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The names of the ports at which a pod presents it, and whether PostgreSQL's protocol comes before TLS there.
-const PORTS: [(&str, bool); 5] = [
+const PORTS: [(&str, bool); 6] = [
     ("postgres", true),
     ("pgbouncer", true),
     ("redis", false),
     ("amqp", false),
     ("https", false),
+    ("s3", false),
 ];
 
 /// Without those that cannot be read, or do not fit their key.
@@ -28,22 +29,39 @@ pub struct Certificates {
     pub given: BTreeMap<String, Result<Certificate, String>>,
     /// By the uid of a pod: the fingerprint that it has presented last, or why it has not.
     pub presented: BTreeMap<String, Result<String, String>>,
+    /// By Secret: what cert-manager has signed for it, and is not in it yet.
+    pub offers: BTreeMap<String, Offer>,
+    /// By Secret: why cert-manager has not.
+    pub unissued: BTreeMap<String, String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Certificate {
     pub fingerprint: String,
-    pub subject: String,
-    pub issuer: String,
     pub hosts: BTreeSet<String>,
     pub not_before: Timestamp,
     pub not_after: Timestamp,
+    /// The intermediates that come with it: the fingerprint of each, and its end.
+    pub chain: Vec<(String, Timestamp)>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Signer {
+    pub root: Certificate,
+    /// The issuer of cert-manager; `None`: the operator has the key.
+    pub issuer: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Offer {
+    pub certificate: Certificate,
+    pub signer: Signer,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Authority {
     /// `None`: its key is lost.
-    pub signer: Option<Certificate>,
+    pub signer: Option<Signer>,
     /// One that is trusted, and does not sign yet.
     pub has_next: bool,
     /// Fingerprints.
@@ -55,6 +73,8 @@ pub struct Authority {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Issued {
     pub certificate: Certificate,
+    /// See [`Signer::id`].
+    pub signer: String,
     pub trusted: BTreeSet<String>,
     pub updated: Timestamp,
     pub rotate: String,
@@ -76,10 +96,25 @@ pub struct Server {
 }
 
 impl Certificate {
+    /// When the first of its intermediates expires. Issuers sign for longer than they live themselves.
+    pub fn chain_ends(&self) -> Timestamp {
+        self.chain.iter().map(|(_, end)| *end).min().unwrap_or(Timestamp::MAX)
+    }
+
     /// A wildcard stands for one label (RFC 9525, 6.3).
     pub fn is_for(&self, host: &str) -> bool {
         let wildcard = host.split_once('.').map(|(_, domain)| format!("*.{domain}"));
         self.hosts.contains(host) || wildcard.is_some_and(|wildcard| self.hosts.contains(&wildcard))
+    }
+}
+
+impl Signer {
+    pub fn id(&self) -> String {
+        format!(
+            "{} {}",
+            self.issuer.as_deref().unwrap_or("operator"),
+            self.root.fingerprint
+        )
     }
 }
 

@@ -1,0 +1,96 @@
+//! What is wrong with a shop's certificates.
+
+use super::public::{given, given_name};
+use super::{Certificate, Certificates, OPERATOR, Server, days};
+use crate::names;
+use crate::observed::Observed;
+use crate::policy::rotate;
+use crate::shop::ValidatedShop;
+use jiff::{SignedDuration, Timestamp};
+
+/// By default cert-manager renews one of 90 days when 30 are left.
+const EXPIRES_SOON: SignedDuration = days(14);
+const INTERMEDIATE_EXPIRES_SOON: SignedDuration = days(3);
+const LOADED_WITHIN: SignedDuration = SignedDuration::from_mins(5);
+const STUCK_AFTER: SignedDuration = SignedDuration::from_hours(1);
+
+/// What a person has to see to, in words.
+pub fn problems(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
+    let mut problems = Vec::new();
+    let Some(found) = seen.certificates.known().filter(|_| shop.is_encrypted) else {
+        return problems;
+    };
+    let name = given_name(&shop.name, &shop.spec.gateway.tls).unwrap_or_default();
+    if let Some((issuer, why)) = shop.spec.gateway.tls.issuer_ref.as_ref().zip(found.unissued.get(&name)) {
+        problems.push(format!(
+            "{issuer} of spec.gateway.tls has not issued Certificate {name}: {why}"
+        ));
+    }
+    let secret = format!("Secret {name} of spec.gateway.tls");
+    match given(shop, found) {
+        Some(Err(why)) => problems.push(format!(
+            "{secret} is not used, and the gateway keeps the certificate it has: {why}"
+        )),
+        Some(Ok(given)) if expires_soon(given, shop.now) => {
+            problems.push(format!("the certificate in {secret} expires at {}", given.not_after));
+        }
+        _ => {}
+    }
+    problems.extend(of_issuer(shop, found));
+    let is_replacing = found
+        .authority
+        .as_ref()
+        .is_some_and(|authority| authority.trusted.len() > 1);
+    let late = |Server { pod, uid, secret, .. }: Server| {
+        let waited = shop.now.duration_since(found.issued[&secret].updated);
+        match found.presented.get(&uid)? {
+            Ok(_) => (waited >= LOADED_WITHIN)
+                .then(|| format!("pod {pod} has not loaded its new certificate: delete the pod")),
+            Err(why) if why.starts_with("invalid peer certificate") => {
+                (waited >= LOADED_WITHIN).then(|| format!("pod {pod} has an {why}: delete the pod"))
+            }
+            Err(why) => {
+                (is_replacing && waited >= STUCK_AFTER).then(|| format!("pod {pod} holds up the new authority: {why}"))
+            }
+        }
+    };
+    problems.extend(found.unconfirmed(seen).into_iter().find_map(late));
+    problems
+}
+
+fn of_issuer(shop: &ValidatedShop, found: &Certificates) -> Option<String> {
+    let issuer = shop.spec.tls.issuer_ref.as_ref()?;
+    let public = names::public_certificate(&shop.name);
+    if let Some((name, why)) = found.unissued.iter().find(|(name, _)| **name != public) {
+        let first_end = found.issued.values().map(|issued| issued.certificate.not_after).min();
+        let kept = first_end.map_or(String::new(), |end| {
+            format!(", and the present certificates stay in force until {end}")
+        });
+        return Some(format!(
+            "{issuer} of spec.tls has not signed CertificateRequest {name}{kept}: {why}"
+        ));
+    }
+    let authority = found.authority.as_ref()?;
+    let root = &authority.signer.as_ref().filter(|signer| signer.issuer.is_some())?.root;
+    let own = found.issued.get(&names::certificate(&shop.name, OPERATOR))?;
+    if rotate::is_asked(shop, rotate::AUTHORITY, &authority.rotate) && own.rotate == shop.rotate {
+        return Some(format!(
+            "{issuer} of spec.tls still has the same root, so former certificates are still accepted: replace it, then change {} again",
+            names::ROTATE_ANNOTATION
+        ));
+    }
+    let end = own.certificate.chain_ends();
+    if end < own.certificate.not_after && shop.now >= end - INTERMEDIATE_EXPIRES_SOON {
+        return Some(format!("an intermediate of {issuer} of spec.tls expires at {end}"));
+    }
+    expires_soon(root, shop.now).then(|| format!("the root of {issuer} of spec.tls expires at {}", root.not_after))
+}
+
+fn expires_soon(
+    Certificate {
+        not_before, not_after, ..
+    }: &Certificate,
+    now: Timestamp,
+) -> bool {
+    now >= *not_after - EXPIRES_SOON.min(not_after.duration_since(*not_before) / 6)
+}
