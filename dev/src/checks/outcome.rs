@@ -50,7 +50,9 @@ pub fn read(log: &str, success: bool) -> Outcome {
             outcome.ignored += figure(figures, "ignored");
         }
     }
-    outcome.broken = !success && outcome.failed.is_empty();
+    let count = |start: &str| log.lines().filter(|line| line.starts_with(start)).count();
+    // A program that crashes after one of its tests has failed never runs the rest.
+    outcome.broken = !success && (outcome.failed.is_empty() || count("running ") > count("test result: "));
     outcome
 }
 
@@ -120,6 +122,11 @@ warning: `shop-dev` (bin \"shop-dev\") generated 1 warning
     fn a_failure_without_names_is_a_broken_run() {
         assert!(read("error[E0308]: mismatched types\n", false).broken);
         assert!(!read("test result: ok. 1 passed; 0 failed\n", true).broken);
+    }
+
+    #[test]
+    fn a_crash_after_a_failed_test_is_a_broken_run() {
+        assert!(read("running 3 tests\ntest a ... FAILED\nfatal runtime error\n", false).broken);
     }
 
     #[test]

@@ -180,7 +180,9 @@ impl Fixture {
 
     /// Prints what the shop looks like when the test fails.
     async fn test_on<F: Future<Output = ()>>(self, shop: &Shop, test: impl FnOnce(Shop) -> F) {
-        if let Err(panic) = caught(within(self.time_left(), test(shop.clone()))).await {
+        // Else each layer around it has copies of it on the stack.
+        let test = Box::pin(test(shop.clone()));
+        if let Err(panic) = caught(within(self.time_left(), test)).await {
             let _ = tokio::time::timeout(SHORT_TIMEOUT, shop.print_state()).await;
             resume_unwind(panic);
         }

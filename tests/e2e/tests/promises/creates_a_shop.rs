@@ -93,24 +93,11 @@ async fn every_shard_names_a_primary_that_runs(demo: &Shop) {
     }
 }
 
-/// The columns `kubectl get shop` prints, without `NAME` and those of `-o wide`; asked of the API server as a table.
+/// The columns that `kubectl get shop` prints after `NAME`.
 async fn columns(demo: &Shop) -> Vec<String> {
-    let crds: kube::Api<k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition> =
-        kube::Api::all(demo.cluster.client.clone());
-    let crd = crds
-        .get("shopdeployments.shop-operator.io")
-        .await
-        .expect("the CRD is installed");
-    let version = crd
-        .spec
-        .versions
-        .into_iter()
-        .find(|version| version.served)
-        .expect("a served version");
-    let columns = version.additional_printer_columns.unwrap_or_default();
-    columns
-        .into_iter()
-        .filter(|column| column.priority.unwrap_or(0) == 0)
-        .map(|column| column.name.to_uppercase())
-        .collect()
+    let mut kubectl = tokio::process::Command::new("kubectl");
+    let printed = kubectl.args(["get", "shop", "-n", demo.namespace()]).output().await;
+    let table = String::from_utf8(printed.expect("kubectl").stdout).expect("text");
+    let head = table.lines().next().unwrap_or_default();
+    head.split_whitespace().skip(1).map(str::to_owned).collect()
 }
