@@ -24,8 +24,8 @@ CUSTOMERS = "http"
 PRIVATE = rb"Bearer [\w-]{20}|[\w-]{8}@example\."
 # By chance once in 10^10 bytes.
 READABLE = re.compile(rb"[ -~]{24}")
-# Its first message names the server.
-HANDSHAKE = b"\x16\x03"
+# Its first message names the server, and so does the second try after a ChangeCipherSpec (RFC 8446, D.4).
+HANDSHAKE = (b"\x16\x03", b"\x14\x03\x03\x00\x01\x01\x16\x03")
 SECONDS, AT_MOST = 8, 90
 EVERY_PROTOCOL, IPV4, IPV6, TCP = 3, 0x0800, 0x86DD, 6
 
@@ -75,7 +75,7 @@ def capture():
             elif private.search(payload):
                 wrong.add(f"a password, token or mail address at port {port} of {part}")
             elif port not in TELEMETRY and not payload.startswith(HANDSHAKE) and READABLE.search(payload):
-                wrong.add(f"clear text at port {port} of {part}")
+                wrong.add(f"clear text at port {port} of {part}: {READABLE.search(payload)[0].decode()}")
     wrong |= {f"nothing was heard at a port {port}" for port in ENCRYPTED - set(heard)}
     wrong |= set() if heard["found"] else {"not even the tokens of customers in clear text were found"}
     if wrong:
