@@ -4540,6 +4540,9 @@ spec:
                           self.all(key, !key.startsWith('app.kubernetes.io/') &&
                           !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                           'role']))
+                    tls:
+                      description: "The custom service serves HTTPS at its port, with the files in `$SHOP_TLS`; default: HTTP. Built-in ones follow `spec.tls`."
+                      type: boolean
                   type: object
                   x-kubernetes-validations:
                   - message: give either replicas or autoscaling, not both

@@ -96,8 +96,9 @@ pub fn secret_in_use(shop: &str) -> String {
 }
 /// The Secret with the key that signs the shop's certificates.
 pub fn authority(shop: &str) -> String {
-    certificate(shop, "authority")
+    certificate(shop, AUTHORITY)
 }
+pub const AUTHORITY: &str = "authority";
 /// The Secret with the certificate of a part: `orders-0`, `gateway`, `operator`.
 pub fn certificate(shop: &str, holder: &str) -> String {
     format!("{shop}-{holder}-certificate")

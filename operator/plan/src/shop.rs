@@ -111,6 +111,9 @@ pub struct Service {
     pub built_in: Option<&'static BuiltIn>,
     pub image: String,
     pub port: u16,
+    /// It serves HTTPS while the shop is encrypted.
+    #[serde(skip)]
+    pub has_tls: bool,
     /// Path prefixes the gateway sends here.
     pub routes: Vec<String>,
     pub replicas: Replicas,
@@ -173,9 +176,9 @@ impl ValidatedShop {
             .find(|database| database.name == name)
             .expect("validation fills in all three databases")
     }
-    /// `https` or `http`, also as the name of its port. A custom service serves in clear text.
+    /// `https` or `http`, also as the name of its port.
     pub fn scheme_of(&self, service: &Service) -> &'static str {
-        if self.is_encrypted && service.built_in.is_some() {
+        if self.is_encrypted && service.has_tls {
             "https"
         } else {
             "http"

@@ -25,6 +25,9 @@ pub struct Service {
     #[schemars(length(min = 2, max = 128), regex(pattern = r"^/[A-Za-z0-9/_.-]*[A-Za-z0-9_-]$"))]
     #[schemars(extend("x-kubernetes-validations" = [rule::routes_stay_public()]))]
     pub route: Option<String>,
+    /// The custom service serves HTTPS at its port, with the files in `$SHOP_TLS`; default: HTTP. Built-in ones follow `spec.tls`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tls: Option<bool>,
     /// Pods, 1 to 1000; sized by the audience. A change starts or stops pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 1000)]))]

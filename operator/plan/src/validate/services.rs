@@ -3,6 +3,8 @@
 use super::problem::Problems;
 use super::{Context, all_in_one, compute, is_label};
 use crate::component::{ENGINES, observability};
+use crate::names::AUTHORITY;
+use crate::policy::certificates::{CLIENT, OPERATOR};
 use crate::shop::{Replicas, Service};
 use crate::topology::sizing::Compute;
 use shop_api::spec;
@@ -42,6 +44,10 @@ fn built_in(context: &Context, known: &'static BuiltIn, spec: &spec::Service, pr
         let rule = "a built-in service has a fixed port and route: leave both out";
         problems.add(format!("spec.services.{}", known.name), known.name, rule);
     }
+    if let Some(tls) = spec.tls {
+        let rule = "a built-in service follows spec.tls: leave it out";
+        problems.add(format!("spec.services.{}.tls", known.name), tls, rule);
+    }
     let routes = known.routes.iter().map(|route| (*route).to_owned()).collect();
     Service {
         built_in: Some(known),
@@ -60,7 +66,8 @@ fn custom(context: &Context, name: &str, spec: &spec::Service, problems: &mut Pr
         );
         problems.add(&field, name, rule);
     }
-    if collides(name) {
+    let has_tls = spec.tls == Some(true);
+    if collides(name) || has_tls && [AUTHORITY, CLIENT, OPERATOR].contains(&name) {
         problems.add(&field, name, "is the name of another part of the shop: choose another");
     }
     if spec.image.is_none() || spec.port.is_none() {
@@ -83,6 +90,7 @@ fn custom(context: &Context, name: &str, spec: &spec::Service, problems: &mut Pr
     Service {
         image: spec.image.clone().unwrap_or_default(),
         port: spec.port.unwrap_or(port::SERVICE),
+        has_tls,
         routes: spec.route.clone().into_iter().collect(),
         ..common(context, name, spec, context.sizes.service, problems)
     }
@@ -126,6 +134,7 @@ pub fn common(context: &Context, name: &str, spec: &spec::Service, sized: Comput
         built_in: None,
         image: String::new(),
         port: 0,
+        has_tls: true,
         routes: Vec::new(),
         replicas: replicas(&field, spec, pods.api, problems),
         worker_replicas: pods.worker,

@@ -81,7 +81,8 @@ fn everything_wrong_is_said_at_once_with_field_value_and_rule() {
         gateway: {nodePort: 30080}
         email: {host: 'smtp example', port: 0, tls: none, from: nobody, secretRef: {name: mail}}
         services:
-          user: {port: 9000}
+          user: {port: 9000, tls: false}
+          operator: {image: a, port: 8080, tls: true}
           order: {replicas: 2, autoscaling: {minReplicas: 5, maxReplicas: 3}}
           reviews: {route: /api/v1/users/1, env: {SHOP_NAME: mine}}
           inside: {image: a, port: 8080, route: /internal/v1/reservations}

@@ -63,7 +63,7 @@ pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
         },
     });
     if shop.scheme_of(service) == "https" {
-        cluster["transport_socket"] = super::tls::upstream(&host);
+        cluster["transport_socket"] = super::tls::upstream(&host, service.built_in.map_or("http/1.1", |_| "h2"));
     }
     cluster
 }

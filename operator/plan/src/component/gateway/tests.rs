@@ -32,6 +32,20 @@ fn every_route_has_its_cluster_and_longer_prefixes_come_first() {
 }
 
 #[test]
+fn a_custom_service_is_spoken_to_in_tls_if_it_says_so() {
+    let protocols = |rest: &str, tls: bool| {
+        let shop = shop_of(&format!(
+            "{{{rest} services: {{mine: {{image: a, port: 3000, tls: {tls}}}}}}}"
+        ));
+        let cluster = super::cluster::cluster(&shop, shop.services.last().unwrap());
+        cluster["transport_socket"]["typed_config"]["common_tls_context"]["alpn_protocols"].to_string()
+    };
+    assert_eq!(protocols("", true), r#"["http/1.1"]"#);
+    assert_eq!(protocols("", false), "null");
+    assert_eq!(protocols("tls: {enabled: false},", true), "null");
+}
+
+#[test]
 fn only_the_shop_s_own_services_are_spoken_to_in_http_2() {
     let shop = shop_of("services: {mine: {image: 'registry.example/mine:1', port: 3000, route: /api/v1/mine}}");
     let all = configuration(&shop);

@@ -54,7 +54,7 @@ fn downstream(certificate: &str) -> Value {
     socket(json!({"@type": format!("{TYPES}.DownstreamTlsContext"), "common_tls_context": context}))
 }
 
-pub fn upstream(host: &str) -> Value {
+pub fn upstream(host: &str, protocol: &str) -> Value {
     let name = json!({"san_type": "DNS", "matcher": {"exact": host}});
     let context = json!({
         "tls_params": {"tls_maximum_protocol_version": "TLSv1_3"},
@@ -63,7 +63,7 @@ pub fn upstream(host: &str) -> Value {
             "default_validation_context": {"match_typed_subject_alt_names": [name]},
             "validation_context_sds_secret_config": secret(TRUSTED),
         },
-        "alpn_protocols": ["h2"],
+        "alpn_protocols": [protocol],
     });
     socket(json!({"@type": format!("{TYPES}.UpstreamTlsContext"), "sni": host, "common_tls_context": context}))
 }

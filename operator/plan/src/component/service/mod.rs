@@ -70,7 +70,7 @@ impl Component for Service {
             Some(_) => None,
         };
         // To see its certificate.
-        let operator = self.built_in.map(|_| Caller::Operator);
+        let operator = service.has_tls.then_some(Caller::Operator);
         let api = Listener::new(
             &self.name,
             service.port,
@@ -83,7 +83,8 @@ impl Component for Service {
 
     fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
         let host = names::host(&shop.namespace, &names::service(&shop.name, &self.name));
-        Vec::from_iter(self.built_in.map(|_| Holder::new(&self.name, [host])))
+        let has_tls = self.of(shop).is_ok_and(|service| service.has_tls);
+        Vec::from_iter(has_tls.then(|| Holder::new(&self.name, [host])))
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {

@@ -31,12 +31,11 @@ pub fn pod(program: &Program<'_>, owner: &Owner<'_>) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateless(&owner.selector())
     };
-    let (shop, pod) = (program.shop, Pod::new(spec));
-    match program.service.built_in {
-        Some(_) => pod
-            .with_certificate(shop, &program.service.name)
-            .replaced_with_passwords(shop, &program.object()),
-        None => pod.with_certificate(shop, CLIENT),
+    let (shop, service) = (program.shop, program.service);
+    let pod = Pod::new(spec).with_certificate(shop, if service.has_tls { &service.name } else { CLIENT });
+    match service.built_in {
+        Some(_) => pod.replaced_with_passwords(shop, &program.object()),
+        None => pod,
     }
 }
 
@@ -62,17 +61,14 @@ fn volumes(program: &Program<'_>) -> PodVolumes {
 }
 
 fn container(program: &Program<'_>, volumes: &PodVolumes) -> Container {
-    let port = program.service.port;
+    let (scheme, port) = (program.shop.scheme_of(program.service), program.service.port);
     let (named, is_ready, is_live) = match program.service.built_in {
         Some(_) => (
-            vec![
-                (program.shop.scheme_of(program.service), port),
-                ("admin", SERVICE_ADMIN),
-            ],
+            vec![(scheme, port), ("admin", SERVICE_ADMIN)],
             ProbeAction::Http(probe::READY, SERVICE_ADMIN),
             ProbeAction::Http(probe::LIVE, SERVICE_ADMIN),
         ),
-        None => (vec![("http", port)], ProbeAction::Tcp(port), ProbeAction::Tcp(port)),
+        None => (vec![(scheme, port)], ProbeAction::Tcp(port), ProbeAction::Tcp(port)),
     };
     Container {
         name: program.label(),

@@ -226,6 +226,17 @@ fn a_custom_service_gets_your_environment() {
 }
 
 #[test]
+fn a_custom_service_that_serves_tls_has_a_certificate_for_its_name() {
+    let shop = shop_of("services: {reviews: {image: a, port: 3000, tls: true}}");
+    let deployment = object(&shop, "reviews", "Deployment", "demo-reviews").unwrap();
+    let pod = &deployment["spec"]["template"]["spec"];
+    assert_eq!(pod["containers"][0]["ports"][0]["name"], "https");
+    assert_eq!(pod["volumes"][1]["secret"]["secretName"], "demo-reviews-certificate");
+    let holders = service("reviews").certificates(&shop);
+    assert!(holders[0].hosts[0].starts_with("demo-reviews."));
+}
+
+#[test]
 fn a_new_version_without_image_degrades_and_says_why() {
     let shop = shop();
     let wanted = shop
