@@ -100,6 +100,9 @@ pub struct Load {
     /// Customers, who are registered first; in `hot` also how many buy at the same time.
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=2_000))]
     pub users: u32,
+    /// Customers log in for their tokens, as real ones do. Else those are signed here, with the key that the shop had at first.
+    #[arg(long)]
+    pub log_in: bool,
     /// The same seed asks for the same journeys at the same times; printed when chosen here.
     #[arg(long)]
     pub seed: Option<u64>,

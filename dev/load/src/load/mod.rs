@@ -61,7 +61,7 @@ pub async fn run(access: &Access, load: &Load) -> anyhow::Result<bool> {
             })
         }
     };
-    let customers = register(&client, signer, load.users).await?;
+    let customers = register(&client, signer.filter(|_| !load.log_in), load.users).await?;
     eprintln!("{} customers, {} products", customers.len(), products.len());
     let run = Arc::new(Run {
         recorder: checkout::Recorder {
