@@ -32,7 +32,10 @@ pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
 }
 
 fn named(facts: &Facts, counts: impl Fn(State) -> bool) -> String {
-    let words = |(id, health): (&ComponentId, &Health)| format!("{id}: {}", health.message);
+    let words = |(id, health): (&ComponentId, &Health)| {
+        let name = format!("{id}: ");
+        format!("{name}{}", health.message.trim_start_matches(&name))
+    };
     let found = facts
         .running
         .plan
