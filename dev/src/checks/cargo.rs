@@ -74,8 +74,9 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 pub const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long: `./shop soak` has them.
-pub const LONG: [&str; 5] = [
+pub const LONG: [&str; 6] = [
     "hard_days",
+    "databases_that_cannot_start",
     "external_mode",
     "survives_operator_kill",
     "two_drains_in_a_row",

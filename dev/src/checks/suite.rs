@@ -81,7 +81,6 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
     });
     let mut verdicts = vec![("cluster", up.is_ok())];
     if up.is_ok() {
-        // The first promise waits for error budgets, which its customers give the shop.
         let closed = screen.step("isolation", |step| soak::check(place, step, RoundKind::Isolation, &[]));
         verdicts.push(("isolation", closed.is_ok()));
         let kept = screen.step("promises", |step| cargo::end_to_end(place, step));

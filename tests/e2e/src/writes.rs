@@ -4,6 +4,7 @@
 use anyhow::Result;
 use kube::ResourceExt;
 use kube::api::{DynamicObject, GetParams};
+use serde_json::Value;
 use std::collections::BTreeMap;
 
 use crate::{Cluster, Shop};
@@ -18,6 +19,7 @@ struct Version {
     resource_version: String,
     generation: Option<i64>,
     writers: String,
+    budgets: Value,
 }
 
 impl Objects {
@@ -43,7 +45,17 @@ impl Objects {
         self.compare(later, |before, after| before == after)
     }
 
-    /// The same for what a user would call a change: another object of that name or another generation, and not what
+    /// Takes over the shop as it is `later`, if its error budgets are news. Those of a new shop come after minutes.
+    pub fn excuse_budgets(&mut self, later: &Self) -> bool {
+        let mut pairs = self
+            .0
+            .iter_mut()
+            .filter_map(|(name, before)| Some((before, later.0.get(name)?)));
+        let news = pairs.find(|(before, after)| before.budgets != after.budgets);
+        news.map(|(before, after)| *before = after.clone()).is_some()
+    }
+
+    /// As `changes_until`, for what a user would call a change: another object of that name or another generation, and not what
     /// Kubernetes notes in a status.
     pub fn spec_changes_until(&self, later: &Self) -> Vec<String> {
         self.compare(later, |before, after| {
@@ -108,6 +120,7 @@ fn version(object: &DynamicObject) -> Version {
         resource_version: object.resource_version().unwrap_or_default(),
         generation: object.metadata.generation,
         writers: writers.collect::<Vec<_>>().join(", "),
+        budgets: object.data["status"]["errorBudgetLeft"].clone(),
     }
 }
 
@@ -173,6 +186,18 @@ mod tests {
         assert!(!is_write(
             r#"apiserver_request_total{code="200",group="x",resource="leases",verb="PUT"}"#
         ));
+    }
+
+    #[test]
+    fn only_a_write_that_brings_a_budget_is_excused() {
+        let shop = |at: &str, budgets: Value| {
+            let shop = serde_json::json!({"metadata": {"resourceVersion": at}, "status": {"errorBudgetLeft": budgets}});
+            Objects([("shop".into(), version(&serde_json::from_value(shop).unwrap()))].into())
+        };
+        let budgets = serde_json::json!({"reads": "100%"});
+        let (mut before, news, same) = (shop("1", Value::Null), shop("2", budgets.clone()), shop("3", budgets));
+        assert!(before.excuse_budgets(&news) && before.changes_until(&news).is_empty());
+        assert!(!before.excuse_budgets(&same) && before.changes_until(&same).len() == 1);
     }
 
     #[test]

@@ -231,6 +231,12 @@ async fn alerts_reach_their_receivers_and_what_cannot_be_reached_is_named() {
             },
         )
         .await;
+        eventually(shop_e2e::TIMEOUT, "the status has both error budgets", || async {
+            let budgets = demo.get().await?.status.unwrap_or_default().error_budget_left;
+            ensure!(budgets.len() == 2, "{budgets:?}");
+            Ok(())
+        })
+        .await;
         demo.becomes_ready().await;
         secrets
             .delete(SECRET, &DeleteParams::default())

@@ -5,7 +5,9 @@ use shop_e2e::fixture::alone;
 use shop_e2e::operator::Operator;
 use shop_e2e::writes::{Objects, growth, write_requests};
 use shop_e2e::{SOON, Shop, TIMEOUT, eventually, seed, throughout};
+use std::cell::Cell;
 use std::collections::BTreeMap;
+use std::sync::Mutex;
 use std::time::Duration;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -19,11 +21,16 @@ async fn an_idle_shop_is_not_written_to_nor_touched_by_an_upgrade() {
             calms_down(&demo).await;
             let pods = starts(&demo).await;
             let (objects, requests) = (
-                Objects::of(&demo).await.expect("objects"),
+                Mutex::new(Objects::of(&demo).await.expect("objects")),
                 write_requests(&demo.cluster).await.expect("counters"),
             );
-            stays_unwritten(&demo, &objects, Duration::from_secs(seconds)).await;
-            let more = growth(&requests, &write_requests(&demo.cluster).await.expect("counters"));
+            let excused = stays_unwritten(&demo, &objects, Duration::from_secs(seconds)).await;
+            let after = write_requests(&demo.cluster).await.expect("counters");
+            // A budget may have come since the last look.
+            let excused = excused + stays_unwritten(&demo, &objects, Duration::from_secs(1)).await;
+            let mut more = growth(&requests, &after);
+            let is_status = |line: &str| line.contains("\"shopdeployments\"") && line.contains("\"status\"");
+            more.retain(|line| !(is_status(line) && (1..=excused).any(|count| line.ends_with(&format!("+{count}")))));
             assert!(
                 more.is_empty(),
                 "write requests in {seconds} idle seconds, even if they changed nothing: {more:#?}"
@@ -43,13 +50,7 @@ async fn calms_down(shop: &Shop) {
         shop.cluster.has_no_test_namespaces()
     })
     .await;
-    eventually(TIMEOUT, "the status has both error budgets", || async {
-        let budgets = shop.get().await?.status.unwrap_or_default().error_budget_left;
-        ensure!(budgets.len() == 2, "{budgets:?}");
-        Ok(())
-    })
-    .await;
-    let last = std::sync::Mutex::new((Objects::of(shop).await.expect("objects"), std::time::Instant::now()));
+    let last = Mutex::new((Objects::of(shop).await.expect("objects"), std::time::Instant::now()));
     eventually(SOON, "ten seconds without a write", || async {
         let now = Objects::of(shop).await?;
         let mut last = last.lock().expect("no panic while held");
@@ -67,13 +68,19 @@ async fn calms_down(shop: &Shop) {
     .await;
 }
 
-async fn stays_unwritten(shop: &Shop, before: &Objects, duration: Duration) {
+/// Returns how often the status told of a new error budget.
+async fn stays_unwritten(shop: &Shop, before: &Mutex<Objects>, duration: Duration) -> u32 {
+    let excused = Cell::new(0);
     throughout(duration, "no object of the shop is written", || async {
-        let changes = before.changes_until(&Objects::of(shop).await?);
+        let now = Objects::of(shop).await?;
+        let mut before = before.lock().expect("no panic while held");
+        excused.set(excused.get() + u32::from(before.excuse_budgets(&now)));
+        let changes = before.changes_until(&now);
         ensure!(changes.is_empty(), "{}", changes.join("\n  "));
         anyhow::Ok(())
     })
     .await;
+    excused.get()
 }
 
 /// Pod → its identity and how often its containers started.
