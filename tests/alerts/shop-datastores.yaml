@@ -55,6 +55,56 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
       - {eval_time: 22m, alertname: ShopDatabaseWithoutPrimary}
 
+  # The nodes of `drained` are being upgraded.
+  - name: ShopPrimaryFlapping
+    interval: 1m
+    input_series:
+      - series: shop_primary_changes_total{namespace="shops", shop="demo", database="orders-0"}
+        values: 0x69 1x9 2x9 3x90
+      - series: shop_primary_changes_total{namespace="shops", shop="drained", database="orders-0"}
+        values: 0x69 1x9 2x9 3x90
+      - series: shop_operator_tasks_total{namespace="shops", shop="drained", task="switchover", outcome="succeeded"}
+        values: 0x69 1x9 2x9 3x90
+    alert_rule_test:
+      - {eval_time: 85m, alertname: ShopPrimaryFlapping}
+      - eval_time: 95m
+        alertname: ShopPrimaryFlapping
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, database: orders-0, severity: warning}
+            exp_annotations:
+              summary: Database orders-0 of shops/demo keeps failing over
+              description: Three times within an hour. Customers wait each time, and the next failover may take 25 s.
+              dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPrimaryFlapping.md
+      - {eval_time: 140m, alertname: ShopPrimaryFlapping}
+
+  # A lone instance is not probed.
+  - name: ShopSentinelsMissing
+    interval: 1m
+    input_series:
+      - series: pg_sentinels{namespace="shops", shop="demo", part="orders-0", pod="demo-orders-0-1", beside="pooler"}
+        values: 2x4 0x30 2x10
+      - series: pg_sentinels{namespace="shops", shop="demo", part="orders-0", pod="demo-orders-0-1", beside="member"}
+        values: 1x50
+      - series: patroni_sync_standby{namespace="shops", shop="demo", part="orders-0", pod="demo-orders-0-1"}
+        values: 1x50
+      - series: pg_sentinels{namespace="shops", shop="demo", part="catalog-0", pod="demo-catalog-0-0", beside="pooler"}
+        values: 0x50
+      - series: patroni_sync_standby{namespace="shops", shop="demo", part="catalog-0", pod="demo-catalog-0-0"}
+        values: 0x50
+    alert_rule_test:
+      - {eval_time: 15m, alertname: ShopSentinelsMissing}
+      - eval_time: 30m
+        alertname: ShopSentinelsMissing
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, part: orders-0, pod: demo-orders-0-1, severity: warning}
+            exp_annotations:
+              summary: Standby demo-orders-0-1 of shops/demo hears no sentinels
+              description: Customers notice nothing yet. A failover to it would take 25 s instead of 3.
+              dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSentinelsMissing.md
+      - {eval_time: 40m, alertname: ShopSentinelsMissing}
+
   - name: ShopReplicationLag
     interval: 1m
     input_series:

@@ -1788,6 +1788,58 @@ spec:
                     maxItems: 32
                     type: array
                 type: object
+              policies:
+                default:
+                  failover: {}
+                description: "What the shop does by itself when something fails; default: databases fail over in a few seconds."
+                properties:
+                  failover:
+                    default: {}
+                    description: >-
+                      How soon a database replaces a failed primary, or does without a failed
+                      standby. A change restarts nothing.
+                    properties:
+                      coolDown:
+                        description: |-
+                          For how long after such a failover of a shard the next is left to Patroni, up to `1h`; default `1m`. A primary that
+                          has certainly stopped is replaced at any time.
+                        maxLength: 12
+                        minLength: 2
+                        pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be at most 1h
+                          rule: duration(self) <= duration('1h')
+                      detectionTime:
+                        description: |-
+                          How long a write may take, or a standby to confirm it, before that server counts as failed: from `1s` to `10s`, such
+                          as `2500ms`; default `2s`. It has to be longer than the disks and the network stall on an ordinary day.
+                        maxLength: 12
+                        minLength: 2
+                        pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: "must be at least 1s: a probe comes every 500ms, and takes a round trip and a write to the disk"
+                          rule: duration(self) >= duration('1s')
+                        - message: "must be at most 10s: after that PostgreSQL gives a standby up by itself, which could then not take over"
+                          rule: duration(self) <= duration('10s')
+                      enabled:
+                        description: |-
+                          Default: on for each database with a synchronous standby. True is refused unless all have one; false leaves failover
+                          to Patroni alone.
+                        type: boolean
+                      maxPerHour:
+                        description: >-
+                          How many such failovers a shard has in an hour before the next is left to
+                          Patroni, from 1 to 100; default 3.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 100
+                          rule: self >= 1 && self <= 100
+                    type: object
+                type: object
               postgres:
                 default:
                   catalog:

@@ -470,6 +470,33 @@ groups:
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
 
+      # A switchover that the operator asked for explains changes: nodes are being drained, or pods restarted.
+      - alert: ShopPrimaryFlapping
+        expr: |
+          sum by (namespace, shop, database) (increase(shop_primary_changes_total[1h])) > 2.5
+          unless on (namespace, shop) increase(shop_operator_tasks_total{task="switchover"}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Database {{ $labels.database }} of {{ $labels.namespace }}/{{ $labels.shop }} keeps failing over
+          description: Three times within an hour. Customers wait each time, and the next failover may take 25 s.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPrimaryFlapping.md
+
+      # A takeover needs the standby's own sentinel, and the vote of a pooler's.
+      - alert: ShopSentinelsMissing
+        expr: |
+          min by (namespace, shop, part, pod) (pg_sentinels) == 0
+          and on (namespace, shop, pod) patroni_sync_standby == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Standby {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} hears no sentinels
+          description: Customers notice nothing yet. A failover to it would take 25 s instead of 3.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSentinelsMissing.md
+
       # 16 MiB is the least WAL that a primary keeps. A standby further behind may have to be cloned again.
       - alert: ShopReplicationLag
         expr: max by (namespace, shop, member) (shop_replication_lag_bytes) > 16 * 1024 * 1024

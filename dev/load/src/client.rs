@@ -11,9 +11,20 @@ const ATTEMPTS: u32 = 60;
 const PAUSE: Duration = Duration::from_secs(1);
 
 pub fn connect(gateway: &str) -> anyhow::Result<Client> {
-    let http = shop_kit_tls::http_client(None)
+    // As a load balancer does whose connection was led to a lost node. No request is sent twice.
+    let host = reqwest::Url::parse(gateway)?.host_str().unwrap_or_default().to_owned();
+    let again = reqwest::retry::for_host(host).no_budget().max_retries_per_request(20);
+    let again = again.classify_fn(|attempt| {
+        let error = attempt.error().and_then(|error| error.downcast_ref::<reqwest::Error>());
+        match error.is_some_and(|error| error.is_connect() && error.is_timeout()) {
+            true => attempt.retryable(),
+            false => attempt.success(),
+        }
+    });
+    let http = shop_kit_network::http_client(shop_kit_tls::http_client(None))
+        .retry(again)
         .timeout(TIMEOUT)
-        .connect_timeout(TIMEOUT)
+        .connect_timeout(shop_kit_network::ATTEMPT_DELAY)
         .no_proxy()
         .build()
         .context("cannot make an HTTP client")?;

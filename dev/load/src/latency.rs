@@ -1,6 +1,7 @@
 //! Latencies in HDR histograms, one per step, in microseconds up to ten minutes with three digits.
 
 use hdrhistogram::Histogram;
+use jiff::Timestamp;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -15,6 +16,7 @@ pub struct Latencies(Mutex<BTreeMap<&'static str, Step>>);
 struct Step {
     times: Histogram<u64>,
     statuses: BTreeMap<String, u64>,
+    last_failure: Option<Timestamp>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -27,6 +29,9 @@ pub struct Summary {
     pub max_ms: f64,
     /// By status, or what became of requests without one.
     pub answers: BTreeMap<String, u64>,
+    /// When the last request was due that got no answer, or one that blames the shop.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_failure: Option<Timestamp>,
 }
 
 impl Latencies {
@@ -35,7 +40,11 @@ impl Latencies {
         let step = steps.entry(step).or_insert_with(|| Step {
             times: histogram(),
             statuses: BTreeMap::new(),
+            last_failure: None,
         });
+        if answer.starts_with('5') || answer == "lost" {
+            step.last_failure = step.last_failure.max(Some(Timestamp::now() - took));
+        }
         step.times.saturating_record(micros(took));
         *step.statuses.entry(answer.to_owned()).or_default() += 1;
     }
@@ -44,7 +53,10 @@ impl Latencies {
         let steps = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         steps
             .iter()
-            .map(|(name, step)| summary(name, &step.times, step.statuses.clone()))
+            .map(|(name, step)| Summary {
+                last_failure: step.last_failure,
+                ..summary(name, &step.times, step.statuses.clone())
+            })
             .collect()
     }
 }
@@ -67,6 +79,7 @@ pub fn summary(step: &'static str, times: &Histogram<u64>, answers: BTreeMap<Str
         p99_ms: at(0.99),
         max_ms: times.max() as f64 / 1_000.0,
         answers,
+        last_failure: None,
     }
 }
 

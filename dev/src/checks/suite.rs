@@ -31,7 +31,7 @@ type Verdict = (&'static str, bool);
 
 /// `ci`: nobody is watching, so another checkout's cluster is stopped and ours is not kept.
 pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
-    let screen = Screen::new(if flags.fast { 5 } else { 13 });
+    let screen = Screen::new(if flags.fast { 5 } else { 14 });
     let mut verdicts: Vec<Verdict> = vec![
         ("format", screen.step("format", |_| cargo::format(place)).is_ok()),
         (
@@ -86,6 +86,9 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
         let kept = screen.step("promises", |step| cargo::end_to_end(place, step));
         verdicts.push(("promises", kept.is_ok()));
         verdicts.extend(beside_rehearsals(place, screen));
+        let fault = &[soak::failover::IN_EVERY_TEST];
+        let fenced = screen.step("failover", |step| soak::check(place, step, RoundKind::Failover, fault));
+        verdicts.push(("failover", fenced.is_ok()));
         let ordinary = screen.step("week", |step| soak::check(place, step, RoundKind::Week, WEEK));
         verdicts.push(("week", ordinary.is_ok()));
         let back = screen.step("power cut", |step| soak::check(place, step, RoundKind::Power, &[]));

@@ -68,6 +68,10 @@ const OPERATOR: Program = Program {
     package: "shop-controller",
     binary: "shop-operator",
 };
+const SENTINEL: Program = Program {
+    package: "shop-sentinel",
+    binary: "shop-sentinel",
+};
 const SERVER: Program = Program {
     package: "shop-server",
     binary: "shop-server",
@@ -75,12 +79,12 @@ const SERVER: Program = Program {
 
 /// Those that need no cargo come first: they are built while it works.
 pub const ALL: &[Recipe] = &[
-    packages("postgres"),
     module("redis", REDIS),
     packages("rabbitmq"),
     packages("gateway"),
     module("storage", STORAGE),
     module("observability", VICTORIA),
+    program("postgres", "postgres", SENTINEL),
     program("shop-operator", "operator", OPERATOR),
     program("server", "server", SERVER),
 ];

@@ -93,9 +93,10 @@ struct Dependency {
     kind: Option<String>,
     /// Set for crates of this workspace.
     path: Option<PathBuf>,
+    features: Vec<String>,
 }
 
-/// The key of each program: its crate and those of the workspace it uses, the lock file, the compiler.
+/// The key of each program: its crate and those of the workspace it uses, their libraries, the compiler.
 pub fn program_keys(checkout: &Path, build: Build, programs: &[Program]) -> Result<BTreeMap<&'static str, String>> {
     let mut asked = user::command("cargo");
     asked
@@ -109,13 +110,32 @@ pub fn program_keys(checkout: &Path, build: Build, programs: &[Program]) -> Resu
         .text(&compiler)
         .text(&std::env::var("RUSTFLAGS").unwrap_or_default())
         .text(&format!("{build:?}"));
-    for file in ["Cargo.lock", "Cargo.toml"] {
-        common.bytes(&std::fs::read(checkout.join(file)).with_context(|| format!("cannot read {file}"))?);
+    let read = |file: &str| std::fs::read_to_string(checkout.join(file)).with_context(|| format!("cannot read {file}"));
+    let (lock, manifest) = (read("Cargo.lock")?, read("Cargo.toml")?);
+    let profiles = manifest.find("[profile.").map_or("", |start| &manifest[start..]);
+    common.text(profiles);
+    let key = |program: &Program| {
+        let mut hash = common.clone();
+        for entry in locked(&lock, program.package) {
+            hash.text(entry);
+        }
+        Ok((program.binary, one_key(&metadata, hash, program)?))
+    };
+    programs.iter().map(key).collect()
+}
+
+/// The entries of the lock file that a crate leads to. A library that only others use must not restart the databases.
+fn locked<'a>(lock: &'a str, root: &str) -> BTreeSet<&'a str> {
+    let (mut found, mut open) = (BTreeSet::new(), vec![root]);
+    while let Some(name) = open.pop() {
+        let heading = format!("name = \"{name}\"\n");
+        let entries = lock.split("[[package]]\n").filter(|entry| entry.starts_with(&heading));
+        for entry in entries.filter(|entry| found.insert(entry.trim_end())) {
+            let uses = entry.lines().filter_map(|line| line.strip_prefix(" \""));
+            open.extend(uses.filter_map(|used| used.split([' ', '"']).next()));
+        }
     }
-    programs
-        .iter()
-        .map(|program| Ok((program.binary, one_key(&metadata, common.clone(), program)?)))
-        .collect()
+    found
 }
 
 fn one_key(metadata: &Metadata, mut hash: Hash, program: &Program) -> Result<String> {
@@ -128,6 +148,9 @@ fn one_key(metadata: &Metadata, mut hash: Hash, program: &Program) -> Result<Str
     {
         let folder = package.manifest_path.parent().context("a manifest lies in a folder")?;
         hash.text(&package.name).tree(folder)?;
+        for used in &package.dependencies {
+            hash.text(&used.features.join(","));
+        }
     }
     Ok(hash.short())
 }
@@ -161,6 +184,7 @@ mod tests {
                 name: (*name).into(),
                 kind: kind.map(Into::into),
                 path: ours.then(|| PathBuf::from("x")),
+                features: Vec::new(),
             })
             .collect();
         Package {
@@ -188,6 +212,13 @@ mod tests {
         ];
         let found: Vec<&str> = closure(&packages, "order").into_iter().collect();
         assert_eq!(found, ["contract", "generated", "order"]);
+    }
+
+    #[test]
+    fn a_program_is_made_of_the_libraries_it_leads_to() {
+        let entry = |name: &str, uses: &str| format!("[[package]]\nname = \"{name}\"\ndependencies = [\n{uses}]\n\n");
+        let lock = entry("a", " \"b 1.0.0\",\n") + &entry("b", " \"c\",\n") + &entry("c", "") + &entry("other", "");
+        assert_eq!(["a", "c"].map(|root| locked(&lock, root).len()), [3, 1]);
     }
 
     #[test]

@@ -14,7 +14,7 @@ export const isPrimary = `${pg("patroni_primary")} * ${pg("patroni_postgres_runn
 export const health = [
   stat("Without a primary", {
     about:
-      "Shards that nobody can write to. Normal: 0; after a failure a standby takes over within a minute. A shard none of whose pods answers counts for an hour.",
+      "Shards that nobody can write to. Normal: 0; after a failure a standby takes over within seconds. A shard none of whose pods answers counts for an hour.",
     query: sum(`1 - ${partOf(max(isPrimary, "part"), max(`max_over_time(${pg("patroni_primary")}[1h])`, "part"))}`),
     ...COUNT,
     thresholds: above(undefined, 1),

@@ -105,6 +105,25 @@ export default dashboard(
         links: [runbook("ShopReplicationLag")],
       }),
     ],
+    "Failover",
+    [
+      7,
+      graph("Voters", {
+        about:
+          "Sentinels that each member hears: its own, and one for each pooler. Normal: all, which is 3 with two poolers, and 1 on a lone instance. A standby takes over within seconds only if it hears more than half.",
+        query: { "{{pod}}": sum(pg("pg_sentinels"), "pod") },
+        ...COUNT,
+        links: [runbook("ShopSentinelsMissing")],
+      }),
+      graph("Changes of the primary", {
+        about: "Failovers and switchovers of each shard. Normal: 0, except while nodes are drained or pods restarted.",
+        query: {
+          "{{database}}": sum(`increase(${of("shop_primary_changes_total", 'database=~"$shard"')}[$__rate_interval])`, "database"),
+        },
+        ...COUNT,
+        links: [runbook("ShopPrimaryFlapping")],
+      }),
+    ],
     "Hot spots",
     [
       7,

@@ -6,6 +6,7 @@ pub mod condition;
 mod crd;
 pub mod maintenance;
 pub mod network;
+pub mod policy;
 pub mod quantity;
 pub mod rule;
 pub mod spec;

@@ -58,6 +58,24 @@ pub fn between(min: u32, max: u32) -> Rule {
     )
 }
 
+/// Why a detection time is too short, and too long.
+pub const DETECTION_TOO_SHORT: &str =
+    "must be at least 1s: a probe comes every 500ms, and takes a round trip and a write to the disk";
+pub const DETECTION_TOO_LONG: &str =
+    "must be at most 10s: after that PostgreSQL gives a standby up by itself, which could then not take over";
+pub const AT_MOST_AN_HOUR: &str = "must be at most 1h";
+
+pub fn detection_time() -> [Rule; 2] {
+    [
+        rule("duration(self) >= duration('1s')", DETECTION_TOO_SHORT),
+        rule("duration(self) <= duration('10s')", DETECTION_TOO_LONG),
+    ]
+}
+
+pub fn at_most_an_hour() -> Rule {
+    rule("duration(self) <= duration('1h')", AT_MOST_AN_HOUR)
+}
+
 /// One of a few numbers.
 pub fn one_of(allowed: &[u32]) -> Rule {
     let list = allowed.iter().map(u32::to_string).collect::<Vec<_>>().join(", ");

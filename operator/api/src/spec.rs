@@ -18,6 +18,7 @@ pub use crate::component::service::{Autoscaling, Service};
 pub use crate::component::storage::{ExternalStorage, ObjectStorage, StorageSecretRef};
 pub use crate::maintenance::{Day, MaintenanceWindow};
 pub use crate::network::{IssuerRef, NetworkPolicy, Tls};
+pub use crate::policy::{Failover, Policies};
 pub use crate::quantity::{Count, Quantity};
 use crate::rule;
 use crate::status::ShopDeploymentStatus;
@@ -110,6 +111,8 @@ pub struct ShopDeploymentSpec {
     pub network_policy: NetworkPolicy,
     /// Encryption between the parts of the shop; default: on.
     pub tls: Tls,
+    /// What the shop does by itself when something fails; default: databases fail over in a few seconds.
+    pub policies: Policies,
     /// The built-in services by name (`user`, `product`, `order`, `inventory`, `payment`, `recommendation`, `reconciliation`), and
     /// custom services (with `image` and `port`). A built-in service runs whether or not it is named here. At most 32.
     #[schemars(extend("maxProperties" = 32))]
@@ -155,6 +158,7 @@ impl ShopDeploymentSpec {
         self.volumes_mut().for_each(|volume| *volume = Storage::default());
         self.network_policy = NetworkPolicy::default();
         self.tls = Tls::default();
+        self.policies = Policies::default();
         (self.gateway.tls.secret_ref, self.gateway.tls.issuer_ref) = (None, None);
         let Self { postgres, redis, .. } = self;
         for database in [
@@ -197,6 +201,7 @@ impl Default for ShopDeploymentSpec {
             observability: Observability::default(),
             network_policy: NetworkPolicy::default(),
             tls: Tls::default(),
+            policies: Policies::default(),
             services: BTreeMap::new(),
             maintenance_windows: Vec::new(),
             suspend: false,

@@ -70,7 +70,7 @@ async fn postgres_tells_its_monitor_statistics_and_no_data() {
         told.samples.iter().any(|it| it.label == open && it.value == 1.0),
         "{told:?}"
     );
-    assert_eq!((told.samples.len(), value(&told, "pg_in_recovery")), (19, Some(0.0)));
+    assert_eq!((told.samples.len(), value(&told, "pg_in_recovery")), (21, Some(0.0)));
     assert!(value(&told, "pg_stat_activity_max_tx_duration_seconds") > Some(0.0));
     assert!(told.free_space > Some(1e6), "{told:?}");
 

@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// What a crate may depend on, besides crates of others.
-const ALLOWED: [(&str, &[&str]); 7] = [
+const ALLOWED: [(&str, &[&str]); 8] = [
     ("shop-contract", &[]),
+    ("shop-sentinel", &[]),
     ("shop-client", &["shop-contract"]),
     ("shop-api", &["shop-contract"]),
     ("shop-plan", &["shop-api", "shop-contract"]),

@@ -40,7 +40,9 @@ impl AppState {
         timeout: Duration,
     ) -> anyhow::Result<Self> {
         let client = shop_kit_tls::http_client(config.orders.credentials.tls.as_ref());
-        let client = client.pool_idle_timeout(IDLE_TIMEOUT).build()?;
+        let client = shop_kit_network::http_client(client)
+            .pool_idle_timeout(IDLE_TIMEOUT)
+            .build()?;
         let service = |tier, url: &str| ServiceClient::new(client.clone(), tier, url, timeout);
         Ok(Self {
             shards,

@@ -35,6 +35,8 @@ pub struct Impact {
     pub failed: u64,
     /// Their steps and answers.
     pub failures: Vec<String>,
+    /// When the last of them was due.
+    pub last_failure: Option<Timestamp>,
 }
 
 /// `arguments` are those of `shop-load load`; with `--until-eof` customers come as long as `happen` takes.
@@ -100,8 +102,12 @@ fn impact(what: String, report: &str) -> Result<Impact> {
     let report: Value = serde_json::from_str(report).context("the report of shop-load is not JSON")?;
     let pause = &report["pause"];
     let failures = failures(&report);
+    let steps = report["steps"].as_array().into_iter().flatten();
     Ok(Impact {
         what,
+        last_failure: steps
+            .filter_map(|step| step["last_failure"].as_str()?.parse().ok())
+            .max(),
         pause: pause["seconds"].as_f64().unwrap_or(f64::INFINITY),
         from: pause["from"].as_str().map(str::parse).transpose()?.unwrap_or_default(),
         failed: failures.values().sum(),

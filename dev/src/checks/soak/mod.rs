@@ -5,6 +5,7 @@
 mod accidents;
 pub mod alerts;
 mod customers;
+pub mod failover;
 mod isolation;
 mod panels;
 mod processors;
@@ -51,6 +52,10 @@ pub struct Soak {
     #[arg(long = "alert", value_name = "ALERT", conflicts_with = "acts")]
     #[arg(value_parser = PossibleValuesParser::new(alerts::names()))]
     pub alerts: Vec<String>,
+    /// A fault for --what failover instead of all; may be repeated
+    #[arg(long = "fault", value_name = "FAULT", conflicts_with_all = ["acts", "alerts"])]
+    #[arg(value_parser = PossibleValuesParser::new(failover::names()))]
+    pub faults: Vec<String>,
     /// Enforce NetworkPolicies meanwhile, as the embedded cluster does not by itself
     #[arg(long)]
     pub enforce: bool,
@@ -64,6 +69,8 @@ pub enum RoundKind {
     Faults,
     /// Load, a power cut of all nodes, audit
     Power,
+    /// Load, one fault, audit and history; each kind ten times, with a table; goes on where the last run stopped
+    Failover,
     /// Load, two acts of ordinary administration, audit
     Week,
     /// The random promises of the end-to-end tests
@@ -90,7 +97,7 @@ struct Round<'a> {
     kube: Kube,
     seed: u64,
     what: RoundKind,
-    /// Of acts or alerts, instead of those that the round chooses.
+    /// Of acts, alerts or faults, instead of those that the round chooses.
     names: &'a [String],
     /// Part of `./shop test`, which has to pass on machines that are too slow to answer in time.
     is_check: bool,
@@ -100,6 +107,7 @@ struct Round<'a> {
 pub fn run(place: &Place, flags: &Soak) -> Result<()> {
     owner::running(place)?;
     let (what, names) = match (&flags.acts[..], &flags.alerts[..]) {
+        _ if !flags.faults.is_empty() => (RoundKind::Failover, &flags.faults[..]),
         ([], []) => (flags.what, &[][..]),
         ([], alerts) => (RoundKind::Alerts, alerts),
         (acts, _) => (RoundKind::Week, acts),
@@ -109,12 +117,16 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
             what,
             RoundKind::Alerts | RoundKind::Stores | RoundKind::Panels | RoundKind::Isolation
         );
-    let rounds = flags.rounds.or(once.then_some(1));
+    let rounds = flags.rounds.or(once.then_some(flags.faults.len().max(1) as u64));
     let begun = Instant::now();
     let first = flags.seed.unwrap_or_else(|| u64::from(std::process::id()));
     let mut seed = first;
     let more = |seed: u64| begun.elapsed() < flags.time && rounds.is_none_or(|rounds| seed - first < rounds);
+    let is_failover = what == RoundKind::Failover;
     while seed == first || more(seed) {
+        if is_failover && names.is_empty() && failover::is_complete(place)? {
+            break;
+        }
         screen_text!(" seed {seed:<10} ");
         let _ = std::io::stdout().flush();
         let (log, began) = (place.log(&format!("soak-{seed}")), Instant::now());
@@ -127,7 +139,7 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
         seed += 1;
     }
     screen_line!("{} rounds in {}", seed - first, screen::human(begun.elapsed()));
-    Ok(())
+    if is_failover { failover::print(place) } else { Ok(()) }
 }
 
 /// One round as a check of `./shop test`.
@@ -164,6 +176,7 @@ impl<'a> Round<'a> {
             RoundKind::All => accidents::faults(self).and_then(|told| Ok(format!("{told}; {}", promises(self)?))),
             RoundKind::Faults => accidents::faults(self),
             RoundKind::Power => accidents::power(self),
+            RoundKind::Failover => failover::round(self),
             RoundKind::Week => week::round(self),
             RoundKind::Promises => promises(self),
             RoundKind::Alerts => alerts::table(self),
@@ -175,7 +188,11 @@ impl<'a> Round<'a> {
     }
 
     fn again(&self) -> String {
-        let flag = if self.what == RoundKind::Alerts { "alert" } else { "act" };
+        let flag = match self.what {
+            RoundKind::Alerts => "alert",
+            RoundKind::Failover => "fault",
+            _ => "act",
+        };
         let names: String = self.names.iter().map(|name| format!(" --{flag} {name}")).collect();
         let (seed, what) = (self.seed, self.what.name());
         format!("./shop soak --rounds 1 --seed {seed} --what {what}{names} repeats this round")

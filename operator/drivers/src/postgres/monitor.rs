@@ -20,12 +20,17 @@ struct Part {
     report: &'static str,
 }
 
-const PARTS: [Part; 3] = [
-    // Connections for a collector, its successor, and one that was given up.
+const PARTS: [Part; 4] = [
     Part {
         exists: "select from pg_roles where rolname = $1",
-        create: "create role %1$I login connection limit 3 password %2$L",
+        create: "create role %1$I login password %2$L",
         report: "made the monitoring role",
+    },
+    // For a collector and the sentinels of up to three poolers: each with its successor, and one that was given up.
+    Part {
+        exists: "select from pg_roles where rolname = $1 and rolconnlimit = 12",
+        create: "alter role %1$I connection limit 12",
+        report: "limited the monitoring role's connections",
     },
     // Reading it writes nothing, so it works on a standby and on a full volume. The program runs in the folder of the
     // data and prints the free blocks and their size; only a superuser can change it.

@@ -61,9 +61,9 @@ async fn read_server(server: &mut PgConnection) -> sqlx::Result<Statistics> {
     let rows = sqlx::query_as(include_str!("statistics.sql"))
         .fetch_all(&mut *server)
         .await?;
-    let sample = |(name, state, value): (String, Option<String>, f64)| Sample {
+    let sample = |(name, label, value): (String, Option<String>, f64)| Sample {
+        label: label.map(|label| (if name == "pg_sentinels" { "beside" } else { "state" }, label)),
         name,
-        label: state.map(|state| ("state", state)),
         value,
     };
     let free_space = sqlx::query_scalar("select (free_blocks * block_size)::float8 from public.volume");

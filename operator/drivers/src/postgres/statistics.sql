@@ -1,4 +1,4 @@
--- A row for each sample: metric, label `state`, value. Sums are over the shop's databases, so that the work of Patroni,
+-- A row for each sample: metric, label, value. Sums are over the shop's databases, so that the work of Patroni,
 -- the operator and the collector does not count.
 with clients as (
     select state, xact_start, wait_event_type from pg_stat_activity
@@ -27,3 +27,8 @@ select metric, null, value from samples where value is not null
 union all
 select 'pg_stat_activity_count', name, (select count(*) from clients where state = name)
 from unnest(array['active', 'idle', 'idle in transaction', 'idle in transaction (aborted)']) as name
+union all
+-- Sentinels that have asked this server a moment ago: its own, and those of poolers.
+select 'pg_sentinels', name,
+    (select count(*) from pg_stat_activity where application_name like pattern and query_start > now() - interval '3 s')
+from (values ('member', 'shop-sentinel'), ('pooler', 'sentinel %')) as kinds (name, pattern)

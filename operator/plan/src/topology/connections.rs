@@ -7,8 +7,8 @@ use crate::validate::ALL_IN_ONE;
 use shop_contract::database;
 use shop_contract::service::{ALL, Uses};
 
-/// Connections Postgres keeps for the superuser (`superuser_reserved_connections`), Patroni, migrations, the driver and
-/// the collector.
+/// Connections Postgres keeps for the superuser (`superuser_reserved_connections`), Patroni, migrations, the driver,
+/// the collector and the sentinels.
 pub const RESERVED: u32 = 20;
 
 /// One database, per shard.

@@ -57,6 +57,7 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
         observability,
         network_policy: _,
         tls: _,
+        policies: _,
         services,
         maintenance_windows: _,
         suspend: _,

@@ -390,3 +390,28 @@ fn a_memory_limit_without_its_unit_is_refused() {
     let found = problems("redis: {resources: {limits: {memory: '128'}}}");
     assert!(found[0].ends_with("a number without a unit counts bytes"), "{found:?}");
 }
+
+#[test]
+fn a_failover_policy_that_cannot_hold_is_refused_with_the_reason() {
+    let told = problems("policies: {failover: {detectionTime: 100ms, coolDown: 2h}}");
+    assert!(
+        told[0].contains("detectionTime") && told[0].contains("round trip"),
+        "{told:?}"
+    );
+    assert!(told[1].contains("coolDown: Invalid value: 2h"), "{told:?}");
+    let told = problems("{policies: {failover: {enabled: true}}, postgres: {orders: {synchronous: false}}}");
+    assert!(
+        told.len() == 1 && told[0].contains("synchronous standby of orders"),
+        "{told:?}"
+    );
+}
+
+#[test]
+fn only_a_database_with_a_synchronous_standby_has_a_failover_policy() {
+    let having = |spec| {
+        let databases = shop_of(spec).datastores.databases;
+        Vec::from_iter(databases.iter().map(|database| database.failover.is_some()))
+    };
+    assert_eq!(having("postgres: {orders: {synchronous: false}}"), [true, false, true]);
+    assert_eq!(having("policies: {failover: {enabled: false}}"), [false; 3]);
+}

@@ -6,6 +6,7 @@
 
 use crate::acquire_timeout::{AcquireTimeout, Attempts};
 use crate::pool::FRESH;
+use crate::spare::Spare;
 use sqlx::pool::PoolConnection;
 use sqlx::{PgConnection, PgPool, Postgres};
 use std::ops::{Deref, DerefMut};
@@ -20,6 +21,7 @@ const MAX_BORROWED: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub(crate) struct Connections {
     pool: PgPool,
+    spare: Spare,
     /// One for each connection the pool may have, so that whoever has a permit finds a connection.
     permits: Arc<Semaphore>,
     acquire_timeout: Mutex<AcquireTimeout>,
@@ -52,10 +54,11 @@ pub(crate) struct PooledConnection {
 
 impl Connections {
     /// `acquire_timeout` is how long a request waits for a connection.
-    pub(crate) fn new(pool: PgPool, acquire_timeout: Duration) -> Self {
+    pub(crate) fn new(pool: PgPool, spare: Spare, acquire_timeout: Duration) -> Self {
         let permits = pool.options().get_max_connections() as usize;
         Self {
             pool,
+            spare,
             permits: Arc::new(Semaphore::new(permits)),
             acquire_timeout: Mutex::new(AcquireTimeout::new(acquire_timeout)),
             idle: Mutex::default(),
@@ -94,7 +97,7 @@ impl Connections {
     /// again and again.
     async fn connect(&self, attempts: &mut Attempts) -> Result<PoolConnection<Postgres>, sqlx::Error> {
         loop {
-            let error = match tokio::time::timeout(attempts.left(), self.pool.acquire()).await {
+            let error = match tokio::time::timeout(attempts.left(), self.spare.race(&self.pool)).await {
                 Ok(Ok(connection)) => return Ok(connection),
                 Ok(Err(error)) => error,
                 Err(_) => sqlx::Error::PoolTimedOut,
@@ -174,6 +177,7 @@ impl Connections {
         self.permits.close();
         self.idle().warm.clear();
         self.pool.close().await;
+        self.spare.close().await;
     }
 }
 

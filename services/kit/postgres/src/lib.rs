@@ -17,6 +17,7 @@ mod reads;
 mod settings;
 mod sharded;
 mod span;
+mod spare;
 mod time;
 mod transaction;
 

@@ -3,6 +3,7 @@
 use crate::acquire_timeout::Attempts;
 use crate::connections::{Connections, PooledConnection};
 use crate::database::shard_of_tier;
+use crate::spare::Spare;
 use crate::{Credentials, StoreError, Timeouts, Transaction};
 use shop_contract::shard_map::Address;
 use sqlx::postgres::{PgConnectOptions, PgPoolOptions};
@@ -31,11 +32,16 @@ pub struct Pool {
 impl Pool {
     /// Opens nothing yet. Must be called inside a runtime.
     pub fn lazy(tier: &str, at: &Address, credentials: &Credentials, timeouts: Timeouts) -> Self {
+        let port = at.port;
         let pool = PgPoolOptions::new()
             .max_connections(timeouts.connections)
             .acquire_timeout(timeouts.acquire)
             .idle_timeout(Duration::from_secs(300))
             .max_lifetime(Duration::from_secs(1800))
+            .after_connect(move |_, _| {
+                shop_kit_network::detect_lost_peers(port);
+                Box::pin(async { Ok(()) })
+            })
             .test_before_acquire(false)
             .before_acquire(|connection, metadata| {
                 Box::pin(async move {
@@ -47,8 +53,9 @@ impl Pool {
             })
             .after_release(|connection, _| Box::pin(is_alive(connection)))
             .connect_lazy_with(connect_options(at, credentials));
+        let spare = Spare::of(&pool, credentials.tls.clone());
         Self {
-            connections: Arc::new(Connections::new(pool, timeouts.acquire)),
+            connections: Arc::new(Connections::new(pool, spare, timeouts.acquire)),
             tier: tier.into(),
             limit: timeouts.statement * 2,
         }

@@ -164,3 +164,6 @@
 - what: a maintenance window on no day
   change: {maintenanceWindows: [{days: ["Someday"], start: "02:00", duration: "3h"}]}
   answer: ["spec.maintenanceWindows[0].days", "Someday"]
+- what: a detection time below a round trip
+  change: {policies: {failover: {detectionTime: 1ms}}}
+  answer: ["spec.policies.failover.detectionTime", "round trip"]

@@ -77,6 +77,8 @@ pub const GROUPS: &[&[Rehearsal]] = &[
     // It keeps the shop from settling for longer than another would wait.
     &[loaded("ShopReconciliationViolation").about("invariant", "order_settled")],
     &[idle("ShopManagedElsewhere")],
+    &[idle("ShopPrimaryFlapping").about("database", "orders-1")],
+    &[idle("ShopSentinelsMissing").about("part", "payments-0")],
     &[
         idle("ShopDatabaseWithoutPrimary").about("part", "orders-1"),
         idle("ShopOperatorDown"),

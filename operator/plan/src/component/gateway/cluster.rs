@@ -11,6 +11,9 @@ use shop_contract::port::GATEWAY_ADMIN;
 /// connections over the pods, not requests.
 const MAX_STREAMS: u32 = 16;
 
+/// For so long a pod's kernel may leave data unacknowledged: as in `shop_kit_network`.
+const PEER_LOST_MILLISECONDS: u32 = 2500;
+
 /// Envoy's own admin interface.
 pub const ADMIN: &str = "admin";
 
@@ -34,13 +37,14 @@ pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
         "name": name(service),
         "type": "STRICT_DNS",
         "dns_lookup_family": "V4_PREFERRED",
-        "connect_timeout": "1s",
+        // The Service leads to the pods of a lost node until Kubernetes has given that up: the next attempt may fare better.
+        "connect_timeout": "0.5s",
         "load_assignment": endpoint(&name(service), &host, service.port),
         "circuit_breakers": {"thresholds": [{
             "max_connections": 512,
             "max_pending_requests": 256,
             "max_requests": 1024,
-            "max_retries": 16,
+            "max_retries": 128,
         }]},
         "outlier_detection": {
             "consecutive_5xx": 10,
@@ -51,8 +55,11 @@ pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
             "max_ejection_percent": 50,
         },
         "upstream_connection_options": {
-            "tcp_keepalive": {"keepalive_probes": 3, "keepalive_time": 10, "keepalive_interval": 5},
+            "tcp_keepalive": {"keepalive_probes": 3, "keepalive_time": 1, "keepalive_interval": 1},
         },
+        "upstream_bind_config": {"socket_options": [
+            {"description": "TCP_USER_TIMEOUT", "level": 6, "name": 18, "int_value": PEER_LOST_MILLISECONDS},
+        ]},
         "typed_extension_protocol_options": {
             "envoy.extensions.upstreams.http.v3.HttpProtocolOptions": {
                 "@type": "type.googleapis.com/envoy.extensions.upstreams.http.v3.HttpProtocolOptions",
@@ -74,7 +81,7 @@ fn protocol(service: &Service) -> Value {
     match service.built_in {
         Some(_) => json!({"http2_protocol_options": {
             "max_concurrent_streams": MAX_STREAMS,
-            // A pod that vanished without a word is noticed before the clients' patience ends.
+            // A process that hangs is noticed before the clients' patience ends.
             "connection_keepalive": {"interval": "5s", "timeout": "2s"},
         }}),
         None => json!({"http_protocol_options": {}}),

@@ -1,5 +1,5 @@
 //! Which path goes to which service, and what may be tried again. A request that may have been acted upon is repeated
-//! only when it is a GET; one that never reached a service always may be.
+//! only when it is a GET or a checkout with an `Idempotency-Key`; one that never reached a service always may be.
 
 use super::cluster;
 use super::telemetry::{self, CHECKOUT};
@@ -11,6 +11,9 @@ use shop_contract::api::INTERNAL;
 /// Where the gateway itself says that it lives.
 pub const HEALTH: &str = "/healthz";
 const TIMEOUT: &str = "15s";
+const NOT_SENT: &str = "connect-failure,refused-stream";
+/// While one of two pods is on a lost node, every second attempt to connect fails.
+const RETRIES: u32 = 5;
 
 pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
     // Before every prefix, so that none can let it in.
@@ -29,7 +32,7 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
     };
     [health(), internal]
         .into_iter()
-        .chain(checkout(shop))
+        .chain(checkouts(shop))
         .chain(prefixes.into_iter().flat_map(both))
         .collect()
 }
@@ -42,34 +45,38 @@ pub fn health() -> Value {
     })
 }
 
-/// A route of its own only because it is sampled at a rate of its own.
-fn checkout(shop: &ValidatedShop) -> Option<Value> {
-    let service = shop
-        .services
-        .iter()
-        .find(|service| service.routes.iter().any(|route| route == CHECKOUT))?;
-    let mut route = other(CHECKOUT, service);
+/// Routes of their own, because checkouts are sampled at a rate of their own, and take effect once under a key.
+fn checkouts(shop: &ValidatedShop) -> Vec<Value> {
+    let is_its = |service: &&Service| service.routes.iter().any(|route| route == CHECKOUT);
+    let Some(service) = shop.services.iter().find(is_its) else {
+        return Vec::new();
+    };
     let is_post = json!({"name": ":method", "string_match": {"exact": "POST"}});
-    let has_token = json!({"name": "authorization", "present_match": true});
-    route["match"] = json!({"path": CHECKOUT, "headers": [is_post, has_token]});
-    route["tracing"] = telemetry::sampled(sampling(shop)?.checkouts);
-    Some(telemetry::propagating(route, shop, service))
+    let has = |header| json!({"name": header, "present_match": true});
+    let checkout = |headers: Value, retry_on| {
+        let mut route = route(matches(CHECKOUT), service, retry_on);
+        route["match"] = json!({"path": CHECKOUT, "headers": headers});
+        if let Some(sampling) = sampling(shop) {
+            route["tracing"] = telemetry::sampled(sampling.checkouts);
+        }
+        telemetry::propagating(route, shop, service)
+    };
+    let with_key = json!([is_post, has("authorization"), has("idempotency-key")]);
+    vec![
+        checkout(with_key, &format!("{NOT_SENT},reset")),
+        checkout(json!([is_post, has("authorization")]), NOT_SENT),
+    ]
 }
 
 fn get(prefix: &str, service: &Service) -> Value {
     let mut when = matches(prefix);
     // One word, no pattern: every request is held against this for every prefix.
     when["headers"] = json!([{"name": ":method", "string_match": {"exact": "GET"}}]);
-    route(
-        when,
-        service,
-        "connect-failure,refused-stream,reset,retriable-status-codes",
-        2,
-    )
+    route(when, service, &format!("{NOT_SENT},reset,retriable-status-codes"))
 }
 
 fn other(prefix: &str, service: &Service) -> Value {
-    route(matches(prefix), service, "connect-failure,refused-stream", 1)
+    route(matches(prefix), service, NOT_SENT)
 }
 
 /// The prefix itself and what lies below it: `/api/v1/users`, not `/api/v1/users-of-old`.
@@ -80,7 +87,7 @@ fn matches(prefix: &str) -> Value {
     }
 }
 
-fn route(when: Value, service: &Service, retry_on: &str, retries: u32) -> Value {
+fn route(when: Value, service: &Service, retry_on: &str) -> Value {
     // For its log lines and its spans.
     let name = when["path_separated_prefix"].as_str().unwrap_or("/");
     json!({
@@ -91,9 +98,9 @@ fn route(when: Value, service: &Service, retry_on: &str, retries: u32) -> Value 
             "timeout": TIMEOUT,
             "retry_policy": {
                 "retry_on": retry_on,
-                "num_retries": retries,
+                "num_retries": RETRIES,
                 "retriable_status_codes": [503],
-                "retry_back_off": {"base_interval": "0.05s", "max_interval": "0.5s"},
+                "retry_back_off": {"base_interval": "0.05s", "max_interval": "0.1s"},
             },
         },
     })

@@ -77,11 +77,12 @@ fn nothing_internal_is_let_in() {
 }
 
 #[test]
-fn only_a_get_is_tried_again_after_it_was_sent() {
+fn only_a_get_or_a_checkout_with_a_key_is_tried_again_after_it_was_sent() {
     for route in route::routes(&shop()).iter().filter(|route| route["route"].is_object()) {
         let retries = route["route"]["retry_policy"]["retry_on"].as_str().unwrap();
         let get = route["match"]["headers"][0] == json!({"name": ":method", "string_match": {"exact": "GET"}});
-        assert_eq!(retries.contains("reset"), get, "{route}");
+        let has_key = route["match"]["headers"][2]["name"] == "idempotency-key";
+        assert_eq!(retries.contains("reset"), get || has_key, "{route}");
     }
 }
 

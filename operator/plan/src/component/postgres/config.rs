@@ -5,7 +5,7 @@
 
 use super::Shard;
 use super::parameters::{SHARED_BUFFERS, parameters};
-use super::shards;
+use super::{sentinel, shards};
 use crate::names;
 use crate::shop::Bytes;
 use serde::Serialize;
@@ -86,6 +86,8 @@ pub struct Dynamic {
     synchronous_node_count: u32,
     /// An API server that cannot be reached costs no primary as long as all members see each other.
     failsafe_mode: bool,
+    /// Patroni only keeps it.
+    sentinel: Option<sentinel::Policy>,
     postgresql: DynamicPostgresql,
 }
 
@@ -110,6 +112,7 @@ pub fn dynamic(shard: &Shard<'_>, memory: Bytes, disk: Bytes) -> Dynamic {
         synchronous_mode_strict: false,
         synchronous_node_count: 1,
         failsafe_mode: true,
+        sentinel: shard.database.failover,
         postgresql: DynamicPostgresql {
             use_pg_rewind: true,
             use_slots: true,

@@ -16,6 +16,7 @@ mod pg_settings;
 mod pod;
 mod pooler;
 mod rollout;
+mod sentinel;
 mod settings;
 pub mod shards;
 mod size;

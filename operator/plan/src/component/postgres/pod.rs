@@ -5,7 +5,7 @@ use super::config::{self, DATA, FILE, FOLDER, PATRONI_PORT, POSTGRES_PORT, SCRIP
 use super::pooler::{self, Upstream};
 use super::shards::{self, Ports};
 use super::view::CAUGHT_UP;
-use super::{Shard, credentials, names};
+use super::{Shard, credentials, names, sentinel};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::{self, PodVolumes};
@@ -74,10 +74,13 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
     } else {
         ProbeAction::Http
     };
+    // Before the volume is locked: the lock must end with Patroni.
+    let beside = format!(r#"{} exec "$@""#, sentinel::BESIDE_MEMBER);
+    let beside = ["/bin/sh", "-c", &beside, "sentinel"].map(str::to_owned);
     Container {
         name: CONTAINER.into(),
         image: Some(shard.database.image.clone()),
-        command: Some(volume::lock_command(DATA)),
+        command: Some([beside.into(), volume::lock_command(DATA)].concat()),
         args: Some(vec![
             "/usr/bin/python3".into(),
             format!("{FOLDER}/{START_SCRIPT}"),
@@ -120,10 +123,10 @@ fn environment(shard: &Shard<'_>) -> Vec<EnvVar> {
         env::field_ref("PATRONI_NAME", "metadata.name"),
         // Patroni takes its own variables away from the programs that it starts.
         env::field_ref("POD_NAME", "metadata.name"),
+        env::plain("SCOPE", shard.scope()),
         env::plain("REST_PORT", ports.patroni.to_string()),
         env::plain("POOLERS", Upstream::Primary.pods(shard)),
         env::plain("POOLER_PORT", PGBOUNCER.to_string()),
-        env::plain("POOLER_FILES", pooler::CONFIG),
         env::plain("POOLER_USER", pooler::ADMIN),
         env::plain("PASSWORDS", passwords::FOLDER),
         env::field_ref("PATRONI_KUBERNETES_POD_IP", "status.podIP"),

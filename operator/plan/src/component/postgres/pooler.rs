@@ -4,8 +4,7 @@
 //! See docs/decisions/connection-pooling.md.
 
 use super::config::{MONITOR, OS_USER, POOLER_PORT};
-use super::settings::MOST_STANDBYS;
-use super::{Shard, credentials, names, shards};
+use super::{Shard, credentials, names, sentinel, shards};
 use crate::component::common_objects::{Backends, port};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready};
@@ -21,7 +20,7 @@ use shop_contract::port::{PGBOUNCER, POSTGRES};
 use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, path};
 
 const FILE: &str = "pgbouncer.ini";
-pub const CONFIG: &str = "/etc/pgbouncer";
+const CONFIG: &str = "/etc/pgbouncer";
 const USERS: &str = "/run/pgbouncer";
 /// May pause clients, and sees no data.
 pub const ADMIN: &str = "pooler";
@@ -78,13 +77,9 @@ impl Upstream {
 pub fn objects(shard: &Shard<'_>, upstream: Upstream) -> Vec<Object> {
     let (owner, name) = (shard.pooler_owner(upstream), upstream.pooler(shard));
     let pooler = &shard.database.pooler;
-    let members = (0..=MOST_STANDBYS).filter(|_| upstream == Upstream::Primary);
-    let members: Vec<_> = members.map(|ordinal| member_file(shard, ordinal)).collect();
-    let mut files = vec![(FILE, config(shard, upstream))];
-    files.extend(members.iter().map(|(file, text)| (file.as_str(), text.clone())));
     let mut objects = vec![
         owner.account(&name),
-        owner.config_map(&name, &files),
+        owner.config_map(&name, &[(FILE, config(shard, upstream))]),
         owner.service(&name, Backends::Pods([].into()), vec![port(POOLER_PORT, PGBOUNCER)]),
     ];
     if upstream == Upstream::Primary {
@@ -157,23 +152,6 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
     )
 }
 
-/// With which it connects to one member directly; a new primary has it read for a few seconds (`switchover.sh`). Also for
-/// members that may come: a changed file takes a minute to reach a pod.
-fn member_file(shard: &Shard<'_>, ordinal: u16) -> (String, String) {
-    let (shop, role) = (shard.shop, &shard.id.database);
-    let pod = crate::names::pod(&shard.scope(), u32::from(ordinal));
-    let host = host(
-        &shop.namespace,
-        &format!("{pod}.{}", names::pods(&shop.name, &shard.id)),
-    );
-    let port = shards::ports(&shard.id).postgres;
-    let databases = section("databases", &[(role, format!("host={host} port={port} dbname={role}"))]);
-    (
-        format!("member-{ordinal}.ini"),
-        format!("%include {CONFIG}/{FILE}\n{databases}"),
-    )
-}
-
 fn section(name: &str, settings: &[(&str, String)]) -> String {
     let lines: String = settings
         .iter()
@@ -208,7 +186,7 @@ fn pod(shard: &Shard<'_>, upstream: Upstream) -> Pod {
         enable_service_links: Some(false),
         security_context: Some(security::pod(OS_USER)),
         termination_grace_period_seconds: Some(30),
-        containers: vec![container(shard, &volumes)],
+        containers: vec![container(shard, upstream, &volumes)],
         volumes: Some(volumes.volumes),
         ..placement::stateless(&shard.pooler_owner(upstream).selector())
     };
@@ -231,7 +209,20 @@ logins() { printf '"%s" "%s"\n' "$1$suffix" "$2" ${3:+"$1$other" "$3"}; }
   printf '"%s" "%s"\n' "$MONITOR" "$(cat postgres-monitor)"
 } > "$USERS.new"
 mv "$USERS.new" "$USERS""#;
-const START: &str = r#"sh -ec "$WRITE_USERS"; exec /usr/sbin/pgbouncer "$0""#;
+
+/// PgBouncer reads a file that the sentinel rewrites.
+fn start(upstream: Upstream) -> String {
+    let sentinel = match upstream {
+        Upstream::Primary => sentinel::BESIDE_POOLER,
+        Upstream::Standbys => "",
+    };
+    format!(
+        r#"sh -ec "$WRITE_USERS"
+echo "%include $BASE_FILE" > "$ROUTE_FILE"
+{sentinel}
+exec /usr/sbin/pgbouncer "$ROUTE_FILE""#
+    )
+}
 
 /// First, Services need a moment to stop sending new clients here. SIGTERM would wait for clients that never leave. This
 /// shutdown refuses new transactions and ends with the last one, but without a word to clients that are idle or wait for a
@@ -243,7 +234,7 @@ PGPASSWORD=$(cat postgres-pooler) timeout 8 psql --no-psqlrc --host /tmp --port 
   --command 'SHUTDOWN WAIT_FOR_SERVERS' || kill -INT 1
 sleep 10"#;
 
-fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
+fn container(shard: &Shard<'_>, upstream: Upstream, volumes: &PodVolumes) -> Container {
     let stop = ExecAction {
         command: Some(
             ["/bin/sh", "-c", STOP, &PGBOUNCER.to_string()]
@@ -254,9 +245,14 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
     Container {
         name: "pgbouncer".into(),
         image: Some(shard.database.image.clone()),
-        command: Some(["/bin/sh", "-ec", START].map(str::to_owned).into()),
-        args: Some(vec![format!("{CONFIG}/{FILE}")]),
+        command: Some(["/bin/sh", "-ec", &start(upstream)].map(str::to_owned).into()),
         env: Some(vec![
+            env::plain("BASE_FILE", format!("{CONFIG}/{FILE}")),
+            env::plain("ROUTE_FILE", format!("{USERS}/{FILE}")),
+            env::plain("HEARTBEAT_FILE", format!("{USERS}/heartbeat")),
+            env::plain("POOLER_PORT", PGBOUNCER.to_string()),
+            env::plain("MEMBERS", names::pods(&shard.shop.name, &shard.id)),
+            env::plain("MEMBER_PORT", shards::ports(&shard.id).postgres.to_string()),
             env::plain("PASSWORDS", passwords::FOLDER),
             env::plain("WRITE_USERS", WRITE_USERS),
             env::plain("ROLE", shard.id.database.as_str()),

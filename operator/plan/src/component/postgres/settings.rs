@@ -2,7 +2,7 @@
 
 use super::shards::ShardId;
 use super::size::{Size, sizes};
-use super::{names, pg_settings};
+use super::{names, pg_settings, sentinel};
 use crate::object::ComponentId;
 use crate::shop::{Bytes, Storage};
 use crate::topology::connections::{self, RESERVED};
@@ -36,6 +36,8 @@ pub struct Database {
     pub parameters: BTreeMap<String, String>,
     /// A commit waits for a standby.
     pub synchronous: bool,
+    /// `None`: Patroni alone fails over.
+    pub failover: Option<sentinel::Policy>,
     /// `max_connections` of each instance.
     pub max_connections: u32,
     pub pooler: Pooler,
@@ -69,7 +71,7 @@ pub(in crate::component) fn databases(context: &Context, problems: &mut Problems
     let field = "spec.postgres.orders.shards";
     let shards = problems.immutable(field, spec.orders.shards, existing_shards(context));
     let shards = problems.between(field, shards, orders.shards, (1, 256));
-    vec![
+    let mut databases = vec![
         database(context, CATALOG, &spec.catalog, catalog, problems),
         database(
             context,
@@ -79,7 +81,9 @@ pub(in crate::component) fn databases(context: &Context, problems: &mut Problems
             problems,
         ),
         database(context, PAYMENTS, &spec.payments, payments, problems),
-    ]
+    ];
+    sentinel::validate(&context.spec.policies.failover, &mut databases, problems);
+    databases
 }
 
 /// Customers are where the map says; claims may be left from an earlier shop with more shards.
@@ -136,6 +140,7 @@ fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, pr
         memory,
         parameters: spec.parameters.clone(),
         synchronous: spec.synchronous.unwrap_or(replicas > 0),
+        failover: None,
         max_connections: size.max_connections,
         pooler: pooler(context, size, problems),
     }

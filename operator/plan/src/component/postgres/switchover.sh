@@ -47,15 +47,10 @@ until_writable() {
   done
 }
 
-# What poolers are told. The Service takes a moment to lead here, so at first they connect to this pod itself.
+# What poolers are told.
 hold() { echo 'PAUSE;'; }
-resume() {
-  until_writable
-  [ $SECONDS -ge 2 ] || echo "SET conffile = '$POOLER_FILES/member-${POD_NAME##*-}.ini'; RELOAD;"
-  echo 'RESUME;'
-}
-# Also ends connections that the Service has led to a former primary.
-use_service() { echo "SET conffile = '$POOLER_FILES/pgbouncer.ini'; RELOAD; RECONNECT;"; }
+# Their sentinels have done so long before. For one without, the Service leads here by now.
+resume() { echo 'RECONNECT; RESUME;'; }
 
 # Sends one of these to a pooler within so many seconds, and logs in meanwhile: SECONDS FUNCTION ADDRESS
 # Fails when it cannot be reached; a pooler that was not paused is no failure.
@@ -112,14 +107,18 @@ case "$*" in
     patroni 25 POST /switchover "{\"leader\": \"$POD_NAME\"}"
     ;;
   hold)
-    # Without the leader lock another primary may be serving already.
-    [ -e $DATA/standby.signal ] || [ "$(patroni 1 GET /leader)" != 200 ] || pause
+    # Another primary may be serving already, and nobody would let the clients go on. Patroni need not know yet that it has
+    # lost the lock, but then nothing can be committed here.
+    [ ! -e $DATA/standby.signal ] || exit 0
+    timeout 1 psql --no-psqlrc --command "select pg_logical_emit_message(true, 'hold', '')" < /dev/null > /dev/null &
+    commit=$!
+    [ "$(patroni 1 GET /leader)" = 200 ] && wait $commit && pause
     ;;
   *' primary '* | *' promoted '*)
     rm -f $UNFINISHED
-    # Neither delays the customers, nor waits for a pooler that cannot be reached.
-    { sleep 1; until_writable; python3 "${0%/*}/start.py" "$3"; } &
-    { sleep 1; until_writable; sleep 4; tell_all use_service; } &
+    until_writable
+    { sleep 1; python3 "${0%/*}/start.py" "$3"; } &
+    [ "$1" != on_role_change ] || sleep 2
     tell_all resume
     wait
     ;;

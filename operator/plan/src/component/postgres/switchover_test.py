@@ -19,12 +19,13 @@ echo "Database cluster state:               $state"
 """
 # Writes down whom it told what. The second pooler cannot be reached at first.
 PSQL = """#!/bin/sh
+[ "$2" != --command ] || exec test ! -e "${0%psql}data/fenced"
 while [ $# -gt 1 ]; do
   case $1 in --host) host=$2 ;; esac
   shift
 done
 while read -r command; do
-  [ "$command $host" != 'RESUME; 10.0.0.2' ] || [ -e "$0.up" ] || { touch "$0.up"; exit 2; }
+  [ "$command $host" != 'RECONNECT; RESUME; 10.0.0.2' ] || [ -e "$0.up" ] || { touch "$0.up"; exit 2; }
   [ "$command" = 'PAUSE;' ] || [ -e "${0%psql}ready" ] || command="too early: $command"
   echo "$command $host" >> "$0.log"
 done
@@ -68,14 +69,11 @@ class Member:
     def run(self, *arguments, shortened=()):
         """What the poolers were told."""
         with open(SCRIPT) as file:
-            script = file.read().replace("/data/", self.folder + "/data/").replace("sleep 4;", "")
-        # However slow the machine is.
-        script = script.replace("$SECONDS -ge 2", "$SECONDS -ge 60")
+            script = file.read().replace("/data/", self.folder + "/data/")
         for long, short in shortened:
             script = script.replace(long, short)
         port, path = str(self.port), self.folder + ":" + os.environ["PATH"]
         pooler = {"POOLERS": "poolers", "POOLER_PORT": "1", "POOLER_USER": "pooler", "POOLER_PASSWORD": "x"}
-        pooler["POOLER_FILES"] = "/files"
         environment = os.environ | pooler | {"PATH": path, "REST_PORT": port, "POD_NAME": "demo-orders-0-1"}
         environment |= {"PATRONI_RESTAPI_USERNAME": "operator", "PATRONI_RESTAPI_PASSWORD": "secret"}
         command = ["bash", "-c", script, "switchover.sh", *arguments]
@@ -113,6 +111,7 @@ class Switchover(unittest.TestCase):
     def test_only_who_has_the_lock_holds_clients_back(self):
         self.assertEqual(Member([200]).run("hold"), each("PAUSE"))
         self.assertEqual(Member([503]).run("hold"), [])
+        self.assertEqual(Member([200], ["fenced"]).run("hold"), [])
         self.assertEqual(Member([200], ["postgres/standby.signal"]).run("hold"), [])
 
     def test_a_patroni_that_ends_answers_nobody(self):
@@ -123,9 +122,7 @@ class Switchover(unittest.TestCase):
 
     def test_every_pooler_hears_of_the_new_primary_once(self):
         told = Member([200]).run("on_role_change", "primary", "demo-orders-0")
-        direct = each("SET conffile = '/files/member-1.ini'; RELOAD")
-        back = each("SET conffile = '/files/pgbouncer.ini'; RELOAD; RECONNECT")
-        self.assertEqual(told, [*each("RESUME"), *direct, direct[1], *back, "start.py demo-orders-0"])
+        self.assertEqual(told, [*each("RECONNECT; RESUME"), "start.py demo-orders-0"])
 
     def test_whatever_started_is_whole(self):
         for role in ("primary", "replica"):

@@ -285,8 +285,8 @@ fn a_successor_waits_until_its_volume_is_free() {
             panic!("a StatefulSet is applied")
         };
         let command = &body["spec"]["template"]["spec"]["containers"][0]["command"];
-        assert_eq!(command[4], "/usr/bin/flock", "{command}");
-        assert!(command[6].as_str().unwrap().starts_with(config::DATA), "{command}");
+        assert_eq!(command[8], "/usr/bin/flock", "{command}");
+        assert!(command[10].as_str().unwrap().starts_with(config::DATA), "{command}");
     }
 }
 

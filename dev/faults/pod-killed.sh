@@ -1,0 +1,2 @@
+# The containers of a pod are killed: POD
+crash "$(uid "${2:?which pod?}")"

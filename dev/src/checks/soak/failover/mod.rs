@@ -1,0 +1,296 @@
+//! `./shop soak --what failover`: one fault in each round, while customers order and a writer in each member of a shard
+//! keeps a history. See docs/failover.md.
+
+mod history;
+mod kinds;
+mod table;
+mod writers;
+
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, ensure};
+use jiff::Timestamp;
+use serde_json::Value;
+
+use super::Round;
+use super::customers::{Impact, under_load};
+use crate::cluster::address::{Node, host_port};
+use crate::cluster::{Cluster, network};
+use crate::place::Place;
+use crate::shop::act::Admin;
+use crate::shop::demo::{self, NAME};
+use crate::shop::fault::Injected;
+use crate::verbs::node;
+use crate::{choice, wait};
+pub use kinds::{IN_EVERY_TEST, names};
+use kinds::{Kind, Strike};
+use table::Run;
+use writers::Writers;
+
+/// About three checkouts a second, among other requests. Twice as many would saturate two slow cores.
+const LOAD: &[&str] = &["--for", "30m", "--until-eof", "--rate", "10", "--users", "20"];
+/// For which a fault stays after the shop should have got over it.
+const AFTERMATH: Duration = Duration::from_secs(5);
+const NEVER: Duration = Duration::from_secs(90);
+/// In one run of three a node stays away until Kubernetes has given it up and moved its pods.
+const GIVEN_UP: u64 = 45;
+
+/// What a fault is aimed at.
+struct Target<'a> {
+    admin: Admin<'a>,
+    /// Such as `orders-0`.
+    shard: String,
+    members: Vec<Value>,
+}
+
+/// Whether each kind has had its runs.
+pub(super) fn is_complete(place: &Place) -> Result<bool> {
+    let runs = runs(place)?;
+    Ok(kinds::ALL.iter().all(|kind| count(kind, &runs) >= kind.runs))
+}
+
+pub(super) fn print(place: &Place) -> Result<()> {
+    let missed = table::print(place, &runs(place)?)?;
+    ensure!(missed == 0, "{missed} runs have missed their goal");
+    Ok(())
+}
+
+fn version(place: &Place) -> Result<String> {
+    let shop = demo::get(&Cluster::kube(place)?)?.context("there is no demo shop")?;
+    Ok(shop["status"]["version"].as_str().unwrap_or_default().to_owned())
+}
+
+fn runs(place: &Place) -> Result<Vec<Run>> {
+    Ok(table::runs(place, &version(place)?))
+}
+
+fn count(kind: &Kind, runs: &[Run]) -> usize {
+    runs.iter().filter(|run| run.fault == kind.name).count()
+}
+
+/// Of the kind that has had the fewest.
+pub(super) fn round(round: &Round<'_>) -> Result<String> {
+    let before = runs(round.place)?;
+    let is_wanted = |kind: &&Kind| match round.names {
+        [] => count(kind, &before) < kind.runs,
+        names => names.iter().any(|name| name == kind.name),
+    };
+    let wanted = kinds::ALL.iter().filter(is_wanted);
+    let kind = wanted.min_by_key(|kind| count(kind, &before));
+    let run = run(round, kind.context("each kind has had its runs")?)?;
+    if !round.is_check {
+        table::add(round.place, &run)?;
+    }
+    let Run {
+        fault,
+        pause,
+        failed_requests,
+        acknowledged,
+        lost,
+        by_a_second_primary,
+        ..
+    } = &run;
+    ensure!(
+        lost + by_a_second_primary == 0,
+        "{fault}: of {acknowledged} acknowledged writes {lost} are lost, and {by_a_second_primary} were a second primary's"
+    );
+    let missed = run
+        .missed
+        .as_ref()
+        .filter(|_| !round.is_check)
+        .map(|why| format!("; MISSED: {why}"));
+    Ok(format!(
+        "{fault}: pause {pause:.1} s, {failed_requests} requests failed, all orders and {acknowledged} writes kept{}",
+        missed.unwrap_or_default()
+    ))
+}
+
+fn run(round: &Round<'_>, kind: &Kind) -> Result<Run> {
+    let mut target = Target::choose(round)?;
+    target.sql(writers::CREATE)?;
+    let (gateway, mut struck) = (target.gateway(kind)?, Timestamp::now());
+    let shard = target.shard.clone();
+    let writers = Writers::begin(target.members.iter().map(name));
+    let impact = under_load(round, &[LOAD, &["--gateway", &gateway]].concat(), |_| {
+        // At any moment between two probes, and between two renewals of the lock.
+        sleep(Duration::from_millis(1000 + target.admin.random.below(5000)));
+        ensure!(!writers.writes().is_empty(), "the primary acknowledges no write");
+        target.strike(round, kind.strikes, &mut |hits_node| {
+            struck = Timestamp::now();
+            round.note(&format!("{} has struck {shard} at {struck:.3}", kind.name))?;
+            let long = if hits_node && round.seed.is_multiple_of(3) {
+                GIVEN_UP
+            } else {
+                0
+            };
+            outlast(kind, &writers, Duration::from_secs(kind.lasts.max(long)))
+        })?;
+        round.note("the fault is undone")?;
+        target.wait_until_whole()?;
+        Ok(vec![kind.name.to_owned()])
+    })?;
+    let writes = writers.writes();
+    drop(writers);
+    Ok(Run {
+        fault: kind.name.into(),
+        version: version(round.place)?,
+        seed: round.seed,
+        pause: impact.pause,
+        promotion: history::promotion(&writes).map(|at| at.duration_since(struck).as_secs_f64()),
+        failed_requests: impact.failed,
+        acknowledged: writes.len(),
+        lost: history::lost(&writes, &writers::kept(&target.sql(writers::READ)?)?),
+        by_a_second_primary: history::by_a_second_primary(&writes),
+        missed: missed(kind, &impact, struck),
+    })
+}
+
+fn outlast(kind: &Kind, writers: &Writers, least: Duration) -> Result<()> {
+    let begun = Instant::now();
+    if kind.fails_over {
+        let promotion = || history::promotion(&writers.writes()).context("no other member takes writes");
+        wait::until_ok("a failover", NEVER, Duration::from_millis(200), promotion)?;
+    }
+    sleep(least.saturating_sub(begun.elapsed()) + AFTERMATH);
+    Ok(())
+}
+
+fn missed(kind: &Kind, impact: &Impact, struck: Timestamp) -> Option<String> {
+    let after = |at: Timestamp| at.duration_since(struck).as_secs_f64();
+    let stray = impact.last_failure.map(after).filter(|last| *last > kind.goal);
+    if impact.pause >= kind.goal {
+        Some(format!("the pause began {:.1} s after the fault", after(impact.from)))
+    } else if let Some(last) = stray {
+        Some(format!(
+            "a request failed that came {last:.1} s after the fault: {:?}",
+            impact.failures
+        ))
+    } else {
+        let mut checkouts = impact.failures.iter().filter(|step| step.starts_with("checkout"));
+        checkouts.next().filter(|_| !kind.checkouts_may_fail).cloned()
+    }
+}
+
+fn name(pod: &Value) -> String {
+    pod["metadata"]["name"].as_str().unwrap_or_default().to_owned()
+}
+
+impl<'a> Target<'a> {
+    fn choose(round: &'a Round<'_>) -> Result<Target<'a>> {
+        let mut admin = Admin::new(round.place, &round.kube, round.seed)?;
+        let shard = format!("orders-{}", admin.random.below(2));
+        let mut target = Target {
+            admin,
+            shard,
+            members: Vec::new(),
+        };
+        target
+            .wait_until_whole()
+            .context("the shop is not well to begin with")?;
+        target.members = target.pods("")?;
+        // A failover every minute is what the policy's guard is there to prevent.
+        let locks = [
+            "annotate",
+            "endpoints",
+            "-l",
+            "shop-operator.io/scope",
+            "shop-operator.io/failovers-",
+        ];
+        target.admin.run(&locks)?;
+        Ok(target)
+    }
+
+    fn pods(&self, labels: &str) -> Result<Vec<Value>> {
+        self.admin
+            .pods(&format!("app.kubernetes.io/name={}{labels}", self.shard))
+    }
+
+    fn sql(&self, statement: &str) -> Result<String> {
+        let primary = self.pods(",role=primary")?.first().map(name);
+        let primary = primary.context("the shard has no primary")?;
+        self.admin.run(&["exec", &primary, "--", "psql", "-XAtqc", statement])
+    }
+
+    /// The shop's status may be some seconds old.
+    fn wait_until_whole(&self) -> Result<()> {
+        self.admin.until("the shard has a synchronous standby", || {
+            let standbys = self.sql("select count(*) from pg_stat_replication where sync_state = 'sync'")?;
+            ensure!(standbys.trim() == "1", "it has none");
+            Ok(())
+        })?;
+        self.admin.wait_until_settled()
+    }
+
+    fn node(&self, role: &str) -> Result<Node> {
+        let member = self
+            .members
+            .iter()
+            .find(|pod| pod["metadata"]["labels"]["role"] == role);
+        let node = member.and_then(|pod| Node::named(pod["spec"]["nodeName"].as_str()?, self.admin.nodes));
+        node.with_context(|| format!("the shard has no {role}"))
+    }
+
+    /// On a node that stays: sparing customers the others is the work of a load balancer.
+    fn gateway(&self, kind: &Kind) -> Result<String> {
+        let lost = kind.strikes.iter().find_map(|strike| match strike {
+            Strike::NodeCut(role) | Strike::NodeKilled(role) => self.node(role).ok(),
+            Strike::Script(_) => None,
+        });
+        let node = Node::all(self.admin.nodes).find(|node| Some(*node) != lost);
+        let address = node
+            .context("there is no other node")?
+            .address_in(choice::family(self.admin.place));
+        Ok(format!("http://{}", host_port(&address, demo::NODE_PORT)))
+    }
+
+    /// Carries these out, calls `meanwhile` with whether the last hit a node, and undoes them.
+    fn strike(
+        &mut self,
+        round: &Round<'_>,
+        strikes: &[Strike],
+        meanwhile: &mut dyn FnMut(bool) -> Result<()>,
+    ) -> Result<()> {
+        let (place, cluster) = (round.place, Cluster::new(round.place, self.admin.nodes)?);
+        let (outcome, undone) = match strikes.split_first() {
+            None => return meanwhile(false),
+            Some((Strike::Script(line), rest)) => {
+                let line = self.fill_in(line)?;
+                let words: Vec<&str> = line.split(' ').collect();
+                let injected = Injected::new(place, words[0], &words[1..], &round.log)?;
+                (self.strike(round, rest, meanwhile), injected.undo())
+            }
+            Some((Strike::NodeCut(role), _)) => {
+                let node = self.node(role)?;
+                network::set_cable(node, false)?;
+                (meanwhile(true), network::set_cable(node, true))
+            }
+            Some((Strike::NodeKilled(role), _)) => {
+                let node = self.node(role)?;
+                // A dying kernel closes no connection.
+                network::set_cable(node, false)?;
+                let killed = node::kill(place, &cluster, node);
+                (killed.and_then(|()| meanwhile(true)), cluster.start_node(node))
+            }
+        };
+        outcome.and(undone)
+    }
+
+    fn fill_in(&mut self, line: &str) -> Result<String> {
+        let Some((_, part @ ("REDIS" | "RABBITMQ" | "GATEWAY"))) = line.split_once(' ') else {
+            return Ok(line.replace("SHARD", &self.shard));
+        };
+        let pods = self
+            .admin
+            .pods(&format!("app.kubernetes.io/name={}", part.to_lowercase()))?;
+        let is_replica = |pod: &String| {
+            let role = self
+                .admin
+                .run(&["exec", pod, "--", "/bin/sh", "/run/valkey/cli", "role"]);
+            !role.is_ok_and(|role| role.starts_with("master"))
+        };
+        let pods = Vec::from_iter(pods.iter().map(name).filter(|pod| part != "REDIS" || !is_replica(pod)));
+        let pod = self.admin.random.choose(&pods);
+        Ok(line.replace(part, pod.with_context(|| format!("{NAME} has no {part}"))?))
+    }
+}

@@ -1,0 +1,43 @@
+//! The section `spec.policies`.
+
+use crate::rule;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Whole seconds or milliseconds, as Go writes a duration.
+const DURATION: &str = r"^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$";
+
+/// What the shop does by itself when something fails.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Policies {
+    /// How soon a database replaces a failed primary, or does without a failed standby. A change restarts nothing.
+    pub failover: Failover,
+}
+
+/// Sentinels beside each member and each pooler probe the primary. When most of them find that it has failed, it is fenced
+/// and its synchronous standby is promoted. Else Patroni alone does that, after 20 to 25 s.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Failover {
+    /// Default: on for each database with a synchronous standby. True is refused unless all have one; false leaves failover
+    /// to Patroni alone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub enabled: Option<bool>,
+    /// How long a write may take, or a standby to confirm it, before that server counts as failed: from `1s` to `10s`, such
+    /// as `2500ms`; default `2s`. It has to be longer than the disks and the network stall on an ordinary day.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
+    #[schemars(extend("x-kubernetes-validations" = rule::detection_time()))]
+    pub detection_time: Option<String>,
+    /// For how long after such a failover of a shard the next is left to Patroni, up to `1h`; default `1m`. A primary that
+    /// has certainly stopped is replaced at any time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::at_most_an_hour()]))]
+    pub cool_down: Option<String>,
+    /// How many such failovers a shard has in an hour before the next is left to Patroni, from 1 to 100; default 3.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 100)]))]
+    pub max_per_hour: Option<u16>,
+}

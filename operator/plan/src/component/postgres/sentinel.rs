@@ -1,0 +1,71 @@
+//! The sentinels of a shard: `spec.policies.failover` as they read it, and how they are started.
+//! See docs/failover.md.
+
+use super::Database;
+use crate::validate::Problems;
+use jiff::SignedDuration;
+use serde::Serialize;
+use shop_api::rule::{AT_MOST_AN_HOUR, DETECTION_TOO_LONG, DETECTION_TOO_SHORT};
+use shop_api::spec::Failover;
+
+const FIELD: &str = "spec.policies.failover";
+
+/// Among Patroni's settings, which reach every member at once and outlast the operator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Policy {
+    /// The poolers, and a member.
+    voters: u16,
+    detection_milliseconds: i64,
+    cool_down_seconds: i64,
+    max_per_hour: u16,
+}
+
+/// Gives each database that can have it the policy.
+pub fn validate(spec: &Failover, databases: &mut [Database], problems: &mut Problems) {
+    let mut duration = |name: &str, written: &Option<String>, default, [least, most]: [(i64, &str); 2]| {
+        let seconds = SignedDuration::from_secs;
+        let Some(text) = written else { return seconds(default) };
+        let rule = match text.parse() {
+            Ok(duration) if duration < seconds(least.0) => least.1,
+            Ok(duration) if duration > seconds(most.0) => most.1,
+            Ok(duration) => return duration,
+            Err(_) => "must be a duration such as 2s, 2500ms or 1m30s",
+        };
+        problems.add(format!("{FIELD}.{name}"), text, rule);
+        seconds(default)
+    };
+    let bounds = [(1, DETECTION_TOO_SHORT), (10, DETECTION_TOO_LONG)];
+    let detection = duration("detectionTime", &spec.detection_time, 2, bounds);
+    let bounds = [(0, "must not be negative"), (3600, AT_MOST_AN_HOUR)];
+    let cool_down = duration("coolDown", &spec.cool_down, 60, bounds);
+    let max_per_hour = problems.between(&format!("{FIELD}.maxPerHour"), spec.max_per_hour, 3, (1, 100));
+    for database in databases {
+        if !database.synchronous && spec.enabled == Some(true) {
+            let rule = format!(
+                "needs a synchronous standby of {0}, without which a failover loses orders: give spec.postgres.{0} \
+                 replicas and leave synchronous on, or leave enabled out",
+                database.name
+            );
+            problems.add(format!("{FIELD}.enabled"), true, rule);
+        }
+        database.failover = (database.synchronous && spec.enabled != Some(false)).then(|| Policy {
+            voters: database.pooler.replicas + 1,
+            detection_milliseconds: i64::try_from(detection.as_millis()).unwrap_or(i64::MAX),
+            cool_down_seconds: cool_down.as_secs(),
+            max_per_hour,
+        });
+    }
+}
+
+/// Shell that keeps a member's sentinel running, if the image has the program.
+pub const BESIDE_MEMBER: &str = "while command -v shop-sentinel > /dev/null; do shop-sentinel member; sleep 1; done &";
+
+/// The same for a pooler's. One that has ended or hangs leaves PgBouncer connected to the Service, and holding nobody back.
+pub const BESIDE_POOLER: &str = r#"while command -v shop-sentinel > /dev/null; do
+  shop-sentinel pooler &
+  while sleep 5; rm "$HEARTBEAT_FILE"; do :; done
+  kill -KILL $! || :
+  echo "%include $BASE_FILE" > "$ROUTE_FILE"
+  kill -HUP 1
+  kill -USR2 1
+done &"#;

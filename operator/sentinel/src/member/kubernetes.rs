@@ -1,0 +1,92 @@
+//! Patroni's records in the API server, with the pod's own account.
+
+use super::takeover::{Name, Record, Records};
+use crate::variable;
+use anyhow::{Context, Result};
+use jiff::fmt::rfc2822::DateTimeParser;
+use reqwest::{Certificate, Method, RequestBuilder};
+use serde_json::{Value, json};
+use std::time::Duration;
+
+const ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
+const DEADLINE: Duration = Duration::from_secs(2);
+
+pub struct Kubernetes {
+    client: reqwest::Client,
+    /// Of its namespace.
+    url: String,
+    scope: String,
+}
+
+impl Kubernetes {
+    #[allow(clippy::disallowed_methods)]
+    pub fn new(scope: String) -> Result<Self> {
+        let authorities = Certificate::from_pem_bundle(account("ca.crt")?.as_bytes())?;
+        let client = reqwest::Client::builder().no_proxy().tls_certs_only(authorities);
+        let client = client.timeout(DEADLINE).pool_idle_timeout(DEADLINE).build()?;
+        let (host, port) = (
+            variable("KUBERNETES_SERVICE_HOST")?,
+            variable("KUBERNETES_SERVICE_PORT")?,
+        );
+        let host = if host.contains(':') { format!("[{host}]") } else { host };
+        let namespace = account("namespace")?;
+        let url = format!("https://{host}:{port}/api/v1/namespaces/{namespace}");
+        Ok(Self { client, url, scope })
+    }
+
+    fn request(&self, method: Method, name: Name) -> Result<RequestBuilder> {
+        let suffix = match name {
+            Name::Lock => "",
+            Name::Sync => "-sync",
+            Name::Switchover => "-failover",
+        };
+        self.request_to(method, &format!("endpoints/{}{suffix}", self.scope))
+    }
+
+    fn request_to(&self, method: Method, path: &str) -> Result<RequestBuilder> {
+        let request = self.client.request(method, format!("{}/{path}", self.url));
+        Ok(request.bearer_auth(account("token")?))
+    }
+}
+
+impl Records for Kubernetes {
+    async fn read(&self, name: Name) -> Result<Record> {
+        let answer = self.request(Method::GET, name)?.send().await?;
+        let date = answer.headers().get("date").context("the API server tells no time")?;
+        let read_at = DateTimeParser::new().parse_timestamp(date.as_bytes())?;
+        // Patroni makes a record when it first needs it.
+        let mut object: Value = match answer.status() {
+            reqwest::StatusCode::NOT_FOUND => json!({}),
+            _ => answer.error_for_status()?.json().await?,
+        };
+        let metadata = &mut object["metadata"];
+        Ok(Record {
+            version: metadata["resourceVersion"].as_str().unwrap_or_default().to_owned(),
+            values: serde_json::from_value(metadata["annotations"].take()).unwrap_or_default(),
+            read_at,
+        })
+    }
+
+    async fn is_member(&self, pod: &str) -> Result<bool> {
+        let answer = self.request_to(Method::GET, &format!("pods/{pod}"))?.send().await?;
+        if answer.status() == reqwest::StatusCode::NOT_FOUND {
+            return Ok(false);
+        }
+        let pod: Value = answer.error_for_status()?.json().await?;
+        Ok(pod["metadata"]["annotations"]["status"].is_string())
+    }
+
+    async fn write(&self, name: Name, version: &str, values: Value) -> Result<()> {
+        // Without a version it would be written whatever it is by now.
+        anyhow::ensure!(!version.is_empty(), "Patroni's record {name:?} is missing");
+        let patch = json!({"metadata": {"resourceVersion": version, "annotations": values}});
+        let request = self.request(Method::PATCH, name)?.body(patch.to_string());
+        let answer = request.header("content-type", "application/merge-patch+json").send();
+        answer.await?.error_for_status()?;
+        Ok(())
+    }
+}
+
+fn account(file: &str) -> Result<String> {
+    std::fs::read_to_string(format!("{ACCOUNT}/{file}")).with_context(|| format!("cannot read {ACCOUNT}/{file}"))
+}

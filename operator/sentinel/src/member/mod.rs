@@ -1,0 +1,96 @@
+//! Beside a member. A synchronous standby counts the votes against the primary, and takes over. A primary has Patroni
+//! drop a synchronous standby that holds its commits up.
+
+mod kubernetes;
+mod patroni;
+mod server;
+mod takeover;
+mod verdict;
+
+use crate::{Once, variable};
+use anyhow::{Context, Result, ensure};
+use kubernetes::Kubernetes;
+use server::Server;
+use std::time::{Duration, Instant};
+use takeover::Case;
+use tokio::time::{sleep, timeout};
+use verdict::{Judge, Verdict};
+
+const CALM: Duration = Duration::from_millis(250);
+const URGENT: Duration = Duration::from_millis(50);
+/// After it has acted, and while it has nobody to watch.
+const REST: Duration = Duration::from_secs(1);
+/// A standby whose disk takes longer is no better than its primary.
+const OWN_WRITE: Duration = Duration::from_secs(1);
+
+pub async fn run() -> Result<()> {
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    let (me, api) = (variable("POD_NAME")?, Kubernetes::new(variable("SCOPE")?)?);
+    let (mut server, mut judge, mut reason) = (Server::new()?, Judge::default(), Once::default());
+    loop {
+        // It looks also while the policy is off: the server's statistics show that it runs.
+        let (Ok(seen), Some(policy)) = (server.look().await, patroni::policy().await) else {
+            judge = Judge::default();
+            sleep(REST).await;
+            continue;
+        };
+        let acted = match judge.look(Instant::now(), &seen, &policy) {
+            Verdict::Alone => {
+                sleep(REST).await;
+                continue;
+            }
+            Verdict::Calm => {
+                reason.clear();
+                sleep(CALM).await;
+                continue;
+            }
+            Verdict::Doubt => {
+                sleep(URGENT).await;
+                continue;
+            }
+            Verdict::StandbyFailed => {
+                reason.warn("the synchronous standby confirms nothing: asking Patroni to do without it".into());
+                drop_standby(&mut server).await
+            }
+            Verdict::PrimaryFailed(failure) => {
+                let case = Case {
+                    me: &me,
+                    policy: &policy,
+                    failure,
+                };
+                take_over(&api, &case).await.context("not taking over")
+            }
+        };
+        match acted {
+            Ok(()) => sleep(REST).await,
+            Err(error) => {
+                reason.warn(format!("{error:#}"));
+                sleep(CALM).await;
+            }
+        }
+    }
+}
+
+async fn drop_standby(server: &mut Server) -> Result<()> {
+    server.disconnect_standby().await?;
+    patroni::wake().await
+}
+
+async fn take_over(api: &Kubernetes, case: &Case<'_>) -> Result<()> {
+    let (written, runs) = tokio::join!(timeout(OWN_WRITE, patroni::write_to_disk()), patroni::runs());
+    ensure!(matches!(written, Ok(Ok(()))), "this member's own disk does not write");
+    runs?;
+    let former = takeover::take_over(api, case).await?;
+    let takeover::Failure {
+        evidence,
+        votes,
+        overdue,
+    } = case.failure;
+    log!(
+        "WARNING",
+        "{former} is fenced, and this member has the leader lock: {evidence:?}, {votes} of {} sentinels voted, {} ms after a write was due",
+        case.policy.voters,
+        overdue.as_millis()
+    );
+    Ok(())
+}

@@ -1,0 +1,94 @@
+//! The PostgreSQL beside it, through its socket.
+
+use crate::variable;
+use crate::vote::Vote;
+use anyhow::Result;
+use sqlx::postgres::{PgConnectOptions, PgSslMode};
+use sqlx::{ConnectOptions, Executor, PgConnection};
+use std::time::Duration;
+use tokio::time::timeout;
+
+const DEADLINE: Duration = Duration::from_secs(2);
+
+/// A vote counts for a second, two probes, and once for each pod. Both times are this server's.
+const LOOK: &str = "select case when not pg_is_in_recovery() then (pg_current_wal_flush_lsn() - '0/0')::int8 end,
+    current_setting('synchronous_standby_names') <> '',
+    exists (select from pg_stat_wal_receiver where status = 'streaming'), current_setting('primary_conninfo') <> '',
+    (case when pg_is_in_recovery() then pg_last_wal_receive_lsn()
+        else (select max(flush_lsn) from pg_stat_replication where sync_state = 'sync') end - '0/0')::int8,
+    array(select distinct on (client_addr) application_name from pg_stat_activity
+        where usename = 'monitor' and application_name like 'sentinel %' and query_start > now() - interval '1 s'
+        order by client_addr, query_start desc)";
+
+pub struct Seen {
+    pub role: Role,
+    /// How far the standby has got in the WAL: this one, or the synchronous one of this primary if it is connected.
+    pub position: Option<i64>,
+    /// Of the poolers that reach this member.
+    pub votes: Vec<Vote>,
+}
+
+#[derive(Clone, Copy)]
+pub enum Role {
+    /// `waits`: its commits do, for a standby.
+    Primary { waits: bool, flushed: i64 },
+    /// `follows`: its Patroni knows where the primary is.
+    Standby { is_streaming: bool, follows: bool },
+}
+
+pub struct Server {
+    login: PgConnectOptions,
+    connection: Option<PgConnection>,
+}
+
+impl Server {
+    pub fn new() -> Result<Self> {
+        let login = PgConnectOptions::new_without_pgpass()
+            .socket("/run/postgresql")
+            .port(variable("PGPORT")?.parse()?)
+            .username("postgres")
+            .database("postgres")
+            .ssl_mode(PgSslMode::Disable)
+            .application_name("shop-sentinel");
+        Ok(Self {
+            login,
+            connection: None,
+        })
+    }
+
+    pub async fn look(&mut self) -> Result<Seen> {
+        type Row = (Option<i64>, bool, bool, bool, Option<i64>, Vec<String>);
+        let row: Row = self
+            .ask(async |server| sqlx::query_as(LOOK).fetch_one(server).await)
+            .await?;
+        let (flushed, waits, is_streaming, follows, position, votes) = row;
+        Ok(Seen {
+            role: flushed.map_or(Role::Standby { is_streaming, follows }, |flushed| Role::Primary {
+                waits,
+                flushed,
+            }),
+            position,
+            votes: votes.iter().filter_map(|text| Vote::parse(text)).collect(),
+        })
+    }
+
+    /// Commits go on waiting: only Patroni ends that, after it has recorded that this standby may not take over.
+    pub async fn disconnect_standby(&mut self) -> Result<()> {
+        let statement = "select pg_terminate_backend(pid, 200) from pg_stat_replication where sync_state = 'sync'";
+        self.ask(async |server| server.execute(statement).await.map(drop)).await
+    }
+
+    /// Only a connection that has answered is kept.
+    async fn ask<T>(&mut self, ask: impl AsyncFnOnce(&mut PgConnection) -> sqlx::Result<T>) -> Result<T> {
+        let asking = async {
+            let mut connection = match self.connection.take() {
+                Some(connection) => connection,
+                None => self.login.connect().await?,
+            };
+            let answer = ask(&mut connection).await?;
+            self.connection = Some(connection);
+            Ok(answer)
+        };
+        timeout(DEADLINE, asking).await?
+    }
+}

@@ -1,0 +1,133 @@
+//! Fences the primary and gives the leader lock to its synchronous standby, whose Patroni then promotes it.
+//!
+//! A primary acknowledges a commit only when that standby has it. To do without the standby, its Patroni reads the sync
+//! record, renews the lock, and writes the sync record, each write only if nobody else has written since it read. Here
+//! the two are read and written in the opposite order, so at most one of both succeeds. See docs/failover.md.
+
+use super::patroni::Policy;
+use anyhow::{Context, Result, ensure};
+use jiff::Timestamp;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// On the sync record: who was fenced last.
+const FENCED: &str = "shop-operator.io/fenced";
+/// On the lock: when primaries that may have been alive were replaced in the last hour.
+const FAILOVERS: &str = "shop-operator.io/failovers";
+const HOUR: i64 = 3600;
+/// A switchover leaves the former primary nothing to rewind, so it gets this long to end.
+const SWITCHOVER: Duration = Duration::from_secs(5);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Name {
+    Lock,
+    /// Who has every commit.
+    Sync,
+    /// One that was asked for.
+    Switchover,
+}
+
+pub struct Record {
+    pub version: String,
+    pub values: BTreeMap<String, String>,
+    /// By the API server's clock, the only one that is used.
+    pub read_at: Timestamp,
+}
+
+pub trait Records {
+    async fn read(&self, name: Name) -> Result<Record>;
+    /// Whether there is such a pod, and its Patroni has said where it is.
+    async fn is_member(&self, pod: &str) -> Result<bool>;
+    /// Fails unless it still has this version.
+    async fn write(&self, name: Name, version: &str, values: Value) -> Result<()>;
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Failure {
+    pub evidence: Evidence,
+    pub votes: usize,
+    pub overdue: Duration,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Evidence {
+    /// To most voters. It may be alive.
+    Silent,
+    /// Most voters were refused, which nobody can mistake.
+    Stopped,
+    /// If the API server confirms it. A pod that was deleted by force runs on for seconds, but no standby follows it, so it
+    /// acknowledges nothing.
+    PodMissing,
+}
+
+pub struct Case<'a> {
+    pub me: &'a str,
+    pub policy: &'a Policy,
+    pub failure: Failure,
+}
+
+impl Record {
+    fn get(&self, key: &str) -> &str {
+        self.values.get(key).map_or("", String::as_str)
+    }
+}
+
+/// The name of the former primary, or why it stays.
+pub async fn take_over(records: &impl Records, case: &Case<'_>) -> Result<String> {
+    let asked = records.read(Name::Switchover).await?;
+    let is_asked = !asked.get("leader").is_empty() || !asked.get("member").is_empty();
+    let is_now = is_asked && asked.get("scheduled_at").is_empty();
+    ensure!(
+        !is_now || case.failure.overdue > SWITCHOVER,
+        "a switchover is under way"
+    );
+
+    let lock = records.read(Name::Lock).await?;
+    let sync = records.read(Name::Sync).await?;
+    let (former, holder) = (sync.get("leader"), lock.get("leader"));
+    ensure!(
+        holder.is_empty() || holder == former,
+        "{holder} has the leader lock now"
+    );
+    ensure!(
+        sync.get("sync_standby") == case.me,
+        "this member is not the synchronous standby"
+    );
+    if case.failure.evidence == Evidence::PodMissing {
+        ensure!(!holder.is_empty(), "the leader lock is free");
+        ensure!(!records.is_member(holder).await?, "{holder} is there");
+    }
+    let failovers = guard(&lock, case)?;
+
+    let fenced = json!({FENCED: format!("{former}, whose lock had version {}", lock.version)});
+    let fencing = records.write(Name::Sync, &sync.version, fenced).await;
+    fencing.context("the primary cannot be fenced")?;
+    let now = lock.read_at.to_string();
+    let transitions = lock.get("transitions").parse().unwrap_or(0_u64) + 1;
+    let mine = json!({
+        "leader": case.me, "acquireTime": now, "renewTime": now, "transitions": transitions.to_string(),
+        FAILOVERS: failovers,
+    });
+    let locking = records.write(Name::Lock, &lock.version, mine).await;
+    locking.context("the leader lock cannot be taken")?;
+    Ok(former.to_owned())
+}
+
+/// The failovers of the last hour with this one. Silence may be overload or a bad network, which the successor would have too.
+fn guard(lock: &Record, case: &Case<'_>) -> Result<String> {
+    let age = |time: &Timestamp| lock.read_at.as_second() - time.as_second();
+    let times = lock.get(FAILOVERS).split(' ').filter_map(|time| time.parse().ok());
+    let mut times: Vec<Timestamp> = times.filter(|time| (0..HOUR).contains(&age(time))).collect();
+    if case.failure.evidence == Evidence::Silent {
+        let (policy, field) = (case.policy, "spec.policies.failover");
+        let is_cool = times.iter().all(|time| age(time) >= policy.cool_down_seconds);
+        ensure!(is_cool, "the last failover was within {field}.coolDown");
+        ensure!(times.len() < policy.max_per_hour, "{field}.maxPerHour is reached");
+        times.push(lock.read_at);
+    }
+    Ok(Vec::from_iter(times.iter().map(ToString::to_string)).join(" "))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,140 @@
+//! The console of the PgBouncer beside it, which lets its own user in without a password.
+
+use super::route::Route;
+use crate::variable;
+use anyhow::{Context, Result};
+use sqlx::postgres::{PgConnectOptions, PgRow, PgSslMode};
+use sqlx::{AssertSqlSafe, ConnectOptions, PgConnection, Row};
+use std::net::IpAddr;
+use std::time::Duration;
+use tokio::time::timeout;
+
+const DEADLINE: Duration = Duration::from_secs(2);
+/// `PAUSE` takes effect at once, and answers when the last transaction has ended.
+const PAUSE_ANSWER: Duration = Duration::from_millis(50);
+
+pub struct Console {
+    login: PgConnectOptions,
+    connection: Option<PgConnection>,
+    /// The file that leads to the Service, and the one that PgBouncer reads.
+    base: String,
+    file: String,
+    database: String,
+    port: u16,
+    /// None while it is not certain.
+    route: Option<Route>,
+    /// The last member that clients were sent to.
+    member: Option<IpAddr>,
+    may_hold: bool,
+}
+
+impl Console {
+    /// `port` is that of the members.
+    pub fn new(port: u16) -> Result<Self> {
+        let login = PgConnectOptions::new_without_pgpass()
+            .socket("/tmp")
+            .port(variable("POOLER_PORT")?.parse()?)
+            .username("pgbouncer")
+            .database("pgbouncer")
+            .ssl_mode(PgSslMode::Disable)
+            .extra_float_digits(None);
+        Ok(Self {
+            login,
+            connection: None,
+            base: variable("BASE_FILE")?,
+            file: variable("ROUTE_FILE")?,
+            database: variable("ROLE")?,
+            port,
+            route: Some(Route::Service),
+            member: None,
+            may_hold: false,
+        })
+    }
+
+    pub async fn ensure(&mut self, route: Route) -> Result<()> {
+        if self.route == Some(route) {
+            return Ok(());
+        }
+        self.route = None;
+        let done = timeout(DEADLINE, self.change(route)).await;
+        done.context("it does not answer")??;
+        self.route = Some(route);
+        Ok(())
+    }
+
+    async fn change(&mut self, route: Route) -> Result<()> {
+        let mut text = std::fs::read_to_string(&self.base)?;
+        match route {
+            Route::Hold => {
+                self.may_hold = true;
+                log!("INFO", "the primary has stopped serving: clients wait");
+                return timeout(PAUSE_ANSWER, self.toggle("PAUSE")).await.unwrap_or(Ok(()));
+            }
+            Route::Service => log!(
+                "WARNING",
+                "no member is known to take writes: connecting to the Service"
+            ),
+            Route::Member(address) => {
+                let Self { database, port, .. } = self;
+                text += &format!("[databases]\n{database} = host={address} port={port} dbname={database}\n");
+                // No certificate knows an address. A second section `[pgbouncer]` would reset the first.
+                text = text.replace("server_tls_sslmode = verify-full", "server_tls_sslmode = verify-ca");
+            }
+        }
+        let new = format!("{}.new", self.file);
+        std::fs::write(&new, text).and_then(|()| std::fs::rename(&new, &self.file))?;
+        self.tell("RELOAD").await?;
+        if let Route::Member(address) = route {
+            let has_changed = self.member.is_some_and(|before| before != address);
+            let ended = if has_changed { self.end_stuck().await? } else { 0 };
+            log!(
+                "INFO",
+                "connecting to {address}; {ended} transactions on a former primary were ended"
+            );
+            // A primary that stops in order has the pooler paused itself.
+            (self.member, self.may_hold) = (Some(address), self.may_hold || has_changed);
+        }
+        if self.may_hold {
+            self.toggle("RESUME").await?;
+            self.may_hold = false;
+        }
+        Ok(())
+    }
+
+    /// Clients that wait for a server of the former route would do so until a timeout, and keep its place in the pool.
+    async fn end_stuck(&mut self) -> Result<usize> {
+        let servers = self.tell("SHOW SERVERS").await?;
+        let former = servers.iter().filter(|server| text(server, "close_needed") == "1");
+        let links: Vec<&str> = former.map(|server| text(server, "link")).collect();
+        let mut clients = self.tell("SHOW CLIENTS").await?;
+        clients.retain(|client| links.contains(&text(client, "ptr")));
+        for client in &clients {
+            self.toggle(&format!("KILL_CLIENT {}", text(client, "id"))).await?;
+        }
+        Ok(clients.len())
+    }
+
+    /// A command that is refused when things are so already.
+    async fn toggle(&mut self, command: &str) -> Result<()> {
+        match self.tell(command).await {
+            Ok(_) | Err(sqlx::Error::Database(_)) => Ok(()),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// Only a connection that has answered is kept.
+    async fn tell(&mut self, command: &str) -> sqlx::Result<Vec<PgRow>> {
+        let mut connection = match self.connection.take() {
+            Some(connection) => connection,
+            None => self.login.connect().await?,
+        };
+        let rows = sqlx::raw_sql(AssertSqlSafe(command)).fetch_all(&mut connection).await?;
+        self.connection = Some(connection);
+        Ok(rows)
+    }
+}
+
+/// The answer to a simple query is text, whatever the column's type.
+fn text<'a>(row: &'a PgRow, column: &str) -> &'a str {
+    row.try_get_unchecked(column).unwrap_or_default()
+}

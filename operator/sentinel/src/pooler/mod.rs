@@ -1,0 +1,96 @@
+//! Beside a pooler: probes every member, tells them its vote, and has PgBouncer connect to the address of the one that
+//! takes writes. Neither Service, DNS nor API server has to know of a new primary first.
+
+mod console;
+mod probe;
+mod route;
+
+use crate::vote::Vote;
+use crate::{Once, variable};
+use anyhow::Result;
+use console::Console;
+use probe::Answer;
+use route::Router;
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+use std::time::{Duration, Instant};
+use tokio::sync::{mpsc, watch};
+use tokio::task::AbortHandle;
+use tokio::time::{sleep, timeout};
+
+/// Between two looks at a primary that says nothing.
+const LOOK: Duration = Duration::from_millis(100);
+/// A new member takes longer to become the synchronous standby.
+const LOOKUP_INTERVAL: Duration = Duration::from_secs(3);
+/// A member that DNS no longer names may still serve: a pod that was deleted by force.
+const FORGOTTEN_AFTER: Duration = Duration::from_secs(30);
+
+enum News {
+    Members(BTreeSet<IpAddr>),
+    Answer(IpAddr, Answer),
+}
+
+struct Member {
+    probing: AbortHandle,
+    /// When it was last named or answered.
+    known: Instant,
+}
+
+pub async fn run() -> Result<()> {
+    let port: u16 = variable("MEMBER_PORT")?.parse()?;
+    let mut console = Console::new(port)?;
+    let (tell, mut news) = mpsc::channel(64);
+    let vote = watch::Sender::new(Vote::default());
+    tokio::spawn(look_up(variable("MEMBERS")?, tell.clone()));
+    let (mut members, mut router) = (BTreeMap::<IpAddr, Member>::new(), Router::default());
+    let mut failure = Once::default();
+    let heartbeat = variable("HEARTBEAT_FILE")?;
+    loop {
+        // Whoever started this program removes it every five seconds, and ends one that has not made it again.
+        if !std::fs::exists(&heartbeat)? {
+            std::fs::write(&heartbeat, "")?;
+        }
+        let heard = timeout(LOOK, news.recv()).await.ok().flatten();
+        let now = Instant::now();
+        match heard {
+            // A lone instance has no successor to look for.
+            Some(News::Members(named)) if named.len() > 1 || !members.is_empty() => {
+                for address in named {
+                    let begin = || Member {
+                        probing: tokio::spawn(probe::run(address, port, vote.subscribe(), tell.clone())).abort_handle(),
+                        known: now,
+                    };
+                    members.entry(address).or_insert_with(begin).known = now;
+                }
+                let forgotten = members.extract_if(.., |_, member| now - member.known > FORGOTTEN_AFTER);
+                forgotten.for_each(|(_, member)| member.probing.abort());
+            }
+            Some(News::Answer(address, answer)) => {
+                if let (Some(member), Answer::Primary { .. } | Answer::Standby) = (members.get_mut(&address), answer) {
+                    member.known = now;
+                }
+                router.hear(address, answer);
+            }
+            Some(News::Members(_)) | None => {}
+        }
+        let (route, opinion) = router.look(now);
+        // Probes wake up for trouble only.
+        vote.send_if_modified(|vote| std::mem::replace(vote, opinion).is_calm() && !opinion.is_calm());
+        match console.ensure(route).await {
+            Ok(()) => failure.clear(),
+            Err(error) => failure.warn(format!("PgBouncer cannot be told where to connect: {error:#}")),
+        }
+    }
+}
+
+/// While DNS does not answer, the members stay what they were.
+async fn look_up(name: String, tell: mpsc::Sender<News>) {
+    loop {
+        if let Ok(found) = tokio::net::lookup_host((name.as_str(), 0)).await {
+            let _ = tell
+                .send(News::Members(found.map(|socket| socket.ip()).collect()))
+                .await;
+        }
+        sleep(LOOKUP_INTERVAL).await;
+    }
+}

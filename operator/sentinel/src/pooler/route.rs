@@ -1,0 +1,160 @@
+//! From the members' answers to where the pooler connects, and to its vote. Pure.
+
+use super::probe::Answer;
+use crate::silence::Silence;
+use crate::vote::{PROBE_INTERVAL, Vote};
+use std::net::IpAddr;
+use std::time::{Duration, Instant};
+
+/// So long clients wait in the pooler for a successor. After that they are better told that there is none.
+const LONGEST_HOLD: Duration = Duration::from_secs(5);
+/// After so long without a write the Service may know better: it leads to whoever has the leader lock.
+const LONGEST_SILENCE: Duration = Duration::from_secs(10);
+/// By then Patroni has demoted a former primary, and an earlier timeline is that of a database that was made anew.
+const TIMELINE_KEPT: Duration = Duration::from_secs(60);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Route {
+    /// As without a sentinel.
+    Service,
+    Member(IpAddr),
+    /// Clients wait.
+    Hold,
+}
+
+#[derive(Default)]
+pub struct Router {
+    primary: Option<Primary>,
+    has_written: bool,
+    silence: Silence,
+    lasted: Duration,
+}
+
+#[derive(Clone, Copy)]
+struct Primary {
+    address: IpAddr,
+    timeline: u32,
+    last: Answer,
+    /// It is gone or silent, and one with an earlier timeline writes.
+    is_in_doubt: bool,
+}
+
+impl Router {
+    pub fn hear(&mut self, address: IpAddr, answer: Answer) {
+        if let Answer::Primary { timeline } = answer {
+            // Each promotion begins a timeline. A former primary may not know yet that it is one.
+            let is_former = self.primary.is_some_and(|primary| timeline < primary.timeline);
+            if !is_former || self.lasted > TIMELINE_KEPT {
+                self.has_written = true;
+                self.primary = Some(Primary {
+                    address,
+                    timeline,
+                    last: answer,
+                    is_in_doubt: false,
+                });
+            } else if let Some(primary) = &mut self.primary {
+                primary.is_in_doubt = self.lasted > LONGEST_HOLD;
+            }
+        } else if let Some(primary) = self.primary.as_mut().filter(|primary| primary.address == address) {
+            // What is gone stays so until it writes again.
+            if answer != Answer::Interrupted || !is_gone(primary.last) {
+                primary.last = answer;
+            }
+        }
+    }
+
+    pub fn look(&mut self, now: Instant) -> (Route, Vote) {
+        self.lasted = self.silence.look(now, std::mem::take(&mut self.has_written));
+        let Some(primary) = self
+            .primary
+            .filter(|primary| primary.last != Answer::Unknown && !primary.is_in_doubt)
+        else {
+            return (Route::Service, Vote::default());
+        };
+        let route = match primary.last {
+            Answer::Primary { .. } if self.lasted < LONGEST_SILENCE => Route::Member(primary.address),
+            _ if self.lasted < LONGEST_HOLD => Route::Hold,
+            _ => Route::Service,
+        };
+        let vote = Vote {
+            overdue: self.lasted.saturating_sub(PROBE_INTERVAL),
+            is_gone: is_gone(primary.last),
+        };
+        (route, vote)
+    }
+}
+
+fn is_gone(answer: Answer) -> bool {
+    matches!(answer, Answer::Closed | Answer::Standby)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OLD: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 1));
+    const NEW: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 2));
+    const DETECTION: Duration = Duration::from_secs(2);
+
+    struct Watched(Router, Instant);
+
+    impl Watched {
+        fn new() -> Self {
+            let mut watched = Self(Router::default(), Instant::now());
+            watched.0.hear(OLD, Answer::Primary { timeline: 4 });
+            watched.0.hear(NEW, Answer::Standby);
+            assert_eq!(watched.after(0), (Route::Member(OLD), false));
+            watched
+        }
+
+        /// The route after so many tenths of a second, and whether the vote is against the primary.
+        fn after(&mut self, tenths: u32) -> (Route, bool) {
+            for _ in 0..tenths {
+                self.1 += Duration::from_millis(100);
+                self.0.look(self.1);
+            }
+            let (route, vote) = self.0.look(self.1);
+            (route, vote.is_against(DETECTION))
+        }
+    }
+
+    #[test]
+    fn a_silent_primary_is_voted_against_and_never_used_again_once_it_has_a_successor() {
+        let mut watched = Watched::new();
+        assert_eq!(watched.after(24), (Route::Member(OLD), false));
+        assert_eq!(watched.after(1), (Route::Member(OLD), true));
+        watched.0.hear(NEW, Answer::Primary { timeline: 5 });
+        watched.0.hear(OLD, Answer::Primary { timeline: 4 });
+        assert_eq!(watched.after(0), (Route::Member(NEW), false));
+    }
+
+    #[test]
+    fn clients_wait_for_the_successor_of_a_stopped_primary_but_not_for_ever() {
+        let mut watched = Watched::new();
+        watched.0.hear(OLD, Answer::Interrupted);
+        assert_eq!(watched.after(1), (Route::Hold, false));
+        watched.0.hear(OLD, Answer::Closed);
+        assert_eq!(watched.after(1), (Route::Hold, true));
+        assert_eq!(watched.after(50), (Route::Service, true));
+    }
+
+    #[test]
+    fn who_does_not_know_does_not_vote() {
+        let mut never_seen = Watched(Router::default(), Instant::now());
+        never_seen.0.hear(OLD, Answer::Closed);
+        assert_eq!(never_seen.after(100), (Route::Service, false));
+        let mut not_let_in = Watched::new();
+        not_let_in.0.hear(OLD, Answer::Unknown);
+        assert_eq!(not_let_in.after(100), (Route::Service, false));
+    }
+
+    #[test]
+    fn a_database_that_was_made_anew_is_found_in_the_end() {
+        let mut watched = Watched::new();
+        watched.after(100);
+        watched.0.hear(NEW, Answer::Primary { timeline: 1 });
+        assert_eq!(watched.after(501), (Route::Service, false));
+        watched.0.hear(NEW, Answer::Primary { timeline: 1 });
+        assert_eq!(watched.after(0), (Route::Member(NEW), false));
+    }
+}

@@ -1,0 +1,56 @@
+//! What one sentinel has seen of the primary. A pooler's tells each member as the `application_name` of its connection: a
+//! vote needs no port of its own, and reaches only a standby that this pooler could use.
+
+use std::time::Duration;
+
+/// Between two writes of a pooler's sentinel.
+pub const PROBE_INTERVAL: Duration = Duration::from_millis(500);
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Vote {
+    /// By how much a write is overdue. Zero also for whoever knows nothing.
+    pub overdue: Duration,
+    /// The server is certainly not the primary any more: its port is closed, or it is a standby.
+    pub is_gone: bool,
+}
+
+impl Vote {
+    pub fn is_against(self, detection_time: Duration) -> bool {
+        self.is_gone || self.overdue >= detection_time
+    }
+
+    /// Probes are a little late all the time.
+    pub fn is_calm(self) -> bool {
+        !self.is_against(PROBE_INTERVAL)
+    }
+
+    pub fn text(self) -> String {
+        let state = if self.is_gone { "gone" } else { "overdue" };
+        format!("sentinel {state} {}", self.overdue.as_millis())
+    }
+
+    pub fn parse(text: &str) -> Option<Self> {
+        let (state, milliseconds) = text.strip_prefix("sentinel ")?.split_once(' ')?;
+        Some(Self {
+            overdue: Duration::from_millis(milliseconds.parse().ok()?),
+            is_gone: state == "gone",
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_vote_is_read_as_it_was_told() {
+        for is_gone in [false, true] {
+            let overdue = Duration::from_millis(2100);
+            assert_eq!(
+                Vote::parse(&Vote { overdue, is_gone }.text()),
+                Some(Vote { overdue, is_gone })
+            );
+        }
+        assert_eq!(Vote::parse("shop-operator"), None);
+    }
+}

@@ -1,0 +1,48 @@
+//! The addresses that names had last. Those of Services change only when a Service is made anew.
+
+use reqwest::dns::{Addrs, Name, Resolve, Resolving};
+use std::collections::HashMap;
+use std::io;
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// Cloning shares what is remembered.
+#[derive(Clone, Debug, Default)]
+pub struct Names(Arc<Mutex<HashMap<String, Vec<SocketAddr>>>>);
+
+impl Names {
+    /// Remembers the answer.
+    pub async fn look_up(self, name: String) -> io::Result<Vec<SocketAddr>> {
+        let found = Vec::from_iter(tokio::net::lookup_host((name.as_str(), 0)).await?);
+        self.all().insert(name, found.clone());
+        Ok(found)
+    }
+
+    pub fn remembered(&self, name: &str) -> Option<Vec<SocketAddr>> {
+        self.all().get(name).cloned()
+    }
+
+    fn all(&self) -> MutexGuard<'_, HashMap<String, Vec<SocketAddr>>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Resolve for Names {
+    /// What is remembered, when DNS takes long. Each address is named many times, because the client tries one after the other
+    /// and a Service chooses a pod for each attempt.
+    fn resolve(&self, name: Name) -> Resolving {
+        let remembered = self.remembered(name.as_str());
+        let mut lookup = tokio::spawn(self.clone().look_up(name.as_str().to_owned()));
+        Box::pin(async move {
+            let found = match (
+                tokio::time::timeout(crate::ATTEMPT_DELAY, &mut lookup).await,
+                remembered,
+            ) {
+                (Ok(found), _) => found??,
+                (Err(_), Some(remembered)) => remembered,
+                (Err(_), None) => lookup.await??,
+            };
+            Ok(Box::new(found.into_iter().cycle().take(crate::ATTEMPTS as usize)) as Addrs)
+        })
+    }
+}
