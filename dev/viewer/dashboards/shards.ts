@@ -116,9 +116,9 @@ export default dashboard(
         links: [runbook("ShopSentinelsMissing")],
       }),
       graph("Changes of the primary", {
-        about: "Failovers and switchovers of each shard. Normal: 0, except while nodes are drained or pods restarted.",
+        about: "Failovers and switchovers of each shard since the operator started. Normal: flat, except while nodes are drained or pods restarted.",
         query: {
-          "{{database}}": sum(`increase(${of("shop_primary_changes_total", 'database=~"$shard"')}[$__rate_interval])`, "database"),
+          "{{database}}": sum(of("shop_primary_changes_total", 'database=~"$shard"'), "database"),
         },
         ...COUNT,
         links: [runbook("ShopPrimaryFlapping")],

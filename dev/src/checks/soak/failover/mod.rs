@@ -28,8 +28,8 @@ use kinds::{Kind, Strike};
 use table::Run;
 use writers::Writers;
 
-/// About three checkouts a second, among other requests. Twice as many would saturate two slow cores.
-const LOAD: &[&str] = &["--for", "30m", "--until-eof", "--rate", "10", "--users", "20"];
+/// As in a week: more would saturate two slow cores, and then the pause is mostly the wait for one.
+const LOAD: &[&str] = &["--for", "30m", "--until-eof", "--rate", "5", "--users", "20"];
 /// For which a fault stays after the shop should have got over it.
 const AFTERMATH: Duration = Duration::from_secs(5);
 const NEVER: Duration = Duration::from_secs(90);

@@ -44,7 +44,7 @@ pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
             "max_connections": 512,
             "max_pending_requests": 256,
             "max_requests": 1024,
-            "max_retries": 128,
+            "max_retries": 16,
         }]},
         "outlier_detection": {
             "consecutive_5xx": 10,
