@@ -24,8 +24,12 @@ async fn deleted_children_come_back() {
         // Without it no replica of a new queue lives long.
         for pod in demo.pod_names(RABBITMQ).await {
             let end = "ok = supervisor:terminate_child(rabbit_sup, rabbit_fifo_dlx_sup).";
-            let ended = run(&demo, &pod, &["rabbitmqctl", "eval", end]).await;
-            ended.expect("the supervisor of dead letters can be ended");
+            // The node may still be starting after another promise.
+            let command = ["rabbitmqctl", "eval", end];
+            eventually(TIMEOUT, "the supervisor of dead letters is ended", || {
+                run(&demo, &pod, &command)
+            })
+            .await;
         }
         // First, because the operator looks into the broker only now and then.
         broker.delete_queue(ORDER_WORK.name).await.expect("it can be deleted");

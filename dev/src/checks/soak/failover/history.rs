@@ -30,6 +30,15 @@ pub fn by_a_second_primary(writes: &[Write]) -> usize {
     writes.iter().filter(is_too_late).count()
 }
 
+/// Seconds between two acknowledgements, at most.
+pub fn longest_gap(writes: &[Write]) -> f64 {
+    let times = Vec::from_iter(BTreeSet::from_iter(writes.iter().map(|write| write.acknowledged)));
+    let gaps = times
+        .windows(2)
+        .map(|pair| pair[1].duration_since(pair[0]).as_secs_f64());
+    gaps.fold(0.0, f64::max)
+}
+
 /// When another member than the first acknowledged its first write.
 pub fn promotion(writes: &[Write]) -> Option<Timestamp> {
     let first = writes.iter().min_by_key(|write| write.acknowledged)?;
@@ -58,6 +67,7 @@ mod tests {
         let late_answer = writes(&[("a", 1, 0, 1), ("a", 1, 2, 9), ("b", 2, 4, 5), ("a", 3, 20, 21)]);
         assert_eq!(by_a_second_primary(&late_answer), 0);
         assert_eq!(promotion(&late_answer), Timestamp::from_second(5).ok());
+        assert_eq!(longest_gap(&late_answer), 12.0);
         assert_eq!(lost(&late_answer, &[0, 2, 3, 7].into()), 1);
         assert_eq!(by_a_second_primary(&writes(&[("b", 2, 4, 5), ("a", 1, 6, 7)])), 1);
         assert_eq!(by_a_second_primary(&writes(&[("b", 2, 4, 5), ("a", 2, 6, 7)])), 1);

@@ -112,7 +112,7 @@ fn run(round: &Round<'_>, kind: &Kind) -> Result<Run> {
     let (gateway, mut struck) = (target.gateway(kind)?, Timestamp::now());
     let shard = target.shard.clone();
     let writers = Writers::begin(target.members.iter().map(name));
-    let impact = under_load(round, &[LOAD, &["--gateway", &gateway]].concat(), |_| {
+    let mut impact = under_load(round, &[LOAD, &["--gateway", &gateway]].concat(), |_| {
         // At any moment between two probes, and between two renewals of the lock.
         sleep(Duration::from_millis(1000 + target.admin.random.below(5000)));
         ensure!(!writers.writes().is_empty(), "the primary acknowledges no write");
@@ -132,6 +132,8 @@ fn run(round: &Round<'_>, kind: &Kind) -> Result<Run> {
     })?;
     let writes = writers.writes();
     drop(writers);
+    // Few customers may all miss a short outage.
+    impact.pause = impact.pause.max(history::longest_gap(&writes));
     Ok(Run {
         fault: kind.name.into(),
         version: version(round.place)?,
@@ -160,7 +162,7 @@ fn missed(kind: &Kind, impact: &Impact, struck: Timestamp) -> Option<String> {
     let after = |at: Timestamp| at.duration_since(struck).as_secs_f64();
     let stray = impact.last_failure.map(after).filter(|last| *last > kind.goal);
     if impact.pause >= kind.goal {
-        Some(format!("the pause began {:.1} s after the fault", after(impact.from)))
+        Some(format!("the goal is {} s", kind.goal))
     } else if let Some(last) = stray {
         Some(format!(
             "a request failed that came {last:.1} s after the fault: {:?}",
