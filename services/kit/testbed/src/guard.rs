@@ -6,6 +6,7 @@
 use crate::place::Account;
 use anyhow::{Context, Result};
 use std::ffi::OsStr;
+use std::os::unix::fs::MetadataExt;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -46,6 +47,7 @@ impl Guard {
         command.arg("-c").arg(include_str!("supervise.sh")).arg("supervise");
         command.arg(&folder).arg(server.stop_signal);
         command
+            .args(with_null_device(server.account))
             .args(as_account(server.account))
             .arg(server.program)
             .args(&server.arguments);
@@ -95,6 +97,17 @@ impl Drop for Guard {
         }
         // Past the deadline the supervisor is still at it; waiting longer would only hide the test's own result.
     }
+}
+
+/// The words in front of a command whose account may not write this machine's /dev/null, as after a program of root's has
+/// replaced it by a file. `initdb` fails then. The machine is left as it is.
+fn with_null_device(account: Option<Account>) -> Vec<&'static str> {
+    const OWN: &str = r#"rm -f ~/null && mknod -m 666 ~/null c 1 3 && mount --bind ~/null /dev/null && exec "$@""#;
+    let is_for_all = std::fs::metadata("/dev/null").is_ok_and(|null| null.mode() & 0o006 == 0o006);
+    if is_for_all || account.is_none() {
+        return Vec::new();
+    }
+    vec!["unshare", "--mount", "/bin/sh", "-c", OWN, "null"]
 }
 
 /// The words in front of a command that has to run as another account.
