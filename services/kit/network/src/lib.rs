@@ -2,8 +2,10 @@
 //! So a silent peer is given up, an attempt to connect is soon followed by another, and names are remembered.
 //! See docs/failover.md.
 
+mod losses;
 mod names;
 
+pub use losses::Losses;
 pub use names::Names;
 
 use filedescriptor::FileDescriptor;

@@ -1,13 +1,13 @@
 //! A second way to connect, for when the first takes long: it may lead to a pooler or a DNS server on a lost node.
 //! See docs/failover.md.
 
-use shop_kit_network::{ATTEMPT_DELAY, Names};
+use shop_kit_network::{ATTEMPT_DELAY, Losses, Names};
 use shop_kit_tls::Tls;
 use sqlx::pool::PoolConnection;
 use sqlx::{PgPool, Postgres};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// Of its connections, and of what it knows of the name.
 const KEPT: Duration = Duration::from_secs(30);
@@ -21,9 +21,25 @@ pub(crate) struct Spare {
     host: String,
     tls: Option<Tls>,
     names: Names,
+    losses: Losses,
     looked_up: Mutex<Option<Instant>>,
-    /// What the first way has taken of late.
-    usual: Mutex<Duration>,
+    patience: Mutex<Patience>,
+}
+
+/// With the first way: four times what that has taken of late. It halves each second, however many connections are taken
+/// from the pool meanwhile.
+#[derive(Debug)]
+struct Patience(Duration, Instant);
+
+impl Patience {
+    fn at(&self, now: Instant) -> Duration {
+        let seconds = now.saturating_duration_since(self.1).as_secs_f64();
+        self.0.mul_f64(0.5_f64.powf(seconds)).max(ATTEMPT_DELAY)
+    }
+
+    fn learn(&mut self, took: Duration, now: Instant) {
+        *self = Self((took * 4).clamp(self.at(now), MOST_PATIENCE), now);
+    }
 }
 
 impl Spare {
@@ -34,41 +50,41 @@ impl Spare {
             pool: pool.options().clone().idle_timeout(KEPT).connect_lazy_with(options),
             tls,
             names: Names::default(),
+            losses: Losses::default(),
             looked_up: Mutex::default(),
-            usual: Mutex::new(ATTEMPT_DELAY),
+            patience: Mutex::new(Patience(ATTEMPT_DELAY, Instant::now())),
         }
     }
 
     /// From `first`, or from here if that is sooner.
     pub(crate) async fn race(&self, first: &PgPool) -> sqlx::Result<PoolConnection<Postgres>> {
-        let usual = || self.usual.lock().unwrap_or_else(PoisonError::into_inner);
-        let (begun, patience) = (Instant::now(), (*usual() * 4).clamp(ATTEMPT_DELAY, MOST_PATIENCE));
-        let (connection, took) = tokio::select! {
-            connection = first.acquire() => (connection?, begun.elapsed()),
-            connection = self.acquire(patience) => (connection, Duration::ZERO),
-        };
-        let mut usual = usual();
-        *usual = took.max(*usual / 2);
-        Ok(connection)
+        let patience = || self.patience.lock().unwrap_or_else(PoisonError::into_inner);
+        let begun = Instant::now();
+        let delay = patience().at(begun);
+        tokio::select! {
+            connection = first.acquire() => connection.inspect(|_| patience().learn(begun.elapsed(), Instant::now())),
+            connection = self.acquire(delay) => Ok(connection),
+        }
     }
 
-    /// Begins when the first way has had its time, and goes on until there is a connection.
+    /// Begins when the first way has had its time, and goes on until there is a connection. An attempt is given up only while
+    /// connections are lost: logins that are begun again and again would keep a busy pooler from ever ending one.
     async fn acquire(&self, mut patience: Duration) -> PoolConnection<Postgres> {
         self.look_up();
         sleep(patience).await;
-        if let Some(address) = self.names.remembered(&self.host).and_then(|all| all.first().copied()) {
-            let options = self.pool.connect_options().as_ref().clone();
-            let options = options.host(&address.ip().to_string());
-            self.pool
-                .set_connect_options(shop_kit_tls::postgres_options(options, self.tls.as_ref()));
-        }
+        let options = self.pool.connect_options().as_ref().clone();
+        let Some(mut address) = self.names.remembered(&self.host).and_then(|all| all.first().copied()) else {
+            return std::future::pending().await;
+        };
+        address.set_port(options.get_port());
+        let options = options.host(&address.ip().to_string());
+        self.pool
+            .set_connect_options(shop_kit_tls::postgres_options(options, self.tls.as_ref()));
         loop {
-            match timeout(patience, self.pool.acquire()).await {
-                Ok(Ok(connection)) => return connection,
-                Ok(Err(_)) => sleep(patience).await,
-                Err(_) => {}
+            tokio::select! {
+                Ok(connection) = self.pool.acquire() => return connection,
+                _ = async { tokio::join!(sleep(patience), self.losses.noticed(address)) } => patience += MORE_PATIENCE,
             }
-            patience += MORE_PATIENCE;
         }
     }
 
@@ -82,5 +98,20 @@ impl Spare {
 
     pub(crate) async fn close(&self) {
         self.pool.close().await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn slow_logins_are_remembered_for_seconds_and_not_for_some_requests() {
+        let begun = Instant::now();
+        let mut patience = Patience(ATTEMPT_DELAY, begun);
+        patience.learn(Duration::from_secs(1), begun);
+        (0..100).for_each(|_| patience.learn(Duration::ZERO, begun));
+        let after = |seconds| patience.at(begun + Duration::from_secs(seconds));
+        assert_eq!([0, 1, 9].map(after), [MOST_PATIENCE, MOST_PATIENCE / 2, ATTEMPT_DELAY]);
     }
 }

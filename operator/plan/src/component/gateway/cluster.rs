@@ -33,6 +33,16 @@ pub fn name(service: &Service) -> String {
 
 pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
     let host = names::host(&shop.namespace, &names::service(&shop.name, &service.name));
+    // Checkouts count apart: repeated reads must not use up their retries.
+    let thresholds = ["DEFAULT", "HIGH"].map(|priority| {
+        json!({
+            "priority": priority,
+            "max_connections": 512,
+            "max_pending_requests": 256,
+            "max_requests": 1024,
+            "max_retries": 16,
+        })
+    });
     let mut cluster = json!({
         "name": name(service),
         "type": "STRICT_DNS",
@@ -40,12 +50,7 @@ pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
         // The Service leads to the pods of a lost node until Kubernetes has given that up: the next attempt may fare better.
         "connect_timeout": "0.5s",
         "load_assignment": endpoint(&name(service), &host, service.port),
-        "circuit_breakers": {"thresholds": [{
-            "max_connections": 512,
-            "max_pending_requests": 256,
-            "max_requests": 1024,
-            "max_retries": 16,
-        }]},
+        "circuit_breakers": {"thresholds": thresholds},
         "outlier_detection": {
             "consecutive_5xx": 10,
             "consecutive_gateway_failure": 5,

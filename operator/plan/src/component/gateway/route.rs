@@ -56,6 +56,7 @@ fn checkouts(shop: &ValidatedShop) -> Vec<Value> {
     let checkout = |headers: Value, retry_on| {
         let mut route = route(matches(CHECKOUT), service, retry_on);
         route["match"] = json!({"path": CHECKOUT, "headers": headers});
+        route["route"]["priority"] = "HIGH".into();
         if let Some(sampling) = sampling(shop) {
             route["tracing"] = telemetry::sampled(sampling.checkouts);
         }
