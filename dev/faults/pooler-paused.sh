@@ -1,9 +1,7 @@
-# The poolers of a shard were paused and never resumed.
-send() { k exec "$2" -- sh -c "kill -$1 1"; }
-resume() { send USR2 "$1" || ! pods orders-0-pooler | grep -x "$1"; }
-poolers=$(pods orders-0-pooler)
-for pooler in $poolers; do
-    defer resume "$pooler"
-    send USR1 "$pooler"
+# Somebody has paused a database in the poolers of a shard, and never resumed it.
+console() { k exec "$1" -- psql -h /tmp -p 6432 -U pgbouncer pgbouncer -c "$2"; }
+for pooler in $(pods orders-0-pooler); do
+    defer eval "console $pooler 'RESUME orders' || true"
+    console "$pooler" 'PAUSE orders'
 done
-tell "POD=$(pod orders-0 primary)" CLUE=pausing
+tell "POD=$(pod orders-0 primary)" CLUE=PAUSE

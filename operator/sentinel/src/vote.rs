@@ -5,9 +5,13 @@ use std::time::Duration;
 
 /// Between two writes of a pooler's sentinel.
 pub const PROBE_INTERVAL: Duration = Duration::from_millis(500);
+/// The `application_name` of a member's sentinel once it has taken the leader lock.
+pub const HAS_LOCK: &str = "shop-sentinel has the lock";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Vote {
+    /// Which primary it is about: each promotion begins one.
+    pub timeline: u32,
     /// By how much a write is overdue. Zero also for whoever knows nothing.
     pub overdue: Duration,
     /// The server is certainly not the primary any more: its port is closed, or it is a standby.
@@ -26,12 +30,14 @@ impl Vote {
 
     pub fn text(self) -> String {
         let state = if self.is_gone { "gone" } else { "overdue" };
-        format!("sentinel {state} {}", self.overdue.as_millis())
+        format!("sentinel {} {state} {}", self.timeline, self.overdue.as_millis())
     }
 
     pub fn parse(text: &str) -> Option<Self> {
-        let (state, milliseconds) = text.strip_prefix("sentinel ")?.split_once(' ')?;
+        let (timeline, rest) = text.strip_prefix("sentinel ")?.split_once(' ')?;
+        let (state, milliseconds) = rest.split_once(' ')?;
         Some(Self {
+            timeline: timeline.parse().ok()?,
             overdue: Duration::from_millis(milliseconds.parse().ok()?),
             is_gone: state == "gone",
         })
@@ -45,11 +51,12 @@ mod tests {
     #[test]
     fn a_vote_is_read_as_it_was_told() {
         for is_gone in [false, true] {
-            let overdue = Duration::from_millis(2100);
-            assert_eq!(
-                Vote::parse(&Vote { overdue, is_gone }.text()),
-                Some(Vote { overdue, is_gone })
-            );
+            let vote = Vote {
+                timeline: 7,
+                overdue: Duration::from_millis(2100),
+                is_gone,
+            };
+            assert_eq!(Vote::parse(&vote.text()), Some(vote));
         }
         assert_eq!(Vote::parse("shop-operator"), None);
     }

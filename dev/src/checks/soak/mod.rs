@@ -56,6 +56,9 @@ pub struct Soak {
     #[arg(long = "fault", value_name = "FAULT", conflicts_with_all = ["acts", "alerts"])]
     #[arg(value_parser = PossibleValuesParser::new(failover::names()))]
     pub faults: Vec<String>,
+    /// Customers a second in --what failover. With more than the machine can serve, the pause is mostly a wait for processors
+    #[arg(long, default_value_t = failover::RATE, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    pub rate: u16,
     /// Enforce NetworkPolicies meanwhile, as the embedded cluster does not by itself
     #[arg(long)]
     pub enforce: bool,
@@ -99,6 +102,8 @@ struct Round<'a> {
     what: RoundKind,
     /// Of acts, alerts or faults, instead of those that the round chooses.
     names: &'a [String],
+    /// Of customers during a failover.
+    rate: u16,
     /// Part of `./shop test`, which has to pass on machines that are too slow to answer in time.
     is_check: bool,
     log: PathBuf,
@@ -124,13 +129,16 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
     let more = |seed: u64| begun.elapsed() < flags.time && rounds.is_none_or(|rounds| seed - first < rounds);
     let is_failover = what == RoundKind::Failover;
     while seed == first || more(seed) {
-        if is_failover && names.is_empty() && failover::is_complete(place)? {
+        if is_failover && names.is_empty() && failover::is_complete(place, flags.rate)? {
             break;
         }
         screen_text!(" seed {seed:<10} ");
         let _ = std::io::stdout().flush();
         let (log, began) = (place.log(&format!("soak-{seed}")), Instant::now());
-        let round = Round::new(place, seed, what, names, log)?;
+        let round = Round {
+            rate: flags.rate,
+            ..Round::new(place, seed, what, names, log)?
+        };
         let is_enforced = flags.enforce && what != RoundKind::Isolation;
         let enforced = is_enforced.then(|| isolation::enforce(&round)).transpose()?;
         let told = round.go().inspect_err(|_| screen_line!("failed"))?;
@@ -139,7 +147,11 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
         seed += 1;
     }
     screen_line!("{} rounds in {}", seed - first, screen::human(begun.elapsed()));
-    if is_failover { failover::print(place) } else { Ok(()) }
+    if is_failover {
+        failover::print(place, flags.rate)
+    } else {
+        Ok(())
+    }
 }
 
 /// One round as a check of `./shop test`.
@@ -166,6 +178,7 @@ impl<'a> Round<'a> {
             seed,
             what,
             names,
+            rate: failover::RATE,
             is_check: false,
             log,
         })

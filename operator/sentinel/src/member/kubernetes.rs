@@ -7,10 +7,15 @@ use jiff::fmt::rfc2822::DateTimeParser;
 use reqwest::{Certificate, Method, RequestBuilder};
 use serde_json::{Value, json};
 use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::time::sleep;
 
 const ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 const DEADLINE: Duration = Duration::from_secs(2);
+/// Of one watch, which may have been cut off unnoticed.
+const WATCH: Duration = Duration::from_secs(120);
 
+#[derive(Clone)]
 pub struct Kubernetes {
     client: reqwest::Client,
     /// Of its namespace.
@@ -32,6 +37,32 @@ impl Kubernetes {
         let namespace = account("namespace")?;
         let url = format!("https://{host}:{port}/api/v1/namespaces/{namespace}");
         Ok(Self { client, url, scope })
+    }
+
+    /// Tells when the pod of a primary of this shard is deleted. Patroni notices that only at its next look.
+    pub async fn watch_deletions(self, tell: mpsc::Sender<()>) {
+        loop {
+            let _ = self.watch(&tell).await;
+            sleep(DEADLINE).await;
+        }
+    }
+
+    async fn watch(&self, tell: &mpsc::Sender<()>) -> Result<()> {
+        let shard = format!("shop-operator.io/scope={}", self.scope);
+        let request = self.request_to(Method::GET, "pods")?.timeout(WATCH);
+        let request = request.query(&[("watch", "1"), ("resourceVersion", "0"), ("labelSelector", &shard)]);
+        let request = request.header("accept", "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1");
+        let (mut answer, mut unread) = (request.send().await?.error_for_status()?, Vec::new());
+        while let Some(chunk) = answer.chunk().await? {
+            unread.extend(chunk);
+            while let Some(end) = unread.iter().position(|byte| *byte == b'\n') {
+                let event: Value = serde_json::from_slice(unread.drain(..=end).as_slice())?;
+                if event["type"] == "DELETED" && event["object"]["metadata"]["labels"]["role"] == "primary" {
+                    let _ = tell.try_send(());
+                }
+            }
+        }
+        Ok(())
     }
 
     fn request(&self, method: Method, name: Name) -> Result<RequestBuilder> {

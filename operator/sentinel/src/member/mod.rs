@@ -12,7 +12,8 @@ use anyhow::{Context, Result, ensure};
 use kubernetes::Kubernetes;
 use server::Server;
 use std::time::{Duration, Instant};
-use takeover::Case;
+use takeover::{Case, Records};
+use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 use verdict::{Judge, Verdict};
 
@@ -27,21 +28,25 @@ pub async fn run() -> Result<()> {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let (me, api) = (variable("POD_NAME")?, Kubernetes::new(variable("SCOPE")?)?);
     let (mut server, mut judge, mut reason) = (Server::new()?, Judge::default(), Once::default());
+    let (tell, mut deletions) = mpsc::channel(1);
+    tokio::spawn(api.clone().watch_deletions(tell));
+    let mut is_deleted = false;
     loop {
+        let was_deleted = std::mem::take(&mut is_deleted) || deletions.try_recv().is_ok();
         // It looks also while the policy is off: the server's statistics show that it runs.
         let (Ok(seen), Some(policy)) = (server.look().await, patroni::policy().await) else {
             judge = Judge::default();
             sleep(REST).await;
             continue;
         };
-        let acted = match judge.look(Instant::now(), &seen, &policy) {
+        let acted = match judge.look(Instant::now(), &seen, was_deleted, &policy) {
             Verdict::Alone => {
                 sleep(REST).await;
                 continue;
             }
             Verdict::Calm => {
                 reason.clear();
-                sleep(CALM).await;
+                is_deleted = timeout(CALM, deletions.recv()).await.is_ok();
                 continue;
             }
             Verdict::Doubt => {
@@ -50,7 +55,7 @@ pub async fn run() -> Result<()> {
             }
             Verdict::StandbyFailed => {
                 reason.warn("the synchronous standby confirms nothing: asking Patroni to do without it".into());
-                drop_standby(&mut server).await
+                drop_standby(&api, &me, &mut server).await
             }
             Verdict::PrimaryFailed(failure) => {
                 let case = Case {
@@ -58,7 +63,7 @@ pub async fn run() -> Result<()> {
                     policy: &policy,
                     failure,
                 };
-                take_over(&api, &case).await.context("not taking over")
+                take_over(&api, &case, &mut server).await.context("not taking over")
             }
         };
         match acted {
@@ -71,12 +76,16 @@ pub async fn run() -> Result<()> {
     }
 }
 
-async fn drop_standby(server: &mut Server) -> Result<()> {
+async fn drop_standby(api: &Kubernetes, me: &str, server: &mut Server) -> Result<()> {
+    ensure!(
+        api.is_member(me).await?,
+        "this member's pod was deleted: the standby has to take over"
+    );
     server.disconnect_standby().await?;
     patroni::wake().await
 }
 
-async fn take_over(api: &Kubernetes, case: &Case<'_>) -> Result<()> {
+async fn take_over(api: &Kubernetes, case: &Case<'_>, server: &mut Server) -> Result<()> {
     let (written, runs) = tokio::join!(timeout(OWN_WRITE, patroni::write_to_disk()), patroni::runs());
     ensure!(matches!(written, Ok(Ok(()))), "this member's own disk does not write");
     runs?;
@@ -92,5 +101,7 @@ async fn take_over(api: &Kubernetes, case: &Case<'_>) -> Result<()> {
         case.policy.voters,
         overdue.as_millis()
     );
+    // Without it the poolers follow when the former primary has fallen silent.
+    let _ = server.announce_lock().await;
     Ok(())
 }

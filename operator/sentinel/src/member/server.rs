@@ -1,14 +1,16 @@
 //! The PostgreSQL beside it, through its socket.
 
 use crate::variable;
-use crate::vote::Vote;
+use crate::vote::{HAS_LOCK, Vote};
 use anyhow::Result;
 use sqlx::postgres::{PgConnectOptions, PgSslMode};
 use sqlx::{ConnectOptions, Executor, PgConnection};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
 const DEADLINE: Duration = Duration::from_secs(2);
+/// As long as Patroni's lock lasts if it is not renewed.
+const ANNOUNCED_FOR: Duration = Duration::from_secs(20);
 
 /// A vote counts for a second, two probes, and once for each pod. Both times are this server's.
 const LOOK: &str = "select case when not pg_is_in_recovery() then (pg_current_wal_flush_lsn() - '0/0')::int8 end,
@@ -16,14 +18,20 @@ const LOOK: &str = "select case when not pg_is_in_recovery() then (pg_current_wa
     exists (select from pg_stat_wal_receiver where status = 'streaming'), current_setting('primary_conninfo') <> '',
     (case when pg_is_in_recovery() then pg_last_wal_receive_lsn()
         else (select max(flush_lsn) from pg_stat_replication where sync_state = 'sync') end - '0/0')::int8,
+    (select received_tli from pg_stat_wal_receiver), (pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn())::int8,
     array(select distinct on (client_addr) application_name from pg_stat_activity
-        where usename = 'monitor' and application_name like 'sentinel %' and query_start > now() - interval '1 s'
+        where usename = 'monitor' and application_name like 'sentinel %'
+            and query_start between now() - interval '1 s' and now() + interval '1 s'
         order by client_addr, query_start desc)";
 
 pub struct Seen {
     pub role: Role,
     /// How far the standby has got in the WAL: this one, or the synchronous one of this primary if it is connected.
     pub position: Option<i64>,
+    /// Of the WAL that a standby is receiving.
+    pub timeline: Option<u32>,
+    /// Bytes of WAL that a standby has to replay before it can take writes.
+    pub backlog: i64,
     /// Of the poolers that reach this member.
     pub votes: Vec<Vote>,
 }
@@ -39,6 +47,7 @@ pub enum Role {
 pub struct Server {
     login: PgConnectOptions,
     connection: Option<PgConnection>,
+    announced: Option<Instant>,
 }
 
 impl Server {
@@ -53,21 +62,36 @@ impl Server {
         Ok(Self {
             login,
             connection: None,
+            announced: None,
         })
     }
 
     pub async fn look(&mut self) -> Result<Seen> {
-        type Row = (Option<i64>, bool, bool, bool, Option<i64>, Vec<String>);
+        if self.announced.take_if(|at| at.elapsed() > ANNOUNCED_FOR).is_some() {
+            self.connection = None;
+        }
+        type Row = (
+            Option<i64>,
+            bool,
+            bool,
+            bool,
+            Option<i64>,
+            Option<i32>,
+            Option<i64>,
+            Vec<String>,
+        );
         let row: Row = self
             .ask(async |server| sqlx::query_as(LOOK).fetch_one(server).await)
             .await?;
-        let (flushed, waits, is_streaming, follows, position, votes) = row;
+        let (flushed, waits, is_streaming, follows, position, timeline, backlog, votes) = row;
         Ok(Seen {
             role: flushed.map_or(Role::Standby { is_streaming, follows }, |flushed| Role::Primary {
                 waits,
                 flushed,
             }),
             position,
+            timeline: timeline.map(i32::cast_unsigned),
+            backlog: backlog.unwrap_or(0),
             votes: votes.iter().filter_map(|text| Vote::parse(text)).collect(),
         })
     }
@@ -75,6 +99,13 @@ impl Server {
     /// Commits go on waiting: only Patroni ends that, after it has recorded that this standby may not take over.
     pub async fn disconnect_standby(&mut self) -> Result<()> {
         let statement = "select pg_terminate_backend(pid, 200) from pg_stat_replication where sync_state = 'sync'";
+        self.ask(async |server| server.execute(statement).await.map(drop)).await
+    }
+
+    /// Tells the poolers, for as long as the connection lasts.
+    pub async fn announce_lock(&mut self) -> Result<()> {
+        self.announced = Some(Instant::now());
+        let statement = sqlx::query("select set_config('application_name', $1, false)").bind(HAS_LOCK);
         self.ask(async |server| server.execute(statement).await.map(drop)).await
     }
 

@@ -56,8 +56,7 @@ pub enum Evidence {
     Silent,
     /// Most voters were refused, which nobody can mistake.
     Stopped,
-    /// If the API server confirms it. A pod that was deleted by force runs on for seconds, but no standby follows it, so it
-    /// acknowledges nothing.
+    /// If the API server confirms it. A pod that was deleted by force runs on for seconds, and is killed then.
     PodMissing,
 }
 
@@ -86,6 +85,10 @@ pub async fn take_over(records: &impl Records, case: &Case<'_>) -> Result<String
     let lock = records.read(Name::Lock).await?;
     let sync = records.read(Name::Sync).await?;
     let (former, holder) = (sync.get("leader"), lock.get("leader"));
+    ensure!(
+        holder != case.me,
+        "this member has the leader lock, and is being promoted"
+    );
     ensure!(
         holder.is_empty() || holder == former,
         "{holder} has the leader lock now"

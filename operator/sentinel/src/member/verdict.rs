@@ -7,6 +7,14 @@ use crate::silence::Silence;
 use crate::vote::{PROBE_INTERVAL, Vote};
 use std::time::{Duration, Instant};
 
+/// Of WAL. Replaying more may take longer than a silent primary needs to come back.
+const LARGE_BACKLOG: i64 = 64 << 20;
+/// Then it is given this long instead. Patroni's lock lasts a little longer.
+const DETECTION_WITH_BACKLOG: Duration = Duration::from_secs(15);
+/// With a pooler on each side of a cut both members have a majority. The standby goes first: it may be the primary's node
+/// that is cut off, and a primary that goes on alone cannot be replaced.
+const HEAD_START: Duration = Duration::from_millis(1500);
+
 #[derive(Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// A primary that waits for nobody.
@@ -22,22 +30,37 @@ pub enum Verdict {
 pub struct Judge {
     /// How far the standby had got in the WAL.
     position: Option<i64>,
+    timeline: u32,
     silence: Silence,
 }
 
 impl Judge {
-    pub fn look(&mut self, now: Instant, seen: &Seen, policy: &Policy) -> Verdict {
+    /// `is_deleted`: a primary's pod has just been.
+    pub fn look(&mut self, now: Instant, seen: &Seen, is_deleted: bool, policy: &Policy) -> Verdict {
         let has_moved = std::mem::replace(&mut self.position, seen.position) != seen.position;
         let is_majority = |votes: usize| votes * 2 > policy.voters;
         match seen.role {
             // The poolers' probes are in the WAL, so a standby hears of a healthy primary all the time.
             Role::Standby { is_streaming, follows } => {
+                self.timeline = seen.timeline.unwrap_or(self.timeline);
                 let own = Vote {
+                    timeline: self.timeline,
                     overdue: self.silence.look(now, has_moved).saturating_sub(PROBE_INTERVAL),
                     is_gone: !is_streaming,
                 };
-                let all = || seen.votes.iter().chain([&own]);
-                let against = || all().filter(|vote| vote.is_against(policy.detection_time()));
+                // A pooler may not have found the primary that this standby follows.
+                let all = || {
+                    seen.votes
+                        .iter()
+                        .chain([&own])
+                        .filter(|vote| vote.timeline >= own.timeline)
+                };
+                let limit = if seen.backlog > LARGE_BACKLOG {
+                    DETECTION_WITH_BACKLOG
+                } else {
+                    policy.detection_time()
+                };
+                let against = || all().filter(|vote| vote.is_against(limit));
                 let failed = |evidence| {
                     Verdict::PrimaryFailed(Failure {
                         evidence,
@@ -49,7 +72,7 @@ impl Judge {
                     failed(Evidence::Stopped)
                 } else if is_majority(against().count()) {
                     failed(Evidence::Silent)
-                } else if !follows {
+                } else if !follows || is_deleted {
                     failed(Evidence::PodMissing)
                 } else if seen.votes.iter().all(|vote| vote.is_calm()) {
                     Verdict::Calm
@@ -66,6 +89,11 @@ impl Judge {
                 let stalled = self.silence.look(now, keeps_up);
                 // A connection that has ended need not be waited for.
                 let limit = seen.position.map_or(Duration::ZERO, |_| policy.detection_time());
+                let limit = if seen.votes.len() + 1 < policy.voters {
+                    limit + HEAD_START
+                } else {
+                    limit
+                };
                 // A primary that the poolers do not reach must keep its successor.
                 let is_reached = is_majority(seen.votes.len() + 1);
                 if !keeps_up && stalled >= limit && is_reached {
@@ -82,6 +110,7 @@ impl Judge {
 mod tests {
     use super::*;
 
+    const TIMELINE: u32 = 4;
     const WELL: Vote = late(0);
     const GONE: Vote = Vote {
         is_gone: true,
@@ -95,20 +124,39 @@ mod tests {
 
     const fn late(seconds: u64) -> Vote {
         Vote {
+            timeline: TIMELINE,
             overdue: Duration::from_secs(seconds),
             is_gone: false,
         }
     }
 
-    /// After three seconds in which the standby's position moves, or stands still.
-    fn verdict(role: Role, moves: bool, votes: &[Vote]) -> Verdict {
+    fn seen(role: Role, votes: &[Vote]) -> Seen {
+        Seen {
+            role,
+            position: Some(0),
+            timeline: Some(TIMELINE),
+            backlog: 0,
+            votes: votes.to_vec(),
+        }
+    }
+
+    /// After so many tenths of a second in which the standby's position moves, or stands still.
+    fn after(tenths: u32, mut seen: Seen, moves: bool) -> Verdict {
         let (mut judge, begun) = (Judge::default(), Instant::now());
-        let verdicts = (0..=30).map(|tenth| {
-            let (position, votes) = (Some(if moves { tenth.into() } else { 0 }), votes.to_vec());
-            let now = begun + Duration::from_millis(100) * tenth;
-            judge.look(now, &Seen { role, position, votes }, &Policy::example())
+        let verdicts = (0..=tenths).map(|tenth| {
+            seen.position = Some(if moves { tenth.into() } else { 0 });
+            judge.look(
+                begun + Duration::from_millis(100) * tenth,
+                &seen,
+                false,
+                &Policy::example(),
+            )
         });
         verdicts.collect::<Vec<_>>().pop().unwrap()
+    }
+
+    fn verdict(role: Role, moves: bool, votes: &[Vote]) -> Verdict {
+        after(40, seen(role, votes), moves)
     }
 
     fn failed(role: Role, moves: bool, votes: &[Vote]) -> Option<Evidence> {
@@ -137,6 +185,39 @@ mod tests {
         assert_eq!(failed(STREAMING, false, &[]), None);
         assert_eq!(failed(STREAMING, false, &[WELL, late(1)]), None);
         assert_eq!(failed(STREAMING, true, &[GONE, WELL]), None);
+    }
+
+    #[test]
+    fn votes_against_a_former_primary_do_not_depose_its_successor() {
+        let behind = Vote {
+            timeline: TIMELINE - 1,
+            ..GONE
+        };
+        assert_eq!(failed(STREAMING, true, &[behind, behind]), None);
+    }
+
+    #[test]
+    fn a_standby_with_much_to_replay_gives_a_silent_primary_longer() {
+        let behind = |vote| Seen {
+            backlog: LARGE_BACKLOG + 1,
+            ..seen(STREAMING, &[vote, vote])
+        };
+        assert_eq!(after(40, behind(late(4)), false), Verdict::Doubt);
+        assert!(matches!(after(150, behind(late(15)), false), Verdict::PrimaryFailed(_)));
+    }
+
+    #[test]
+    fn with_a_pooler_on_each_side_of_a_cut_the_standby_goes_first() {
+        let primary = Role::Primary {
+            waits: true,
+            flushed: 100,
+        };
+        assert!(matches!(
+            after(25, seen(STREAMING, &[late(2)]), false),
+            Verdict::PrimaryFailed(_)
+        ));
+        assert_eq!(after(33, seen(primary, &[WELL]), false), Verdict::Calm);
+        assert_eq!(after(20, seen(primary, &[WELL, WELL]), false), Verdict::StandbyFailed);
     }
 
     #[test]

@@ -6,12 +6,16 @@ use anyhow::{Context, Result};
 use sqlx::postgres::{PgConnectOptions, PgRow, PgSslMode};
 use sqlx::{AssertSqlSafe, ConnectOptions, PgConnection, Row};
 use std::net::IpAddr;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
-const DEADLINE: Duration = Duration::from_secs(2);
+/// Less than what the container gives a sentinel that hangs. A busy PgBouncer is slow, and beginning anew is slower.
+const DEADLINE: Duration = Duration::from_secs(4);
 /// `PAUSE` takes effect at once, and answers when the last transaction has ended.
 const PAUSE_ANSWER: Duration = Duration::from_millis(50);
+/// A primary has all clients held back for two seconds at most before it stops.
+const FORGOTTEN_PAUSE: Duration = Duration::from_secs(3);
+const STATE_INTERVAL: Duration = Duration::from_secs(1);
 
 pub struct Console {
     login: PgConnectOptions,
@@ -26,6 +30,9 @@ pub struct Console {
     /// The last member that clients were sent to.
     member: Option<IpAddr>,
     may_hold: bool,
+    /// When its state was asked for, and when it was last known that no pause is forgotten.
+    asked: Instant,
+    in_order: Instant,
 }
 
 impl Console {
@@ -48,12 +55,19 @@ impl Console {
             route: Some(Route::Service),
             member: None,
             may_hold: false,
+            asked: Instant::now(),
+            in_order: Instant::now(),
         })
     }
 
-    pub async fn ensure(&mut self, route: Route) -> Result<()> {
+    /// `serves`: the primary has just written.
+    pub async fn ensure(&mut self, route: Route, serves: bool) -> Result<()> {
+        if !serves || self.route != Some(route) || !matches!(route, Route::Member(_)) {
+            self.in_order = Instant::now();
+        }
         if self.route == Some(route) {
-            return Ok(());
+            let done = timeout(DEADLINE, self.end_forgotten_pause()).await;
+            return done.context("it does not answer")?;
         }
         self.route = None;
         let done = timeout(DEADLINE, self.change(route)).await;
@@ -101,6 +115,29 @@ impl Console {
         Ok(())
     }
 
+    /// A former primary may have had the pooler paused after its successor had it resumed, and nobody else would end that.
+    /// The pause of one database is a person's, and stays.
+    async fn end_forgotten_pause(&mut self) -> Result<()> {
+        if self.asked.elapsed() < STATE_INTERVAL {
+            return Ok(());
+        }
+        self.asked = Instant::now();
+        let state = self.tell("SHOW STATE").await?;
+        if !state
+            .iter()
+            .any(|row| (text(row, "key"), text(row, "value")) == ("paused", "yes"))
+        {
+            self.in_order = self.asked;
+        } else if self.in_order.elapsed() > FORGOTTEN_PAUSE {
+            log!(
+                "WARNING",
+                "clients are held back although the primary serves: they go on"
+            );
+            self.toggle("RESUME").await?;
+        }
+        Ok(())
+    }
+
     /// Clients that wait for a server of the former route would do so until a timeout, and keep its place in the pool.
     async fn end_stuck(&mut self) -> Result<usize> {
         let servers = self.tell("SHOW SERVERS").await?;
@@ -128,9 +165,11 @@ impl Console {
             Some(connection) => connection,
             None => self.login.connect().await?,
         };
-        let rows = sqlx::raw_sql(AssertSqlSafe(command)).fetch_all(&mut connection).await?;
-        self.connection = Some(connection);
-        Ok(rows)
+        let rows = sqlx::raw_sql(AssertSqlSafe(command)).fetch_all(&mut connection).await;
+        if matches!(rows, Ok(_) | Err(sqlx::Error::Database(_))) {
+            self.connection = Some(connection);
+        }
+        rows
     }
 }
 

@@ -26,6 +26,7 @@ const LOOKUP_INTERVAL: Duration = Duration::from_secs(3);
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(30);
 
 enum News {
+    /// By DNS, and by a primary.
     Members(BTreeSet<IpAddr>),
     Answer(IpAddr, Answer),
 }
@@ -66,7 +67,9 @@ pub async fn run() -> Result<()> {
                 forgotten.for_each(|(_, member)| member.probing.abort());
             }
             Some(News::Answer(address, answer)) => {
-                if let (Some(member), Answer::Primary { .. } | Answer::Standby) = (members.get_mut(&address), answer) {
+                if let (Some(member), Answer::Primary { .. } | Answer::Standby { .. }) =
+                    (members.get_mut(&address), answer)
+                {
                     member.known = now;
                 }
                 router.hear(address, answer);
@@ -76,7 +79,7 @@ pub async fn run() -> Result<()> {
         let (route, opinion) = router.look(now);
         // Probes wake up for trouble only.
         vote.send_if_modified(|vote| std::mem::replace(vote, opinion).is_calm() && !opinion.is_calm());
-        match console.ensure(route).await {
+        match console.ensure(route, opinion.is_calm()).await {
             Ok(()) => failure.clear(),
             Err(error) => failure.warn(format!("PgBouncer cannot be told where to connect: {error:#}")),
         }

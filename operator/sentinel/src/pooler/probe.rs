@@ -1,10 +1,11 @@
 //! One member, asked again and again over one connection. A primary has to write to its disk for each answer.
 
 use super::News;
-use crate::vote::{PROBE_INTERVAL, Vote};
+use crate::vote::{HAS_LOCK, PROBE_INTERVAL, Vote};
 use crate::{AUTHORITIES, CERTIFICATE, KEY, Once, certificate_folder, password};
 use sqlx::postgres::{PgConnectOptions, PgSslMode};
-use sqlx::{ConnectOptions, PgConnection};
+use sqlx::{ConnectOptions, Connection, PgConnection};
+use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::net::IpAddr;
 use std::time::Duration;
@@ -13,7 +14,9 @@ use tokio::time::{sleep, timeout};
 
 /// Between two questions while a successor is looked for.
 const URGENT: Duration = Duration::from_millis(25);
-/// The same between two attempts to connect.
+/// The same at other times. A standby may take over although the primary answers.
+const STANDBY_INTERVAL: Duration = Duration::from_millis(250);
+/// Between two attempts to connect while a successor is looked for.
 const URGENT_CONNECT: Duration = Duration::from_millis(100);
 /// An outage of this length is no failover.
 const URGENT_FOR: Duration = Duration::from_secs(30);
@@ -21,18 +24,25 @@ const URGENT_FOR: Duration = Duration::from_secs(30);
 const PATIENCE: Duration = Duration::from_secs(5);
 
 /// The message is a record in the WAL that is flushed: it needs no table and no transaction id, and waits for no standby.
-/// The pause is in the server, so that one that stops is noticed at once.
 const PROBE: &str = "select case when not pg_is_in_recovery()
         then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', true)), 8) end,
-    set_config('application_name', $1, false) from pg_sleep($2)";
+    exists (select from pg_stat_activity where usename = 'postgres' and application_name = $2),
+    array(select host(client_addr) from pg_stat_replication where client_addr is not null),
+    set_config('application_name', $1, false)";
+/// Between two writes, so that a primary that stops is noticed soon. Its own sleep would last as long as its clock goes back.
+const PINGS: u32 = 5;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
     /// It has written.
     Primary {
         timeline: u32,
+        /// Its sentinel says so. One that Patroni alone has promoted has it too.
+        has_lock: bool,
     },
-    Standby,
+    Standby {
+        has_lock: bool,
+    },
     /// The connection was ended, or the server is starting or stopping.
     Interrupted,
     /// Nobody listens.
@@ -45,10 +55,16 @@ pub async fn run(address: IpAddr, port: u16, mut vote: watch::Receiver<Vote>, te
     let (mut connection, mut last, mut refusal) = (None, None, Once::default());
     loop {
         let was_primary = matches!(last, Some(Answer::Primary { .. }));
-        let pause = if was_primary { PROBE_INTERVAL } else { Duration::ZERO };
+        let pings = if was_primary { PINGS } else { 0 };
         let text = vote.borrow_and_update().text();
-        last = match timeout(PATIENCE, ask(&mut connection, (address, port), &text, pause)).await {
-            Ok(Ok(answer)) => Some(answer),
+        last = match timeout(PATIENCE, ask(&mut connection, (address, port), &text, pings)).await {
+            Ok(Ok((answer, standbys))) => {
+                // DNS may name a new member only after it has become the primary.
+                if !standbys.is_empty() {
+                    let _ = tell.send(News::Members(standbys)).await;
+                }
+                Some(answer)
+            }
             Ok(Err(error)) => {
                 let answer = meaning(&error);
                 if answer == Some(Answer::Unknown) {
@@ -65,8 +81,8 @@ pub async fn run(address: IpAddr, port: u16, mut vote: watch::Receiver<Vote>, te
         let is_urgent = !now.is_calm() && now.overdue < URGENT_FOR;
         match last {
             Some(Answer::Primary { .. }) => refusal.clear(),
-            Some(Answer::Standby) if is_urgent => sleep(URGENT).await,
-            Some(Answer::Standby) => drop(timeout(PROBE_INTERVAL, vote.changed()).await),
+            Some(Answer::Standby { has_lock }) if is_urgent || has_lock => sleep(URGENT).await,
+            Some(Answer::Standby { .. }) => drop(timeout(STANDBY_INTERVAL, vote.changed()).await),
             // Each refusal is a line in the server's log.
             Some(Answer::Unknown) => sleep(PATIENCE).await,
             _ if was_primary => {}
@@ -76,17 +92,30 @@ pub async fn run(address: IpAddr, port: u16, mut vote: watch::Receiver<Vote>, te
     }
 }
 
-/// Only a connection that has answered is kept.
-async fn ask(kept: &mut Option<PgConnection>, at: (IpAddr, u16), vote: &str, pause: Duration) -> sqlx::Result<Answer> {
+/// With the standbys that follow it. Only a connection that has answered is kept.
+async fn ask(
+    kept: &mut Option<PgConnection>,
+    at: (IpAddr, u16),
+    vote: &str,
+    pings: u32,
+) -> sqlx::Result<(Answer, BTreeSet<IpAddr>)> {
     let mut connection = match kept.take() {
         Some(connection) => connection,
         None => login(at)?.connect().await?,
     };
-    let probe = sqlx::query_scalar(PROBE).bind(vote).bind(pause.as_secs_f64());
-    let timeline: Option<String> = probe.fetch_one(&mut connection).await?;
+    for _ in 0..pings {
+        connection.ping().await?;
+        sleep(PROBE_INTERVAL / PINGS).await;
+    }
+    let probe = sqlx::query_as(PROBE).bind(vote).bind(HAS_LOCK);
+    let (timeline, has_lock, standbys): (Option<String>, _, Vec<String>) = probe.fetch_one(&mut connection).await?;
     *kept = Some(connection);
     let timeline = timeline.and_then(|digits| u32::from_str_radix(&digits, 16).ok());
-    Ok(timeline.map_or(Answer::Standby, |timeline| Answer::Primary { timeline }))
+    let answer = timeline.map_or(Answer::Standby { has_lock }, |timeline| Answer::Primary {
+        timeline,
+        has_lock,
+    });
+    Ok((answer, standbys.iter().filter_map(|text| text.parse().ok()).collect()))
 }
 
 fn login((address, port): (IpAddr, u16)) -> sqlx::Result<PgConnectOptions> {

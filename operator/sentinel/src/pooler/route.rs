@@ -8,6 +8,8 @@ use std::time::{Duration, Instant};
 
 /// So long clients wait in the pooler for a successor. After that they are better told that there is none.
 const LONGEST_HOLD: Duration = Duration::from_secs(5);
+/// A primary that has written within this time is left only for one that is known to have the leader lock.
+const STILL_SERVING: Duration = Duration::from_millis(1500);
 /// After so long without a write the Service may know better: it leads to whoever has the leader lock.
 const LONGEST_SILENCE: Duration = Duration::from_secs(10);
 /// By then Patroni has demoted a former primary, and an earlier timeline is that of a database that was made anew.
@@ -41,7 +43,13 @@ struct Primary {
 
 impl Router {
     pub fn hear(&mut self, address: IpAddr, answer: Answer) {
-        if let Answer::Primary { timeline } = answer {
+        if let Answer::Primary { timeline, has_lock } = answer {
+            // Somebody may have promoted it by hand. Patroni will undo that, with all that was written there.
+            let serves =
+                |primary: Primary| matches!(primary.last, Answer::Primary { .. }) && primary.address != address;
+            if !has_lock && self.primary.is_some_and(serves) && self.lasted < STILL_SERVING {
+                return;
+            }
             // Each promotion begins a timeline. A former primary may not know yet that it is one.
             let is_former = self.primary.is_some_and(|primary| timeline < primary.timeline);
             if !is_former || self.lasted > TIMELINE_KEPT {
@@ -77,6 +85,7 @@ impl Router {
             _ => Route::Service,
         };
         let vote = Vote {
+            timeline: primary.timeline,
             overdue: self.lasted.saturating_sub(PROBE_INTERVAL),
             is_gone: is_gone(primary.last),
         };
@@ -85,7 +94,7 @@ impl Router {
 }
 
 fn is_gone(answer: Answer) -> bool {
-    matches!(answer, Answer::Closed | Answer::Standby)
+    matches!(answer, Answer::Closed | Answer::Standby { .. })
 }
 
 #[cfg(test)]
@@ -96,13 +105,20 @@ mod tests {
     const NEW: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 2));
     const DETECTION: Duration = Duration::from_secs(2);
 
+    fn writes(timeline: u32) -> Answer {
+        Answer::Primary {
+            timeline,
+            has_lock: false,
+        }
+    }
+
     struct Watched(Router, Instant);
 
     impl Watched {
         fn new() -> Self {
             let mut watched = Self(Router::default(), Instant::now());
-            watched.0.hear(OLD, Answer::Primary { timeline: 4 });
-            watched.0.hear(NEW, Answer::Standby);
+            watched.0.hear(OLD, writes(4));
+            watched.0.hear(NEW, Answer::Standby { has_lock: false });
             assert_eq!(watched.after(0), (Route::Member(OLD), false));
             watched
         }
@@ -123,8 +139,8 @@ mod tests {
         let mut watched = Watched::new();
         assert_eq!(watched.after(24), (Route::Member(OLD), false));
         assert_eq!(watched.after(1), (Route::Member(OLD), true));
-        watched.0.hear(NEW, Answer::Primary { timeline: 5 });
-        watched.0.hear(OLD, Answer::Primary { timeline: 4 });
+        watched.0.hear(NEW, writes(5));
+        watched.0.hear(OLD, writes(4));
         assert_eq!(watched.after(0), (Route::Member(NEW), false));
     }
 
@@ -136,6 +152,21 @@ mod tests {
         watched.0.hear(OLD, Answer::Closed);
         assert_eq!(watched.after(1), (Route::Hold, true));
         assert_eq!(watched.after(50), (Route::Service, true));
+    }
+
+    #[test]
+    fn a_primary_that_serves_is_not_left_for_a_standby_that_somebody_promoted_by_hand() {
+        let mut watched = Watched::new();
+        watched.0.hear(NEW, writes(5));
+        assert_eq!(watched.after(5), (Route::Member(OLD), false));
+        watched.0.hear(
+            NEW,
+            Answer::Primary {
+                timeline: 5,
+                has_lock: true,
+            },
+        );
+        assert_eq!(watched.after(0), (Route::Member(NEW), false));
     }
 
     #[test]
@@ -152,9 +183,9 @@ mod tests {
     fn a_database_that_was_made_anew_is_found_in_the_end() {
         let mut watched = Watched::new();
         watched.after(100);
-        watched.0.hear(NEW, Answer::Primary { timeline: 1 });
+        watched.0.hear(NEW, writes(1));
         assert_eq!(watched.after(501), (Route::Service, false));
-        watched.0.hear(NEW, Answer::Primary { timeline: 1 });
+        watched.0.hear(NEW, writes(1));
         assert_eq!(watched.after(0), (Route::Member(NEW), false));
     }
 }

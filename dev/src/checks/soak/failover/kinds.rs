@@ -1,6 +1,6 @@
 //! The faults that a shop gets over by itself, and what customers may notice of each.
 
-use Strike::{NodeCut, NodeKilled, Script};
+use Strike::{NodeCut, NodeKilled, PowerCut, Script};
 
 pub struct Kind {
     pub name: &'static str,
@@ -13,6 +13,8 @@ pub struct Kind {
     /// It also lasts until another member takes writes.
     pub fails_over: bool,
     pub checkouts_may_fail: bool,
+    /// A safety is off, and the history has to be found wrong.
+    pub is_control: bool,
     pub runs: usize,
 }
 
@@ -23,6 +25,8 @@ pub enum Strike {
     /// That of the member with this role.
     NodeCut(&'static str),
     NodeKilled(&'static str),
+    /// Of all nodes.
+    PowerCut,
 }
 
 const fn failover(name: &'static str, goal: f64, strikes: &'static [Strike]) -> Kind {
@@ -33,6 +37,7 @@ const fn failover(name: &'static str, goal: f64, strikes: &'static [Strike]) -> 
         lasts: 0,
         fails_over: true,
         checkouts_may_fail: true,
+        is_control: false,
         runs: 10,
     }
 }
@@ -61,6 +66,15 @@ const fn patroni_alone(name: &'static str, strikes: &'static [Strike]) -> Kind {
     }
 }
 
+const fn control(name: &'static str, strikes: &'static [Strike]) -> Kind {
+    Kind {
+        is_control: true,
+        runs: 1,
+        ..failover(name, 35.0, strikes)
+    }
+}
+
+const CUT: Strike = Script("primary-cut-off SHARD both poolers standbys api");
 const DELETED: Strike = Script("member-fails SHARD primary deleted");
 const FROZEN: Strike = Script("member-fails SHARD primary frozen");
 const OFF: Strike = Script("failover-policy-off SHARD");
@@ -79,6 +93,7 @@ pub const ALL: &[Kind] = &[
     failover(IN_EVERY_TEST, 15.0, &[Script("primary-cut-off SHARD both poolers")]),
     failover("cut-but-from-api", 15.0, &[Script("primary-cut-off SHARD both poolers standbys")]),
     failover("cut-but-from-standby", 15.0, &[Script("primary-cut-off SHARD both poolers api")]),
+    failover("cut-with-a-pooler", 15.0, &[Script("primary-cut-off SHARD both pooler standbys")]),
     failover("one-way-in", 15.0, &[Script("primary-cut-off SHARD in poolers standbys api")]),
     failover("one-way-out", 15.0, &[Script("primary-cut-off SHARD out poolers standbys api")]),
     other("cut-from-standbys", 6.0, 5, &[Script("primary-cut-off SHARD both standbys")]),
@@ -88,6 +103,9 @@ pub const ALL: &[Kind] = &[
     other("narrow-network", 6.0, 20, &[Script("member-fails SHARD primary narrow")]),
     failover("all-primaries-deleted", 6.0, &[Script("pods-deleted role=primary")]),
     other("shard-deleted", 60.0, 0, &[Script("pods-deleted app.kubernetes.io/name=SHARD")]),
+    other("hold-never-ended", 8.0, 10, &[Script("hold-never-ended SHARD")]),
+    other("power-cut", 180.0, 0, &[PowerCut]),
+    failover("wrong-clock", 8.0, &[Script("clock-jumps SHARD"), FROZEN]),
     failover("without-operator", 8.0, &[Script("operator-scaled-to-zero"), FROZEN]),
     unnoticed("redis-primary", 5, &[Script("pod-killed REDIS")]),
     unnoticed("rabbitmq-node", 5, &[Script("pod-killed RABBITMQ")]),
@@ -97,6 +115,8 @@ pub const ALL: &[Kind] = &[
     patroni_alone("off-primary-deleted", &[OFF, DELETED]),
     patroni_alone("off-primary-frozen", &[OFF, FROZEN]),
     patroni_alone("off-node-cut", &[OFF, NodeCut("primary")]),
+    control("control-no-fence", &[CUT, Script("safety-off SHARD fence")]),
+    control("control-asynchronous", &[Script("safety-off SHARD commit"), CUT]),
 ];
 
 pub fn names() -> impl Iterator<Item = &'static str> {

@@ -28,11 +28,13 @@ use kinds::{Kind, Strike};
 use table::Run;
 use writers::Writers;
 
-/// As in a week: more would saturate two slow cores, and then the pause is mostly the wait for one.
-const LOAD: &[&str] = &["--for", "30m", "--until-eof", "--rate", "5", "--users", "20"];
+/// Customers a second, as in a week.
+pub const RATE: u16 = 5;
+const LOAD: &[&str] = &["--for", "30m", "--until-eof", "--users", "20"];
 /// For which a fault stays after the shop should have got over it.
 const AFTERMATH: Duration = Duration::from_secs(5);
 const NEVER: Duration = Duration::from_secs(90);
+const RETURN: Duration = Duration::from_secs(600);
 /// In one run of three a node stays away until Kubernetes has given it up and moved its pods.
 const GIVEN_UP: u64 = 45;
 
@@ -45,13 +47,13 @@ struct Target<'a> {
 }
 
 /// Whether each kind has had its runs.
-pub(super) fn is_complete(place: &Place) -> Result<bool> {
-    let runs = runs(place)?;
+pub(super) fn is_complete(place: &Place, rate: u16) -> Result<bool> {
+    let runs = runs(place, rate)?;
     Ok(kinds::ALL.iter().all(|kind| count(kind, &runs) >= kind.runs))
 }
 
-pub(super) fn print(place: &Place) -> Result<()> {
-    let missed = table::print(place, &runs(place)?)?;
+pub(super) fn print(place: &Place, rate: u16) -> Result<()> {
+    let missed = table::print(place, &runs(place, rate)?)?;
     ensure!(missed == 0, "{missed} runs have missed their goal");
     Ok(())
 }
@@ -61,8 +63,8 @@ fn version(place: &Place) -> Result<String> {
     Ok(shop["status"]["version"].as_str().unwrap_or_default().to_owned())
 }
 
-fn runs(place: &Place) -> Result<Vec<Run>> {
-    Ok(table::runs(place, &version(place)?))
+fn runs(place: &Place, rate: u16) -> Result<Vec<Run>> {
+    Ok(table::runs(place, &version(place)?, rate))
 }
 
 fn count(kind: &Kind, runs: &[Run]) -> usize {
@@ -71,14 +73,15 @@ fn count(kind: &Kind, runs: &[Run]) -> usize {
 
 /// Of the kind that has had the fewest.
 pub(super) fn round(round: &Round<'_>) -> Result<String> {
-    let before = runs(round.place)?;
+    let before = runs(round.place, round.rate)?;
     let is_wanted = |kind: &&Kind| match round.names {
         [] => count(kind, &before) < kind.runs,
         names => names.iter().any(|name| name == kind.name),
     };
     let wanted = kinds::ALL.iter().filter(is_wanted);
     let kind = wanted.min_by_key(|kind| count(kind, &before));
-    let run = run(round, kind.context("each kind has had its runs")?)?;
+    let kind = kind.context("each kind has had its runs")?;
+    let run = run(round, kind)?;
     if !round.is_check {
         table::add(round.place, &run)?;
     }
@@ -91,10 +94,14 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
         by_a_second_primary,
         ..
     } = &run;
-    ensure!(
-        lost + by_a_second_primary == 0,
+    let found = format!(
         "{fault}: of {acknowledged} acknowledged writes {lost} are lost, and {by_a_second_primary} were a second primary's"
     );
+    if kind.is_control {
+        ensure!(*lost > 0, "{found}, although a safety was off: the check is blind");
+        return Ok(format!("{found}, as it has to be"));
+    }
+    ensure!(lost + by_a_second_primary == 0, found);
     let missed = run
         .missed
         .as_ref()
@@ -112,34 +119,44 @@ fn run(round: &Round<'_>, kind: &Kind) -> Result<Run> {
     let (gateway, mut struck) = (target.gateway(kind)?, Timestamp::now());
     let shard = target.shard.clone();
     let writers = Writers::begin(target.members.iter().map(name));
-    let mut impact = under_load(round, &[LOAD, &["--gateway", &gateway]].concat(), |_| {
-        // At any moment between two probes, and between two renewals of the lock.
-        sleep(Duration::from_millis(1000 + target.admin.random.below(5000)));
-        ensure!(!writers.writes().is_empty(), "the primary acknowledges no write");
-        target.strike(round, kind.strikes, &mut |hits_node| {
-            struck = Timestamp::now();
-            round.note(&format!("{} has struck {shard} at {struck:.3}", kind.name))?;
-            let long = if hits_node && round.seed.is_multiple_of(3) {
-                GIVEN_UP
-            } else {
-                0
-            };
-            outlast(kind, &writers, Duration::from_secs(kind.lasts.max(long)))
-        })?;
-        round.note("the fault is undone")?;
-        target.wait_until_whole()?;
-        Ok(vec![kind.name.to_owned()])
-    })?;
+    let rate = round.rate.to_string();
+    let mut impact = under_load(
+        round,
+        &[LOAD, &["--gateway", &gateway, "--rate", &rate]].concat(),
+        |_| {
+            // At any moment between two probes, and between two renewals of the lock.
+            sleep(Duration::from_millis(1000 + target.admin.random.below(5000)));
+            ensure!(!writers.writes().is_empty(), "the primary acknowledges no write");
+            target.strike(round, kind.strikes, &mut |at, hits_node| {
+                struck = at;
+                round.note(&format!("{} has struck {shard} at {struck:.3}", kind.name))?;
+                let long = if hits_node && round.seed.is_multiple_of(3) {
+                    GIVEN_UP
+                } else {
+                    0
+                };
+                outlast(kind, &writers, Duration::from_secs(kind.lasts.max(long)))
+            })?;
+            round.note("the fault is undone")?;
+            target.wait_until_whole()?;
+            Ok(vec![kind.name.to_owned()])
+        },
+    )?;
     let writes = writers.writes();
     drop(writers);
     // Few customers may all miss a short outage.
-    impact.pause = impact.pause.max(history::longest_gap(&writes));
+    let promotion = history::promotion(&writes).map(|at| at.duration_since(struck).as_secs_f64());
+    impact.pause = impact
+        .pause
+        .max(history::longest_gap(&writes))
+        .max(promotion.unwrap_or(0.0));
     Ok(Run {
         fault: kind.name.into(),
         version: version(round.place)?,
+        rate: round.rate,
         seed: round.seed,
         pause: impact.pause,
-        promotion: history::promotion(&writes).map(|at| at.duration_since(struck).as_secs_f64()),
+        promotion,
         failed_requests: impact.failed,
         acknowledged: writes.len(),
         lost: history::lost(&writes, &writers::kept(&target.sql(writers::READ)?)?),
@@ -216,11 +233,17 @@ impl<'a> Target<'a> {
 
     /// The shop's status may be some seconds old.
     fn wait_until_whole(&self) -> Result<()> {
-        self.admin.until("the shard has a synchronous standby", || {
-            let standbys = self.sql("select count(*) from pg_stat_replication where sync_state = 'sync'")?;
-            ensure!(standbys.trim() == "1", "it has none");
-            Ok(())
-        })?;
+        // Each look takes processors from the customers.
+        wait::until_ok(
+            "the shard has a synchronous standby",
+            RETURN,
+            Duration::from_secs(3),
+            || {
+                let standbys = self.sql("select count(*) from pg_stat_replication where sync_state = 'sync'")?;
+                ensure!(standbys.trim() == "1", "it has none");
+                Ok(())
+            },
+        )?;
         self.admin.wait_until_settled()
     }
 
@@ -237,7 +260,7 @@ impl<'a> Target<'a> {
     fn gateway(&self, kind: &Kind) -> Result<String> {
         let lost = kind.strikes.iter().find_map(|strike| match strike {
             Strike::NodeCut(role) | Strike::NodeKilled(role) => self.node(role).ok(),
-            Strike::Script(_) => None,
+            Strike::Script(_) | Strike::PowerCut => None,
         });
         let node = Node::all(self.admin.nodes).find(|node| Some(*node) != lost);
         let address = node
@@ -246,16 +269,17 @@ impl<'a> Target<'a> {
         Ok(format!("http://{}", host_port(&address, demo::NODE_PORT)))
     }
 
-    /// Carries these out, calls `meanwhile` with whether the last hit a node, and undoes them.
+    /// Carries these out, calls `meanwhile` with when the last struck and whether it hit a node, and undoes them.
     fn strike(
         &mut self,
         round: &Round<'_>,
         strikes: &[Strike],
-        meanwhile: &mut dyn FnMut(bool) -> Result<()>,
+        meanwhile: &mut dyn FnMut(Timestamp, bool) -> Result<()>,
     ) -> Result<()> {
         let (place, cluster) = (round.place, Cluster::new(round.place, self.admin.nodes)?);
+        let now = Timestamp::now();
         let (outcome, undone) = match strikes.split_first() {
-            None => return meanwhile(false),
+            None => return meanwhile(now, false),
             Some((Strike::Script(line), rest)) => {
                 let line = self.fill_in(line)?;
                 let words: Vec<&str> = line.split(' ').collect();
@@ -265,14 +289,19 @@ impl<'a> Target<'a> {
             Some((Strike::NodeCut(role), _)) => {
                 let node = self.node(role)?;
                 network::set_cable(node, false)?;
-                (meanwhile(true), network::set_cable(node, true))
+                (meanwhile(now, true), network::set_cable(node, true))
             }
             Some((Strike::NodeKilled(role), _)) => {
                 let node = self.node(role)?;
                 // A dying kernel closes no connection.
                 network::set_cable(node, false)?;
                 let killed = node::kill(place, &cluster, node);
-                (killed.and_then(|()| meanwhile(true)), cluster.start_node(node))
+                (killed.and_then(|()| meanwhile(now, true)), cluster.start_node(node))
+            }
+            Some((Strike::PowerCut, _)) => {
+                let killed = Node::all(cluster.count).try_for_each(|node| node::kill(place, &cluster, node));
+                let outcome = killed.and_then(|()| meanwhile(now, false));
+                (outcome, cluster.start_nodes_and_control_plane(&|_| ()))
             }
         };
         outcome.and(undone)

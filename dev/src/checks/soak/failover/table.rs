@@ -17,6 +17,8 @@ pub struct Run {
     pub fault: String,
     /// The shop's release.
     pub version: String,
+    /// Customers a second.
+    pub rate: u16,
     pub seed: u64,
     /// Seconds: the longest time in which nobody of a shard could buy, and from the fault to the successor's first write.
     pub pause: f64,
@@ -46,11 +48,11 @@ struct Row {
     missed_goals: usize,
 }
 
-/// Of this release.
-pub fn runs(place: &Place, version: &str) -> Vec<Run> {
+/// Of this release, under this load.
+pub fn runs(place: &Place, version: &str, rate: u16) -> Vec<Run> {
     let lines = std::fs::read_to_string(place.state().join("failover-runs.jsonl")).unwrap_or_default();
     let runs = lines.lines().filter_map(|line| serde_json::from_str::<Run>(line).ok());
-    runs.filter(|run| run.version == version).collect()
+    runs.filter(|run| run.version == version && run.rate == rate).collect()
 }
 
 pub fn add(place: &Place, run: &Run) -> Result<()> {

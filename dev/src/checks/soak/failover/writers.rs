@@ -15,7 +15,8 @@ use super::history::Write;
 use crate::shop::demo::NAMESPACE;
 
 const INTERVAL: Duration = Duration::from_millis(100);
-const RECONNECT: Duration = Duration::from_millis(250);
+/// Looking for a member takes processors from the customers.
+const RECONNECT: Duration = Duration::from_secs(1);
 
 pub const CREATE: &str = "drop table if exists soak_writes; create table soak_writes (id bigint primary key)";
 pub const READ: &str = "select id from soak_writes; drop table soak_writes";
