@@ -56,7 +56,7 @@ podAnnotations: {}
 nodeSelector: {}
 # After the loss of its node the operator starts elsewhere soon, not after Kubernetes' own five minutes.
 tolerations:
-  - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
-  - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
+  - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+  - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
 affinity: {}
 priorityClassName: ""

@@ -8,6 +8,7 @@ use std::time::Duration;
 use anyhow::Result;
 
 use super::outcome::{self, Outcome};
+use super::wreck;
 use crate::command;
 use crate::failure::Failure;
 use crate::images::program;
@@ -96,6 +97,10 @@ pub fn end_to_end(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     ]
     .concat();
     let first = run(place, &args, &envs, &fresh_log(place, "test-e2e"))?;
+    if !first.failed.is_empty() {
+        let what = format!("the demo shop is broken after: {}", outcome::names(&first.failed));
+        wreck::rule_out(place, first.words.iter().fold(Failure::new(what), Failure::detail))?;
+    }
     let again = [&args[..], &["--exact"]].concat();
     second_chance(place, step, first, &again, &envs, "test-e2e")
 }

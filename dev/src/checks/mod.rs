@@ -7,3 +7,4 @@ pub mod dashboards;
 pub mod outcome;
 pub mod soak;
 pub mod suite;
+mod wreck;

@@ -5,7 +5,7 @@ use std::thread::JoinHandle;
 use anyhow::Result;
 
 use super::soak::{self, RoundKind};
-use super::{cargo, charts, dashboards};
+use super::{cargo, charts, dashboards, wreck};
 use crate::failure::Failure;
 use crate::owner;
 use crate::place::Place;
@@ -80,11 +80,15 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
         Ok(((), "a shop is Ready and took an order".into()))
     });
     let mut verdicts = vec![("cluster", up.is_ok())];
-    if up.is_ok() {
+    let mut has_shop = up.is_ok();
+    if has_shop {
         let closed = screen.step("isolation", |step| soak::check(place, step, RoundKind::Isolation, &[]));
         verdicts.push(("isolation", closed.is_ok()));
         let kept = screen.step("promises", |step| cargo::end_to_end(place, step));
         verdicts.push(("promises", kept.is_ok()));
+        has_shop = kept.is_ok() || wreck::is_settled(place);
+    }
+    if has_shop {
         verdicts.extend(beside_rehearsals(place, screen));
         let fault = &[soak::failover::IN_EVERY_TEST];
         let fenced = screen.step("failover", |step| soak::check(place, step, RoundKind::Failover, fault));

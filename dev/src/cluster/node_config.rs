@@ -130,7 +130,8 @@ conf_dir = {cni}
             "maxPods": 110,
             "imageGCHighThresholdPercent": 100,
             "imageGCLowThresholdPercent": 99,
-            "evictionHard": {"memory.available": "200Mi", "nodefs.available": "3%", "imagefs.available": "3%"},
+            // Not in percent: on a large disk that others fill, all nodes would stop with gigabytes to spare.
+            "evictionHard": {"memory.available": "200Mi", "nodefs.available": "500Mi", "imagefs.available": "500Mi"},
             // Quick answers matter more here than a quiet API server.
             "nodeStatusUpdateFrequency": "5s",
             "registryPullQPS": 0,

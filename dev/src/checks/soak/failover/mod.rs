@@ -1,6 +1,7 @@
 //! `./shop soak --what failover`: one fault in each round, while customers order and a writer in each member of a shard
 //! keeps a history. See docs/failover.md.
 
+mod following;
 mod history;
 mod kinds;
 mod table;
@@ -36,7 +37,7 @@ const AFTERMATH: Duration = Duration::from_secs(5);
 const NEVER: Duration = Duration::from_secs(90);
 const RETURN: Duration = Duration::from_secs(600);
 /// In one run of three a node stays away until Kubernetes has given it up and moved its pods.
-const GIVEN_UP: u64 = 45;
+const GIVEN_UP: u64 = 65;
 
 /// What a fault is aimed at.
 struct Target<'a> {
@@ -117,7 +118,7 @@ fn run(round: &Round<'_>, kind: &Kind) -> Result<Run> {
     let mut target = Target::choose(round)?;
     target.sql(writers::CREATE)?;
     let (gateway, mut struck) = (target.gateway(kind)?, Timestamp::now());
-    let shard = target.shard.clone();
+    let (shard, mut undone) = (target.shard.clone(), struck);
     let writers = Writers::begin(target.members.iter().map(name));
     let rate = round.rate.to_string();
     let mut impact = under_load(
@@ -135,7 +136,9 @@ fn run(round: &Round<'_>, kind: &Kind) -> Result<Run> {
                 } else {
                     0
                 };
-                outlast(kind, &writers, Duration::from_secs(kind.lasts.max(long)))
+                outlast(kind, &writers, Duration::from_secs(kind.lasts.max(long)))?;
+                undone = Timestamp::now();
+                Ok(())
             })?;
             round.note("the fault is undone")?;
             target.wait_until_whole()?;
@@ -157,6 +160,7 @@ fn run(round: &Round<'_>, kind: &Kind) -> Result<Run> {
         seed: round.seed,
         pause: impact.pause,
         promotion,
+        followed: promotion.and_then(|_| target.followed(struck, undone).ok()?),
         failed_requests: impact.failed,
         acknowledged: writes.len(),
         lost: history::lost(&writes, &writers::kept(&target.sql(writers::READ)?)?),
@@ -245,6 +249,19 @@ impl<'a> Target<'a> {
             },
         )?;
         self.admin.wait_until_settled()
+    }
+
+    /// Seconds from the promotion until the last pooler that could do so during the fault had followed.
+    fn followed(&self, struck: Timestamp, undone: Timestamp) -> Result<Option<f64>> {
+        let since = format!("--since-time={struck:.0}");
+        let logs = |labels: String| {
+            let labels = format!("app.kubernetes.io/instance={NAME},app.kubernetes.io/name={labels}");
+            self.admin
+                .run(&["logs", "-l", &labels, "--timestamps", "--tail=-1", &since])
+        };
+        let primary = logs(format!("{},role=primary", self.shard))?;
+        let poolers = logs(format!("{}-pooler", self.shard))?;
+        Ok(following::seconds(&primary, &poolers, undone))
     }
 
     fn node(&self, role: &str) -> Result<Node> {

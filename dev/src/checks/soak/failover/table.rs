@@ -23,6 +23,8 @@ pub struct Run {
     /// Seconds: the longest time in which nobody of a shard could buy, and from the fault to the successor's first write.
     pub pause: f64,
     pub promotion: Option<f64>,
+    /// Seconds from the promotion until the poolers connect to the successor.
+    pub followed: Option<f64>,
     pub failed_requests: u64,
     /// Writes to the members themselves.
     pub acknowledged: usize,
@@ -41,6 +43,7 @@ struct Row {
     max_seconds: f64,
     p99_seconds: Option<f64>,
     median_promotion_seconds: Option<f64>,
+    median_followed_seconds: Option<f64>,
     failed_requests: u64,
     acknowledged_writes: usize,
     lost_writes: usize,
@@ -65,18 +68,20 @@ pub fn print(place: &Place, runs: &[Run]) -> Result<usize> {
     let rows: Vec<Row> = kinds::ALL.iter().filter_map(|kind| row(kind, runs)).collect();
     screen_line!("\nseconds in which nobody of a shard could buy");
     screen_line!(
-        "fault                  runs  median    max   goal  promotion  failed  writes  lost  2nd primary  missed"
+        "fault                  runs  median    max   goal  promotion  followed  failed  writes  lost  2nd primary  missed"
     );
     for row in &rows {
         let promotion = row.median_promotion_seconds.map(|seconds| format!("{seconds:.1}"));
+        let followed = row.median_followed_seconds.map(|seconds| format!("{seconds:.2}"));
         screen_line!(
-            "{:<22} {:>4} {:>7.1} {:>6.1} {:>6} {:>10} {:>7} {:>7} {:>5} {:>12} {:>7}",
+            "{:<22} {:>4} {:>7.1} {:>6.1} {:>6} {:>10} {:>9} {:>7} {:>7} {:>5} {:>12} {:>7}",
             row.fault,
             row.runs,
             row.median_seconds,
             row.max_seconds,
             row.goal_seconds,
             promotion.unwrap_or_default(),
+            followed.unwrap_or_default(),
             row.failed_requests,
             row.acknowledged_writes,
             row.lost_writes,
@@ -101,6 +106,7 @@ fn row(kind: &Kind, runs: &[Run]) -> Option<Row> {
         max_seconds: pause(100)?,
         p99_seconds: pause(99).filter(|_| runs().count() >= RUNS_FOR_P99),
         median_promotion_seconds: percentile(runs().filter_map(|run| run.promotion), 50),
+        median_followed_seconds: percentile(runs().filter_map(|run| run.followed), 50),
         failed_requests: runs().map(|run| run.failed_requests).sum(),
         acknowledged_writes: runs().map(|run| run.acknowledged).sum(),
         lost_writes: runs().map(|run| run.lost).sum(),

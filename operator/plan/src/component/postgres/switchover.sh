@@ -49,8 +49,8 @@ until_writable() {
 
 # What poolers are told.
 hold() { echo 'PAUSE;'; }
-# Their sentinels have done so long before. For one without, the Service leads here by now.
-resume() { echo 'RECONNECT; RESUME;'; }
+resume() { echo 'SHOW DATABASES;'; echo 'RESUME;'; }
+reconnect() { echo 'RECONNECT;'; }
 
 # Sends one of these to a pooler within so many seconds, and logs in meanwhile: SECONDS FUNCTION ADDRESS
 # Fails when it cannot be reached; a pooler that was not paused is no failure.
@@ -59,6 +59,14 @@ tell() {
     PGPASSWORD=$POOLER_PASSWORD PGCONNECT_TIMEOUT=2 timeout "$1" \
       psql --no-psqlrc --host "$3" --port "$POOLER_PORT" --username "$POOLER_USER" pgbouncer
   [ $? -le 1 ]
+}
+
+# A pooler's sentinel has led it to this member's address long before, and a second wave of logins would be a second pause.
+# One without still names the Service, which leads here by now.
+lead_here() {
+  local databases
+  databases=$(tell 3 resume "$1") || return
+  [[ $databases != *.svc* ]] || tell 3 reconnect "$1"
 }
 
 # A transaction that takes longer is cut off.
@@ -70,14 +78,14 @@ pause() {
 }
 
 # Until all have been told: nobody else would do it. Patroni ends this script when something else happens.
-tell_all() {
+lead_all_here() {
   local -A asked
   told=' '
   while true; do
     asked=() missed='' found=$(poolers)
     for address in $found; do
       [[ $told != *" $address "* ]] || continue
-      tell 3 "$1" "$address" &
+      lead_here "$address" &
       asked[$!]=$address
     done
     for process in "${!asked[@]}"; do
@@ -119,7 +127,7 @@ case "$*" in
     until_writable
     { sleep 1; python3 "${0%/*}/start.py" "$3"; } &
     [ "$1" != on_role_change ] || sleep 2
-    tell_all resume
+    lead_all_here
     wait
     ;;
   *)

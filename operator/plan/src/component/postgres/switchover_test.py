@@ -17,7 +17,7 @@ if [ -e "$0.asked" ]; then touch "${0%pg_controldata}ready"; else touch "$0.aske
 [ -e "${0%pg_controldata}ready" ] && state='in production' || state='in archive recovery'
 echo "Database cluster state:               $state"
 """
-# Writes down whom it told what. The second pooler cannot be reached at first.
+# Writes down whom it told what. The second pooler cannot be reached at first, and has no sentinel.
 PSQL = """#!/bin/sh
 [ "$2" != --command ] || exec test ! -e "${0%psql}data/fenced"
 while [ $# -gt 1 ]; do
@@ -25,7 +25,12 @@ while [ $# -gt 1 ]; do
   shift
 done
 while read -r command; do
-  [ "$command $host" != 'RECONNECT; RESUME; 10.0.0.2' ] || [ -e "$0.up" ] || { touch "$0.up"; exit 2; }
+  case "$command $host" in
+    'SHOW DATABASES; 10.0.0.1') echo 'orders | 10.0.0.9'; continue ;;
+    'SHOW DATABASES; 10.0.0.2')
+      [ -e "$0.up" ] || { touch "$0.up"; exit 2; }
+      echo 'orders | demo-orders-0.default.svc'; continue ;;
+  esac
   [ "$command" = 'PAUSE;' ] || [ -e "${0%psql}ready" ] || command="too early: $command"
   echo "$command $host" >> "$0.log"
 done
@@ -120,9 +125,9 @@ class Switchover(unittest.TestCase):
             member.port = silent.getsockname()[1]
             self.assertEqual(member.run("hold"), [])
 
-    def test_every_pooler_hears_of_the_new_primary_once(self):
+    def test_every_pooler_is_resumed_once_and_only_one_without_a_sentinel_connects_anew(self):
         told = Member([200]).run("on_role_change", "primary", "demo-orders-0")
-        self.assertEqual(told, [*each("RECONNECT; RESUME"), "start.py demo-orders-0"])
+        self.assertEqual(told, ["RECONNECT; 10.0.0.2", *each("RESUME"), "start.py demo-orders-0"])
 
     def test_whatever_started_is_whole(self):
         for role in ("primary", "replica"):

@@ -1,0 +1,61 @@
+//! What a check has left of the demo shop. On a broken one every further try waits for all of its time, and says nothing new.
+
+use anyhow::Result;
+
+use crate::cluster::Cluster;
+use crate::failure::Failure;
+use crate::kube::{self, Kube};
+use crate::place::Place;
+use crate::shop::act::Admin;
+use crate::shop::{demo, progress};
+
+/// Of each kind of line.
+const SHOWN: usize = 6;
+const COLUMNS: usize = 300;
+
+pub fn is_settled(place: &Place) -> bool {
+    let shop = Cluster::kube(place).and_then(|kube| demo::get(&kube));
+    shop.is_ok_and(|shop| shop.is_some_and(|shop| progress::unsettled(&shop).is_none()))
+}
+
+/// Gives the shop some minutes to settle. If it does not, adds to `failure` what is wrong with it and with the cluster.
+pub fn rule_out(place: &Place, failure: Failure) -> Result<()> {
+    let kube = Cluster::kube(place)?;
+    let Err(why) = Admin::new(place, &kube, 0).and_then(|admin| admin.wait_until_settled()) else {
+        return Ok(());
+    };
+    let kinds = [nodes, pods, warnings, operator].map(|lines| lines(&kube).unwrap_or_else(|why| vec![why.to_string()]));
+    let lines = kinds.into_iter().flat_map(|lines| lines.into_iter().rev().take(SHOWN));
+    let lines = lines.chain([format!("{why:#}")]);
+    let short = lines.map(|line| line.chars().take(COLUMNS).collect::<String>());
+    Err(short.fold(failure, Failure::detail).into())
+}
+
+fn nodes(kube: &Kube) -> Result<Vec<String>> {
+    let nodes = kube.items(&["get", "nodes"])?;
+    let tainted = nodes.iter().filter(|node| node["spec"]["taints"].is_array());
+    let lines = tainted.map(|node| format!("node {}: {}", node["metadata"]["name"], node["spec"]["taints"]));
+    Ok(lines.collect())
+}
+
+fn pods(kube: &Kube) -> Result<Vec<String>> {
+    let pods = kube.items(&["get", "pods", "--all-namespaces"])?;
+    let lines = pods.iter().filter(|pod| !kube::is_true(pod, "Ready")).map(|pod| {
+        let (name, node, status) = (&pod["metadata"]["name"], &pod["spec"]["nodeName"], &pod["status"]);
+        let (phase, state) = (&status["phase"], &status["containerStatuses"][0]["state"]);
+        format!("not ready: {name} on {node} {phase} {state}")
+    });
+    Ok(lines.collect())
+}
+
+fn warnings(kube: &Kube) -> Result<Vec<String>> {
+    let events = kube.run(&["events", "--all-namespaces", "--types=Warning", "--no-headers"])?;
+    let narrow = |line: &str| Vec::from_iter(line.split_whitespace()).join(" ");
+    Ok(events.lines().map(narrow).collect())
+}
+
+fn operator(kube: &Kube) -> Result<Vec<String>> {
+    let ours = "--selector=app.kubernetes.io/name=shop-operator";
+    let log = kube.run(&["logs", "--namespace=shop-system", ours, "--tail=2"])?;
+    Ok(log.lines().map(|line| format!("operator: {line}")).collect())
+}
