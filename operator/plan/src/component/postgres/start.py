@@ -8,6 +8,7 @@ import shutil
 import ssl
 import subprocess
 import sys
+import tempfile
 import time
 import urllib.error
 import urllib.request
@@ -119,6 +120,25 @@ def is_partial_bootstrap(files, identity):
     return segments < 3 and told["Latest checkpoint's TimeLineID"] == "1"
 
 
+def is_unstarted_copy(files):
+    """A whole one still has the control file of the primary that it was taken from."""
+    return "backup_label" in files and "recovery" not in control()["Database cluster state"]
+
+
+def start_once_as_standby():
+    """Patroni 4.0 takes such a copy for a crashed primary and recovers it alone (its issue 3576). That writes WAL on the
+    primary's timeline, after which the copy never follows it, and Patroni sees nothing to rewind."""
+    print("this copy was interrupted before its first start: starting it once as a standby", flush=True)
+    open(DATA + "/standby.signal", "w").close()
+    # The process that a former start names may be any other by now.
+    if "postmaster.pid" in entries():
+        os.remove(DATA + "/postmaster.pid")
+    alone = f"-h '' -k {tempfile.mkdtemp()} -c hot_standby=off -c primary_conninfo= -c ssl=off -c shared_buffers=16MB"
+    for command in ["start", "--options", alone], ["stop"]:
+        if subprocess.run(["pg_ctl", *command, "--pgdata", DATA, "--timeout", "3600"]).returncode:
+            raise OSError(f"pg_ctl cannot {command[0]} the copy")
+
+
 def newest_elsewhere(config, files):
     """Who must have the newest data, when this member has them not. Patroni's record of that outlives a deleted shop as
     the volumes do: else whoever started first would lead, and the others would give up what only they have."""
@@ -185,6 +205,8 @@ def in_order(config, waited):
         return waited >= OTHERS and release_bootstrap(config)
     copy = is_partial_copy(files)
     if not copy and not (unfinished and is_partial_bootstrap(files, identity)):
+        if is_unstarted_copy(files):
+            start_once_as_standby()
         return True
     if identity:
         put_aside()

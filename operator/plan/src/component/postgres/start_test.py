@@ -23,6 +23,7 @@ def control(identity="7", checkpoint="0/14E0000", timeline="1", state="in produc
 
 STANDBY = control(checkpoint="0/2000080", state="in archive recovery")
 COPY = {"postgres/backup_label": "", "postgres/backup_manifest": "", CONTROL: control(checkpoint="0/2000060")}
+REWOUND = {"postgres/backup_label": "", CONTROL: STANDBY}
 # What pg_basebackup leaves when it is killed: while it copies, after a power cut, while it writes everything to disk.
 PARTIAL_COPIES = (
     {"postgres/backup_label": ""},
@@ -153,10 +154,18 @@ class Start(unittest.TestCase):
     def test_whatever_may_hold_data_stays(self):
         grown, promoted = control(checkpoint="0/3000028"), control(checkpoint="0/2000080", timeline="2")
         whole = [database(told) for told in (STANDBY, grown, promoted, control(checkpoint="1/0"))]
-        for files in (*whole, COPY, database(control()) | {"postgres/standby.signal": ""}):
+        for files in (*whole, REWOUND, database(control()) | {"postgres/standby.signal": ""}):
             for identity in (None, "", "7", "8"):
                 for pod in ("x-0", "x-1"):
                     self.stays(files | MARK, identity, pod=pod)
+
+    def test_a_whole_copy_is_a_standby_before_patroni_sees_it(self):
+        for files in COPY, COPY | MARK:
+            volume = Volume(files)
+            pg_ctl = f'#!/bin/sh\ncd {volume.folder} && test -e postgres/standby.signal && touch "$1"'
+            os.chmod(volume.write("bin/pg_ctl", pg_ctl), 0o755)
+            self.assertEqual(volume.look("7"), (True, False))
+            self.assertEqual(volume.files(), volume.before | {"bin/pg_ctl", "postgres/standby.signal", "start", "stop"})
 
     def test_the_database_of_the_cluster_stays_however_young_it_is(self):
         self.stays(database(control()) | MARK, "7")
