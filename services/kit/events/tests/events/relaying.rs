@@ -119,7 +119,8 @@ async fn events_appended_while_rabbitmq_is_away_are_published_after_its_return()
     let metrics = EventMetrics::new(&registry).unwrap();
     let relay = Running::start(|stop| relay_one(pool, TABLES, to, metrics, stop));
     place.append(0, 1).await;
-    broker.until_waiting(ORDER_WORK.name, 1).await;
+    // Not only in the queue: the broker's confirmation has to be back as well.
+    place.until(0, UNPUBLISHED, 0).await;
     broker.set(Wire::Cut);
     place.append(0, 5).await;
     assert_eq!(place.count(0, UNPUBLISHED).await, 5);
