@@ -84,25 +84,62 @@ pub const LONG: [&str; 6] = [
     "names_the_tier",
 ];
 
-pub fn end_to_end(place: &Place, step: &Step<'_>) -> Result<((), String)> {
+/// They make shops of their own, and need no demo shop.
+const ON_TINY_SHOPS: [&str; 9] = [
+    "all_in_one",
+    "changes_that_restart_and_remove_servers",
+    "custom_service",
+    "datastore_without_redundancy",
+    "deletion",
+    "interrupted_bootstrap",
+    "leaves_others_alone",
+    "refused_pods",
+    "two_installations",
+];
+/// Of those. More are no accident, and each would wait for all of its time again.
+const MOST_ACCIDENTS: usize = 2;
+
+pub fn on_tiny_shops(place: &Place, step: &Step<'_>) -> Result<((), String)> {
+    promises(place, step, &ON_TINY_SHOPS, "test-tiny-shops", |first| {
+        if first.failed.len() <= MOST_ACCIDENTS {
+            return Ok(());
+        }
+        Err(wreck::describe(place, told("failed", first)).into())
+    })
+}
+
+pub fn on_the_demo_shop(place: &Place, step: &Step<'_>) -> Result<((), String)> {
+    let others = ON_TINY_SHOPS.map(|name| ["--skip", name]).concat();
+    promises(place, step, &others, "test-e2e", |first| {
+        wreck::rule_out(place, told("the demo shop is broken after", first))
+    })
+}
+
+fn told(what: &str, outcome: &Outcome) -> Failure {
+    let failure = Failure::new(format!("{what}: {}", outcome::names(&outcome.failed)));
+    outcome.words.iter().fold(failure, Failure::detail)
+}
+
+/// `before_second_try` fails when that would be of no use.
+fn promises(
+    place: &Place,
+    step: &Step<'_>,
+    filters: &[&str],
+    log: &str,
+    before_second_try: impl FnOnce(&Outcome) -> Result<()>,
+) -> Result<((), String)> {
     step.say("running");
     let envs = [
         ("KUBECONFIG", place.kubeconfig()),
         ("SHOP_CHECKOUT", place.checkout.clone()),
     ];
-    let args = [
-        &PROMISES[..],
-        &["--", "--include-ignored", ALL_AT_ONCE],
-        &LONG.map(|name| ["--skip", name]).concat(),
-    ]
-    .concat();
-    let first = run(place, &args, &envs, &fresh_log(place, "test-e2e"))?;
+    let all = [&PROMISES[..], &["--", "--include-ignored", ALL_AT_ONCE]].concat();
+    let args = [&all, &LONG.map(|name| ["--skip", name]).concat(), filters].concat();
+    let first = run(place, &args, &envs, &fresh_log(place, log))?;
     if !first.failed.is_empty() {
-        let what = format!("the demo shop is broken after: {}", outcome::names(&first.failed));
-        wreck::rule_out(place, first.words.iter().fold(Failure::new(what), Failure::detail))?;
+        before_second_try(&first)?;
     }
-    let again = [&args[..], &["--exact"]].concat();
-    second_chance(place, step, first, &again, &envs, "test-e2e")
+    second_chance(place, step, first, &[&all[..], &["--exact"]].concat(), &envs, log)
 }
 
 /// Those that failed run once more, alone.

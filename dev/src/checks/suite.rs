@@ -31,7 +31,7 @@ type Verdict = (&'static str, bool);
 
 /// `ci`: nobody is watching, so another checkout's cluster is stopped and ours is not kept.
 pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
-    let screen = Screen::new(if flags.fast { 5 } else { 14 });
+    let screen = Screen::new(if flags.fast { 5 } else { 16 });
     let mut verdicts: Vec<Verdict> = vec![
         ("format", screen.step("format", |_| cargo::format(place)).is_ok()),
         (
@@ -61,10 +61,10 @@ pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
 fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool) -> Result<Vec<Verdict>> {
     let _lock = owner::lock(place, take_over)?;
     owner::make_room(place, take_over)?;
-    let up = screen.step("cluster", |step| {
-        let log = place.log("test-up");
-        let _ = std::fs::remove_file(&log);
-        let inner = Screen::within(6, step, log.clone());
+    let log = place.log("test-up");
+    let _ = std::fs::remove_file(&log);
+    let fails = |_| Failure::new("./shop up fails").log(&log);
+    let platform = screen.step("cluster", |step| {
         let flags = up::Up {
             nodes: None,
             // What the promises are written for.
@@ -74,17 +74,29 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
             registry: None,
             take_over,
             debug: false,
-            cluster_only: false,
         };
-        up::embedded(place, &flags, &inner).map_err(|_| Failure::new("./shop up fails").log(&log))?;
-        Ok(((), "a shop is Ready and took an order".into()))
+        let platform = up::embedded(place, &flags, &Screen::within(4, step, log.clone())).map_err(fails)?;
+        Ok((platform, "the operator runs".into()))
     });
-    let mut verdicts = vec![("cluster", up.is_ok())];
-    let mut has_shop = up.is_ok();
+    let mut verdicts = vec![("cluster", platform.is_ok())];
+    let mut has_shop = false;
+    if let Ok(platform) = platform {
+        // First: the demo shop at rest takes most of two slow cores, and beside it every start takes several times as long.
+        let kept = screen.step("tiny shops", |step| cargo::on_tiny_shops(place, step));
+        verdicts.push(("tiny shops", kept.is_ok()));
+        let opened = screen.step("demo shop", |step| {
+            platform
+                .open_shop(place, &Screen::within(2, step, log.clone()))
+                .map_err(fails)?;
+            Ok(((), "it is Ready and took an order".into()))
+        });
+        has_shop = opened.is_ok();
+        verdicts.push(("demo shop", has_shop));
+    }
     if has_shop {
         let closed = screen.step("isolation", |step| soak::check(place, step, RoundKind::Isolation, &[]));
         verdicts.push(("isolation", closed.is_ok()));
-        let kept = screen.step("promises", |step| cargo::end_to_end(place, step));
+        let kept = screen.step("promises", |step| cargo::on_the_demo_shop(place, step));
         verdicts.push(("promises", kept.is_ok()));
         has_shop = kept.is_ok() || wreck::is_settled(place);
     }

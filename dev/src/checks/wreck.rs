@@ -1,4 +1,4 @@
-//! What a check has left of the demo shop. On a broken one every further try waits for all of its time, and says nothing new.
+//! What a check has left of the cluster. On a broken shop every further try waits for all of its time, and says nothing new.
 
 use anyhow::Result;
 
@@ -18,17 +18,22 @@ pub fn is_settled(place: &Place) -> bool {
     shop.is_ok_and(|shop| shop.is_some_and(|shop| progress::unsettled(&shop).is_none()))
 }
 
-/// Gives the shop some minutes to settle. If it does not, adds to `failure` what is wrong with it and with the cluster.
+/// Gives the shop some minutes to settle, and fails with `failure` if it does not.
 pub fn rule_out(place: &Place, failure: Failure) -> Result<()> {
     let kube = Cluster::kube(place)?;
-    let Err(why) = Admin::new(place, &kube, 0).and_then(|admin| admin.wait_until_settled()) else {
-        return Ok(());
-    };
-    let kinds = [nodes, pods, warnings, operator].map(|lines| lines(&kube).unwrap_or_else(|why| vec![why.to_string()]));
+    let settled = Admin::new(place, &kube, 0).and_then(|admin| admin.wait_until_settled());
+    settled.map_err(|why| describe(place, failure).detail(format!("{why:#}")).into())
+}
+
+/// Adds what is wrong in the cluster.
+pub fn describe(place: &Place, failure: Failure) -> Failure {
+    let kinds = [nodes, pods, warnings, operator].map(|lines| {
+        let lines = Cluster::kube(place).and_then(|kube| lines(&kube));
+        lines.unwrap_or_else(|why| vec![why.to_string()])
+    });
     let lines = kinds.into_iter().flat_map(|lines| lines.into_iter().rev().take(SHOWN));
-    let lines = lines.chain([format!("{why:#}")]);
     let short = lines.map(|line| line.chars().take(COLUMNS).collect::<String>());
-    Err(short.fold(failure, Failure::detail).into())
+    short.fold(failure, Failure::detail)
 }
 
 fn nodes(kube: &Kube) -> Result<Vec<String>> {

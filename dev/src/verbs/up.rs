@@ -49,9 +49,6 @@ pub struct Up {
     /// Run the programs unoptimised, as the tests do: slower, but soon there after an edit
     #[arg(long)]
     pub debug: bool,
-    /// Stop after the cluster, before operator and shop
-    #[arg(long, hide = true)]
-    pub cluster_only: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum, Serialize, Deserialize)]
@@ -74,21 +71,19 @@ pub fn run(place: &Place, flags: &Up) -> Result<()> {
         (false, None) => Build::Quick,
     };
     let place = &Place { build, ..place.clone() };
-    let screen = Screen::new(if flags.cluster_only { 3 } else { 6 });
+    let screen = Screen::new(6);
     match &flags.context {
         Some(context) => foreign(place, flags, context, &screen)?,
         None => {
             let _lock = owner::lock(place, flags.take_over)?;
             owner::make_room(place, flags.take_over)?;
-            embedded(place, flags, &screen)?;
+            embedded(place, flags, &screen)?.open_shop(place, &screen)?;
         }
     }
-    if !flags.cluster_only {
-        let time = screen::human(screen.elapsed());
-        screen_line!("\nshop {} is Ready ({time}).  Try:", demo::NAME);
-        for (what, why) in hints(flags.context.as_deref(), &demo::gateway(place)) {
-            screen_line!("{}", format!("  {what:<55}{why}").trim_end());
-        }
+    let time = screen::human(screen.elapsed());
+    screen_line!("\nshop {} is Ready ({time}).  Try:", demo::NAME);
+    for (what, why) in hints(flags.context.as_deref(), &demo::gateway(place)) {
+        screen_line!("{}", format!("  {what:<55}{why}").trim_end());
     }
     Ok(())
 }
@@ -122,46 +117,51 @@ fn hints(context: Option<&str>, gateway: &str) -> Vec<(String, &'static str)> {
     }
 }
 
-/// All steps on the cluster of this checkout; the caller holds the lock.
-pub fn embedded(place: &Place, flags: &Up, screen: &Screen<'_>) -> Result<()> {
+/// The embedded cluster with its operator.
+pub struct Platform {
+    kube: Kube,
+    references: BTreeMap<String, String>,
+    size: Size,
+}
+
+/// The steps before the shop, on the cluster of this checkout; the caller holds the lock.
+pub fn embedded(place: &Place, flags: &Up, screen: &Screen<'_>) -> Result<Platform> {
     let choice = Choice::make(place, flags.nodes, flags.size, flags.ipv6)?;
-    let early = if flags.cluster_only {
-        None
-    } else {
-        build_images_early(place)?
-    };
+    let early = build_images_early(place)?;
     tools_step(place, screen, list::ALL)?;
     // The cluster reads there what addresses it has.
     choice.keep(place)?;
     let cluster = Cluster::new(place, choice.nodes)?;
     owner::claim(place, choice.nodes)?;
-    let references = if flags.cluster_only {
+    let references = images_step(place, screen, REGISTRY, |step| {
+        step.say("registry");
         cluster.start_registry()?;
         AddonImages::ensure(place, &place.log("addon-images"))?;
-        BTreeMap::new()
-    } else {
-        images_step(place, screen, REGISTRY, |step| {
-            step.say("registry");
-            cluster.start_registry()?;
-            AddonImages::ensure(place, &place.log("addon-images"))?;
-            // Until the early build ends.
-            for text in early.into_iter().flatten() {
-                step.say(&text);
-            }
-            Ok(())
-        })?
-    };
+        // Until the early build ends.
+        for text in early.into_iter().flatten() {
+            step.say(&text);
+        }
+        Ok(())
+    })?;
     cluster_step(screen, &cluster)?;
-    if flags.cluster_only {
-        return Ok(());
-    }
     let kube = Cluster::kube(place)?;
     operator_step(place, screen, &kube, &references)?;
-    shop_step(place, screen, &kube, &references, choice.size, true)?;
-    screen.step("test order", |step| {
-        step.say("placing it");
-        Ok(((), test_order::place(&kube, &demo::gateway(place))?))
+    Ok(Platform {
+        kube,
+        references,
+        size: choice.size,
     })
+}
+
+impl Platform {
+    /// The other steps.
+    pub fn open_shop(&self, place: &Place, screen: &Screen<'_>) -> Result<()> {
+        shop_step(place, screen, &self.kube, &self.references, self.size, true)?;
+        screen.step("test order", |step| {
+            step.say("placing it");
+            Ok(((), test_order::place(&self.kube, &demo::gateway(place))?))
+        })
+    }
 }
 
 /// All steps but the cluster's own, on somebody else's cluster.
