@@ -1,8 +1,11 @@
 //! What a check has left of the cluster. On a broken shop every further try waits for all of its time, and says nothing new.
 
+use std::process::Command;
+
 use anyhow::Result;
 
 use crate::cluster::Cluster;
+use crate::command;
 use crate::failure::Failure;
 use crate::kube::{self, Kube};
 use crate::place::Place;
@@ -27,7 +30,7 @@ pub fn rule_out(place: &Place, failure: Failure) -> Result<()> {
 
 /// Adds what is wrong in the cluster.
 pub fn describe(place: &Place, failure: Failure) -> Failure {
-    let kinds = [nodes, pods, warnings, operator].map(|lines| {
+    let kinds = [nodes, pods, warnings, operator, machine].map(|lines| {
         let lines = Cluster::kube(place).and_then(|kube| lines(&kube));
         lines.unwrap_or_else(|why| vec![why.to_string()])
     });
@@ -63,4 +66,11 @@ fn operator(kube: &Kube) -> Result<Vec<String>> {
     let ours = "--selector=app.kubernetes.io/name=shop-operator";
     let log = kube.run(&["logs", "--namespace=shop-system", ours, "--tail=2"])?;
     Ok(log.lines().map(|line| format!("operator: {line}")).collect())
+}
+
+/// Starved of processors or disk, everything fails at once. `st` is what other guests of the same host took.
+fn machine(_: &Kube) -> Result<Vec<String>> {
+    let script = "df -h . | tail -n 1; uptime; vmstat 5 2 | sed -n '2p;4p' | tac";
+    let told = command::output(Command::new("sh").args(["-c", script]))?;
+    Ok(told.lines().map(str::to_owned).collect())
 }

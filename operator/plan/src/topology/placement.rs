@@ -21,7 +21,7 @@ const KEPT_APART: u32 = 3;
 const ORDINAL: &str = "apps.kubernetes.io/pod-index";
 /// How long a pod that can start anywhere waits for its lost node. Kubernetes' own five minutes are an outage for whatever
 /// has one pod. Nodes that lose the API server together are found lost up to 15 s apart, and only with the last does
-/// Kubernetes see that it must evict nothing.
+/// Kubernetes take its taints back.
 const LOST_SECONDS: i64 = 30;
 
 /// For the pods of a Deployment with these labels.
