@@ -5,8 +5,9 @@ use shop_kit_network::{ATTEMPT_DELAY, Losses, Names};
 use shop_kit_tls::Tls;
 use sqlx::pool::PoolConnection;
 use sqlx::{PgPool, Postgres};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
+use tokio::sync::Semaphore;
 use tokio::time::sleep;
 
 /// Of its connections, and of what it knows of the name.
@@ -24,6 +25,8 @@ pub(crate) struct Spare {
     losses: Losses,
     looked_up: Mutex<Option<Instant>>,
     patience: Mutex<Patience>,
+    /// For the attempt on the first way that may outlive its request. More would fill the pool while they lead to a lost node.
+    outliving: Arc<Semaphore>,
 }
 
 /// With the first way: four times what that has taken of late. It halves each second, however many connections are taken
@@ -53,6 +56,7 @@ impl Spare {
             losses: Losses::default(),
             looked_up: Mutex::default(),
             patience: Mutex::new(Patience(ATTEMPT_DELAY, Instant::now())),
+            outliving: Arc::new(Semaphore::new(1)),
         }
     }
 
@@ -62,9 +66,23 @@ impl Spare {
         let begun = Instant::now();
         let delay = patience().at(begun);
         tokio::select! {
-            connection = first.acquire() => connection.inspect(|_| patience().learn(begun.elapsed(), Instant::now())),
+            connection = self.seen_through(first) => connection.inspect(|_| patience().learn(begun.elapsed(), Instant::now())),
             connection = self.acquire(delay) => Ok(connection),
         }
+    }
+
+    /// A login goes on when its request has ended or got a connection here, and then serves the next one. Otherwise each request
+    /// would begin one with a slow pooler, give it up, and make the pooler slower still.
+    async fn seen_through(&self, first: &PgPool) -> sqlx::Result<PoolConnection<Postgres>> {
+        let acquire = first.acquire();
+        let Ok(permit) = self.outliving.clone().try_acquire_owned() else {
+            return acquire.await;
+        };
+        let attempt = tokio::spawn(async move {
+            let _permit = permit;
+            acquire.await
+        });
+        attempt.await.unwrap_or(Err(sqlx::Error::WorkerCrashed))
     }
 
     /// Begins when the first way has had its time, and goes on until there is a connection. An attempt is given up only while

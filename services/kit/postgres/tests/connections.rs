@@ -103,6 +103,24 @@ async fn a_statement_nobody_waits_for_any_more_answers_nobody_else() {
 }
 
 #[tokio::test]
+async fn a_login_nobody_waits_for_any_more_serves_the_next_request() {
+    let mut database = database().await;
+    database.timeouts.connections = 1;
+    let (listener, there) = on_the_way(&mut database).await;
+    let pool = database.pool("postgres/test");
+    let mut client = tokio::select! {
+        biased;
+        accepted = listener.accept() => accepted.unwrap().0,
+        _ = number(&pool, "select 1") => unreachable!("nobody has answered"),
+    };
+    // There will be no other connection.
+    drop(listener);
+    let mut server = TcpStream::connect(there).await.unwrap();
+    tokio::spawn(async move { tokio::io::copy_bidirectional(&mut client, &mut server).await });
+    assert_eq!(number(&pool, "select 2").await, 2);
+}
+
+#[tokio::test]
 async fn a_transaction_nobody_finished_is_undone() {
     let pool = one_connection().await;
     let mut transaction = pool.begin().await.unwrap();
