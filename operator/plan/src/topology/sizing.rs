@@ -25,6 +25,8 @@ pub struct Compute {
     /// Requested, in thousandths of a core: what a pod is sure of on a busy node. No limit: a throttled datastore fails
     /// over for no reason.
     pub cpu: u64,
+    /// What is left of that at least with `overcommit`.
+    pub least_cpu: u64,
     /// Requested.
     pub memory: Bytes,
     pub memory_limit: Bytes,
@@ -34,9 +36,9 @@ impl Compute {
     /// The same with small requests, for a cluster on which a shop is only tried out.
     pub fn overcommitted(self) -> Self {
         Self {
-            cpu: (self.cpu / 10).max(10),
+            cpu: (self.cpu / 10).max(self.least_cpu),
             memory: Bytes(self.memory.0 / 4),
-            memory_limit: self.memory_limit,
+            ..self
         }
     }
 }
@@ -121,6 +123,7 @@ pub fn volume(bytes: u64) -> Bytes {
 pub fn compute(cpu: u64, memory_mi: u64, limit_mi: u64) -> Compute {
     Compute {
         cpu,
+        least_cpu: 10,
         memory: Bytes(memory_mi * MI),
         memory_limit: Bytes(limit_mi * MI),
     }

@@ -50,6 +50,12 @@ fn table(tier: Tier) -> [Size; 3] {
             (compute(500 * scale, 2048 * scale, 2048 * scale), compute(100, 64, 256))
         }
     };
+    // Requests are also weights. Every statement and every login waits for a pooler's one thread, so on a saturated node it
+    // must not get less than the members behind it.
+    let pooler = Compute {
+        least_cpu: pooler.cpu.min(30),
+        ..pooler
+    };
     let (max_connections, poolers) = match tier {
         Tier::Tiny => (100, 1),
         Tier::Small => (100, 2),
