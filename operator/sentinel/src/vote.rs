@@ -5,7 +5,7 @@ use std::time::Duration;
 
 /// Between two writes of a pooler's sentinel.
 pub const PROBE_INTERVAL: Duration = Duration::from_millis(500);
-/// The `application_name` of a member's sentinel once it has taken the leader lock.
+/// The `application_name` of a member's sentinel once that member has the leader lock.
 pub const HAS_LOCK: &str = "shop-sentinel has the lock";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

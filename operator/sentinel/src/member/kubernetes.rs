@@ -42,8 +42,8 @@ impl Kubernetes {
     /// Tells when the pod of a primary of this shard is deleted. Patroni notices that only at its next look.
     pub async fn watch_deletions(self, tell: mpsc::Sender<()>) {
         loop {
-            let _ = self.watch(&tell).await;
-            sleep(DEADLINE).await;
+            // The next begins at once, unless this one has failed at once.
+            let _ = tokio::join!(self.watch(&tell), sleep(DEADLINE));
         }
     }
 

@@ -10,7 +10,7 @@ mod verdict;
 use crate::{Once, variable};
 use anyhow::{Context, Result, ensure};
 use kubernetes::Kubernetes;
-use server::Server;
+use server::{Role, Server};
 use std::time::{Duration, Instant};
 use takeover::{Case, Records};
 use tokio::sync::mpsc;
@@ -34,7 +34,15 @@ pub async fn run() -> Result<()> {
     loop {
         let was_deleted = std::mem::take(&mut is_deleted) || deletions.try_recv().is_ok();
         // It looks also while the policy is off: the server's statistics show that it runs.
-        let (Ok(seen), Some(policy)) = (server.look().await, patroni::policy().await) else {
+        let seen = server.look().await;
+        let is_primary = seen
+            .as_ref()
+            .is_ok_and(|seen| matches!(seen.role, Role::Primary { .. }));
+        // Patroni alone may have promoted it, while the former primary's PostgreSQL still serves.
+        if is_primary && !server.has_announced_lock() && patroni::has_lock().await.unwrap_or(false) {
+            let _ = server.announce_lock().await;
+        }
+        let (Ok(seen), Some(policy)) = (seen, patroni::policy().await) else {
             judge = Judge::default();
             sleep(REST).await;
             continue;

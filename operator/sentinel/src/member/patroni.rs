@@ -63,6 +63,10 @@ pub async fn runs() -> Result<()> {
     answer.map(drop).context("this member's Patroni does not run")
 }
 
+pub async fn has_lock() -> Result<bool> {
+    Ok(request(Method::GET, "/leader")?.send().await?.status().is_success())
+}
+
 /// It looks at its standbys every five seconds, and after a change of its settings, even one that changes nothing.
 pub async fn wake() -> Result<()> {
     let request = request(Method::PATCH, "/config")?.json(&json!({"no_such_setting": null}));

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
 const DEADLINE: Duration = Duration::from_secs(2);
-/// As long as Patroni's lock lasts if it is not renewed.
+/// By a standby: as long as Patroni's lock lasts if it is not renewed.
 const ANNOUNCED_FOR: Duration = Duration::from_secs(20);
 
 /// A vote counts for a second, two probes, and once for each pod. Both times are this server's.
@@ -67,9 +67,6 @@ impl Server {
     }
 
     pub async fn look(&mut self) -> Result<Seen> {
-        if self.announced.take_if(|at| at.elapsed() > ANNOUNCED_FOR).is_some() {
-            self.connection = None;
-        }
         type Row = (
             Option<i64>,
             bool,
@@ -84,6 +81,9 @@ impl Server {
             .ask(async |server| sqlx::query_as(LOOK).fetch_one(server).await)
             .await?;
         let (flushed, waits, is_streaming, follows, position, timeline, backlog, votes) = row;
+        if flushed.is_none() && self.announced.is_some_and(|at| at.elapsed() > ANNOUNCED_FOR) {
+            self.connection = None;
+        }
         Ok(Seen {
             role: flushed.map_or(Role::Standby { is_streaming, follows }, |flushed| Role::Primary {
                 waits,
@@ -104,9 +104,14 @@ impl Server {
 
     /// Tells the poolers, for as long as the connection lasts.
     pub async fn announce_lock(&mut self) -> Result<()> {
-        self.announced = Some(Instant::now());
         let statement = sqlx::query("select set_config('application_name', $1, false)").bind(HAS_LOCK);
-        self.ask(async |server| server.execute(statement).await.map(drop)).await
+        self.ask(async |server| server.execute(statement).await).await?;
+        self.announced = Some(Instant::now());
+        Ok(())
+    }
+
+    pub fn has_announced_lock(&self) -> bool {
+        self.announced.is_some()
     }
 
     /// Only a connection that has answered is kept.
@@ -114,7 +119,10 @@ impl Server {
         let asking = async {
             let mut connection = match self.connection.take() {
                 Some(connection) => connection,
-                None => self.login.connect().await?,
+                None => {
+                    self.announced = None;
+                    self.login.connect().await?
+                }
             };
             let answer = ask(&mut connection).await?;
             self.connection = Some(connection);

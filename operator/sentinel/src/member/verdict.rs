@@ -14,6 +14,8 @@ const DETECTION_WITH_BACKLOG: Duration = Duration::from_secs(15);
 /// With a pooler on each side of a cut both members have a majority. The standby goes first: it may be the primary's node
 /// that is cut off, and a primary that goes on alone cannot be replaced.
 const HEAD_START: Duration = Duration::from_millis(1500);
+/// A pooler that has not found a new primary within this time does not reach it.
+const TIME_TO_FOLLOW: Duration = Duration::from_secs(15);
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -31,6 +33,7 @@ pub struct Judge {
     /// How far the standby had got in the WAL.
     position: Option<i64>,
     timeline: u32,
+    same_timeline: Silence,
     silence: Silence,
 }
 
@@ -42,25 +45,23 @@ impl Judge {
         match seen.role {
             // The poolers' probes are in the WAL, so a standby hears of a healthy primary all the time.
             Role::Standby { is_streaming, follows } => {
+                let is_new = seen.timeline.is_some_and(|timeline| timeline != self.timeline);
+                let is_established = self.same_timeline.look(now, is_new) >= TIME_TO_FOLLOW;
                 self.timeline = seen.timeline.unwrap_or(self.timeline);
                 let own = Vote {
                     timeline: self.timeline,
                     overdue: self.silence.look(now, has_moved).saturating_sub(PROBE_INTERVAL),
                     is_gone: !is_streaming,
                 };
+                let all = || seen.votes.iter().chain([&own]);
                 // A pooler may not have found the primary that this standby follows.
-                let all = || {
-                    seen.votes
-                        .iter()
-                        .chain([&own])
-                        .filter(|vote| vote.timeline >= own.timeline)
-                };
+                let is_current = |vote: &Vote| vote.timeline >= own.timeline;
                 let limit = if seen.backlog > LARGE_BACKLOG {
                     DETECTION_WITH_BACKLOG
                 } else {
                     policy.detection_time()
                 };
-                let against = || all().filter(|vote| vote.is_against(limit));
+                let against = || all().filter(|vote| (is_current(vote) || is_established) && vote.is_against(limit));
                 let failed = |evidence| {
                     Verdict::PrimaryFailed(Failure {
                         evidence,
@@ -68,7 +69,7 @@ impl Judge {
                         overdue: against().map(|vote| vote.overdue).min().unwrap_or_default(),
                     })
                 };
-                if own.is_gone && is_majority(all().filter(|vote| vote.is_gone).count()) {
+                if own.is_gone && is_majority(all().filter(|vote| is_current(vote) && vote.is_gone).count()) {
                     failed(Evidence::Stopped)
                 } else if is_majority(against().count()) {
                     failed(Evidence::Silent)
@@ -188,12 +189,14 @@ mod tests {
     }
 
     #[test]
-    fn votes_against_a_former_primary_do_not_depose_its_successor() {
+    fn votes_against_a_former_primary_depose_its_successor_only_if_it_is_never_found() {
         let behind = Vote {
             timeline: TIMELINE - 1,
             ..GONE
         };
         assert_eq!(failed(STREAMING, true, &[behind, behind]), None);
+        let later = after(150, seen(STREAMING, &[behind, behind]), true);
+        assert!(matches!(later, Verdict::PrimaryFailed(failure) if failure.evidence == Evidence::Silent));
     }
 
     #[test]

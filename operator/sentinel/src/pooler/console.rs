@@ -30,7 +30,7 @@ pub struct Console {
     /// The last member that clients were sent to.
     member: Option<IpAddr>,
     may_hold: bool,
-    /// When its state was asked for, and when it was last known that no pause is forgotten.
+    /// When its state was last asked for, and when it was last known that no pause is forgotten.
     asked: Instant,
     in_order: Instant,
 }
@@ -66,7 +66,12 @@ impl Console {
             self.in_order = Instant::now();
         }
         if self.route == Some(route) {
+            if self.asked.elapsed() < STATE_INTERVAL {
+                return Ok(());
+            }
             let done = timeout(DEADLINE, self.end_forgotten_pause()).await;
+            // From now: however slow PgBouncer is, there is time to look at the primary.
+            self.asked = Instant::now();
             return done.context("it does not answer")?;
         }
         self.route = None;
@@ -118,16 +123,12 @@ impl Console {
     /// A former primary may have had the pooler paused after its successor had it resumed, and nobody else would end that.
     /// The pause of one database is a person's, and stays.
     async fn end_forgotten_pause(&mut self) -> Result<()> {
-        if self.asked.elapsed() < STATE_INTERVAL {
-            return Ok(());
-        }
-        self.asked = Instant::now();
         let state = self.tell("SHOW STATE").await?;
         if !state
             .iter()
             .any(|row| (text(row, "key"), text(row, "value")) == ("paused", "yes"))
         {
-            self.in_order = self.asked;
+            self.in_order = Instant::now();
         } else if self.in_order.elapsed() > FORGOTTEN_PAUSE {
             log!(
                 "WARNING",

@@ -37,7 +37,7 @@ pub enum Answer {
     /// It has written.
     Primary {
         timeline: u32,
-        /// Its sentinel says so. One that Patroni alone has promoted has it too.
+        /// Its sentinel says so. Without a sentinel it may have it too.
         has_lock: bool,
     },
     Standby {
