@@ -8,13 +8,16 @@ use sqlx::{PgPool, Postgres};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
-use tokio::time::sleep;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
 
 /// Of its connections, and of what it knows of the name.
 const KEPT: Duration = Duration::from_secs(30);
 /// Each attempt costs the pooler a login, so on a machine that is merely slow they come later, and become fewer.
 const MORE_PATIENCE: Duration = Duration::from_millis(50);
 const MOST_PATIENCE: Duration = Duration::from_secs(2);
+/// For each request. Those that lead to a lost node keep their place in the pool until one of the others has succeeded.
+const ATTEMPTS: u32 = 8;
 
 #[derive(Debug)]
 pub(crate) struct Spare {
@@ -48,9 +51,11 @@ impl Patience {
 impl Spare {
     pub(crate) fn of(pool: &PgPool, tls: Option<Tls>) -> Self {
         let options = pool.connect_options().as_ref().clone();
+        let places = pool.options().get_max_connections().saturating_mul(ATTEMPTS);
+        let spare = pool.options().clone().max_connections(places).idle_timeout(KEPT);
         Self {
             host: options.get_host().to_owned(),
-            pool: pool.options().clone().idle_timeout(KEPT).connect_lazy_with(options),
+            pool: spare.connect_lazy_with(options),
             tls,
             names: Names::default(),
             losses: Losses::default(),
@@ -85,23 +90,29 @@ impl Spare {
         attempt.await.unwrap_or(Err(sqlx::Error::WorkerCrashed))
     }
 
-    /// Begins when the first way has had its time, and goes on until there is a connection. An attempt is given up only while
-    /// connections are lost: logins that are begun again and again would keep a busy pooler from ever ending one.
-    async fn acquire(&self, mut patience: Duration) -> PoolConnection<Postgres> {
+    /// Begins when the first way has had its time, and goes on until there is a connection. While connections are lost, further
+    /// attempts begin beside the first. None is given up for the next: it may be a login that a busy pooler is about to end.
+    async fn acquire(&self, patience: Duration) -> PoolConnection<Postgres> {
         self.look_up();
-        sleep(patience).await;
+        sleep(ATTEMPT_DELAY).await;
         let options = self.pool.connect_options().as_ref().clone();
         let Some(mut address) = self.names.remembered(&self.host).and_then(|all| all.first().copied()) else {
             return std::future::pending().await;
         };
         address.set_port(options.get_port());
+        // The first way was slow of late, but perhaps because it led to a lost node.
+        let _ = timeout(patience.saturating_sub(ATTEMPT_DELAY), self.losses.noticed(address)).await;
         let options = options.host(&address.ip().to_string());
         self.pool
             .set_connect_options(shop_kit_tls::postgres_options(options, self.tls.as_ref()));
+        let (mut attempts, mut delay) = (JoinSet::new(), ATTEMPT_DELAY);
         loop {
+            if attempts.len() < ATTEMPTS as usize {
+                attempts.spawn(self.pool.acquire());
+            }
             tokio::select! {
-                Ok(connection) = self.pool.acquire() => return connection,
-                _ = async { tokio::join!(sleep(patience), self.losses.noticed(address)) } => patience += MORE_PATIENCE,
+                Some(Ok(Ok(connection))) = attempts.join_next() => return connection,
+                _ = async { tokio::join!(sleep(delay), self.losses.noticed(address)) } => delay += MORE_PATIENCE,
             }
         }
     }

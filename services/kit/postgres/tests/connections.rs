@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
 
 const MOMENT: Duration = Duration::from_millis(200);
 /// Longer than a connection stays warm.
@@ -63,7 +63,9 @@ async fn a_statement_on_a_warm_connection_is_one_round_trip() {
 
 /// From now on pools of the database connect to the listener. Returns the database's own address, too.
 async fn on_the_way(database: &mut OneDatabase) -> (TcpListener, (String, u16)) {
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+    let listener = socket.listen(32).unwrap();
     let here = listener.local_addr().unwrap();
     let there = (database.address.host.clone(), database.address.port);
     (database.address.host, database.address.port) = (here.ip().to_string(), here.port());
@@ -118,6 +120,32 @@ async fn a_login_nobody_waits_for_any_more_serves_the_next_request() {
     let mut server = TcpStream::connect(there).await.unwrap();
     tokio::spawn(async move { tokio::io::copy_bidirectional(&mut client, &mut server).await });
     assert_eq!(number(&pool, "select 2").await, 2);
+}
+
+#[tokio::test]
+async fn a_slow_login_goes_on_while_other_attempts_to_connect_are_lost() {
+    let mut database = database().await;
+    let (listener, there) = on_the_way(&mut database).await;
+    let pool = database.pool("postgres/test");
+    tokio::spawn(async move {
+        // Nobody answers the first login. Connections that say nothing are no logins.
+        let mut logins = Vec::new();
+        while logins.len() < 2 {
+            let client = listener.accept().await.unwrap().0;
+            if client.peek(&mut [0]).await.is_ok_and(|read| read > 0) {
+                logins.push(client);
+            }
+        }
+        // Beyond its backlog the kernel is silent, as that of a lost node.
+        let address = listener.local_addr().unwrap();
+        let mut backlog = Vec::new();
+        while let Ok(connection) = tokio::time::timeout(MOMENT * 5, TcpStream::connect(address)).await {
+            backlog.push(connection);
+        }
+        let mut server = TcpStream::connect(there).await.unwrap();
+        tokio::io::copy_bidirectional(&mut logins[1], &mut server).await
+    });
+    assert_eq!(number(&pool, "select 1").await, 1);
 }
 
 #[tokio::test]
