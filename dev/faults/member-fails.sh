@@ -1,4 +1,4 @@
-# A member of a shard fails without warning: SHARD primary|replica deleted|killed|frozen|disk-frozen|narrow
+# A member of a shard fails without warning: SHARD primary|replica deleted|killed|frozen|patroni-frozen|disk-frozen|narrow
 member=$(pod "${2:?which shard?}" "${3:?which role?}")
 victim=$(uid "$member")
 case ${4:?how?} in
@@ -7,6 +7,13 @@ case ${4:?how?} in
     frozen)
         defer signal CONT "$victim"
         signal STOP "$victim"
+        ;;
+    patroni-frozen)
+        for pid in $(processes "$victim"); do
+            grep -qsx patroni "/proc/$pid/comm" || continue
+            defer eval "kill -CONT $pid || true"
+            kill -STOP "$pid"
+        done
         ;;
     disk-frozen)
         device=$(k exec "$member" -- df --output=source /data | tail -n 1)

@@ -112,6 +112,7 @@ pub const ALL: &[Kind] = &[
     other("gateway-pod", 3.0, 5, &[Script("pod-killed GATEWAY")]),
     unnoticed("api-server-away", 120, &[Script("api-server-away")]),
     patroni_alone("without-sentinels", &[Script("sentinels-frozen SHARD"), FROZEN]),
+    Kind { lasts: 40, ..patroni_alone("patroni-frozen", &[Script("member-fails SHARD primary patroni-frozen")]) },
     patroni_alone("off-primary-deleted", &[OFF, DELETED]),
     patroni_alone("off-primary-frozen", &[OFF, FROZEN]),
     patroni_alone("off-node-cut", &[OFF, NodeCut("primary")]),

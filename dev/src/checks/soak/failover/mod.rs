@@ -82,40 +82,51 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
     let wanted = kinds::ALL.iter().filter(is_wanted);
     let kind = wanted.min_by_key(|kind| count(kind, &before));
     let kind = kind.context("each kind has had its runs")?;
-    let run = run(round, kind)?;
-    if !round.is_check {
-        table::add(round.place, &run)?;
+    let target = Target::choose(round)?;
+    let mut run = Run {
+        fault: kind.name.into(),
+        version: version(round.place)?,
+        rate: round.rate,
+        seed: round.seed,
+        ..Run::default()
+    };
+    let outcome = measure(round, kind, target, &mut run).and_then(|()| judge(kind, &run));
+    if round.is_check {
+        return outcome;
     }
+    // A round that has failed is kept too: the next call must not pass without it.
+    run.missed = outcome.as_ref().err().map(ToString::to_string).or(run.missed);
+    table::add(round.place, &run)?;
+    let missed = run.missed.map(|why| format!("; MISSED: {why}"));
+    Ok(outcome? + &missed.unwrap_or_default())
+}
+
+/// By its history.
+fn judge(kind: &Kind, run: &Run) -> Result<String> {
     let Run {
         fault,
-        pause,
         failed_requests,
         acknowledged,
         lost,
         by_a_second_primary,
         ..
-    } = &run;
+    } = run;
     let found = format!(
         "{fault}: of {acknowledged} acknowledged writes {lost} are lost, and {by_a_second_primary} were a second primary's"
     );
     if kind.is_control {
-        ensure!(*lost > 0, "{found}, although a safety was off: the check is blind");
+        let is_seen = *lost > 0 && *by_a_second_primary > 0;
+        ensure!(is_seen, "{found}, although a safety was off: the check is blind");
         return Ok(format!("{found}, as it has to be"));
     }
     ensure!(lost + by_a_second_primary == 0, found);
-    let missed = run
-        .missed
-        .as_ref()
-        .filter(|_| !round.is_check)
-        .map(|why| format!("; MISSED: {why}"));
+    let pause = run.pause.unwrap_or(f64::INFINITY);
     Ok(format!(
-        "{fault}: pause {pause:.1} s, {failed_requests} requests failed, all orders and {acknowledged} writes kept{}",
-        missed.unwrap_or_default()
+        "{fault}: pause {pause:.1} s, {failed_requests} requests failed, all orders and {acknowledged} writes kept"
     ))
 }
 
-fn run(round: &Round<'_>, kind: &Kind) -> Result<Run> {
-    let mut target = Target::choose(round)?;
+fn measure(round: &Round<'_>, kind: &Kind, mut target: Target<'_>, run: &mut Run) -> Result<()> {
     target.sql(writers::CREATE)?;
     let (gateway, mut struck) = (target.gateway(kind)?, Timestamp::now());
     let (shard, mut undone) = (target.shard.clone(), struck);
@@ -153,20 +164,15 @@ fn run(round: &Round<'_>, kind: &Kind) -> Result<Run> {
         .pause
         .max(history::longest_gap(&writes))
         .max(promotion.unwrap_or(0.0));
-    Ok(Run {
-        fault: kind.name.into(),
-        version: version(round.place)?,
-        rate: round.rate,
-        seed: round.seed,
-        pause: impact.pause,
-        promotion,
-        followed: promotion.and_then(|_| target.followed(struck, undone).ok()?),
-        failed_requests: impact.failed,
-        acknowledged: writes.len(),
-        lost: history::lost(&writes, &writers::kept(&target.sql(writers::READ)?)?),
-        by_a_second_primary: history::by_a_second_primary(&writes),
-        missed: missed(kind, &impact, struck),
-    })
+    run.pause = Some(impact.pause);
+    run.promotion = promotion;
+    run.followed = promotion.and_then(|_| target.followed(struck, undone).ok()?);
+    run.failed_requests = impact.failed;
+    run.acknowledged = writes.len();
+    run.lost = history::lost(&writes, &writers::kept(&target.sql(writers::READ)?)?);
+    run.by_a_second_primary = history::by_a_second_primary(&writes);
+    run.missed = missed(kind, &impact, struck);
+    Ok(())
 }
 
 fn outlast(kind: &Kind, writers: &Writers, least: Duration) -> Result<()> {

@@ -12,7 +12,7 @@ use crate::place::Place;
 /// Of fewer runs it would be the maximum under another name.
 const RUNS_FOR_P99: usize = 100;
 
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub struct Run {
     pub fault: String,
     /// The shop's release.
@@ -21,7 +21,7 @@ pub struct Run {
     pub rate: u16,
     pub seed: u64,
     /// Seconds: the longest time in which nobody of a shard could buy, and from the fault to the successor's first write.
-    pub pause: f64,
+    pub pause: Option<f64>,
     pub promotion: Option<f64>,
     /// Seconds from the promotion until the poolers connect to the successor.
     pub followed: Option<f64>,
@@ -30,7 +30,7 @@ pub struct Run {
     pub acknowledged: usize,
     pub lost: usize,
     pub by_a_second_primary: usize,
-    /// Why it missed its goal.
+    /// Why it missed its goal, or failed.
     pub missed: Option<String>,
 }
 
@@ -97,7 +97,7 @@ pub fn print(place: &Place, runs: &[Run]) -> Result<usize> {
 
 fn row(kind: &Kind, runs: &[Run]) -> Option<Row> {
     let runs = || runs.iter().filter(|run| run.fault == kind.name);
-    let pause = |percent| percentile(runs().map(|run| run.pause), percent);
+    let pause = |percent| percentile(runs().map(|run| run.pause.unwrap_or(f64::INFINITY)), percent);
     Some(Row {
         fault: kind.name,
         runs: runs().count(),
