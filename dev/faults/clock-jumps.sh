@@ -31,8 +31,10 @@ END
     sleep 2
     k delete pod "$member"
 fi
+# Patroni writes the sync record some seconds after PostgreSQL has begun to wait. Until then nobody may take over.
 is_synchronous() {
-    sql "$(pod "$shard" primary)" postgres 'select sync_state from pg_stat_replication' | grep -qx sync
+    sql "$(pod "$shard" primary)" postgres 'select sync_state from pg_stat_replication' | grep -qx sync &&
+        k get endpoints "$SHOP-$shard-sync" -o 'jsonpath={.metadata.annotations.sync_standby}' | grep -qx "$member"
 }
 eventually is_synchronous
 defer set_clock +0
