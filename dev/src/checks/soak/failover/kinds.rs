@@ -111,6 +111,7 @@ pub const ALL: &[Kind] = &[
     unnoticed("rabbitmq-node", 5, &[Script("pod-killed RABBITMQ")]),
     other("gateway-pod", 3.0, 5, &[Script("pod-killed GATEWAY")]),
     unnoticed("api-server-away", 120, &[Script("api-server-away")]),
+    unnoticed("api-server-frozen", 120, &[Script("api-server-frozen")]),
     patroni_alone("without-sentinels", &[Script("sentinels-frozen SHARD"), FROZEN]),
     Kind { lasts: 40, ..patroni_alone("patroni-frozen", &[Script("member-fails SHARD primary patroni-frozen")]) },
     patroni_alone("off-primary-deleted", &[OFF, DELETED]),
