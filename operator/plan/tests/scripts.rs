@@ -16,7 +16,7 @@ fn passes(file: &str, tests: usize) {
 
 #[test]
 fn only_a_partial_database_is_touched() {
-    passes("start_test.py", 18);
+    passes("start_test.py", 19);
 }
 
 #[test]

@@ -38,9 +38,9 @@ const FREE_SPACE_TIMEOUT: Duration = Duration::from_secs(3);
 pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Result<View, Error> {
     let tls = secrets.tls.as_ref();
     let mut view = patroni::read_cluster(&cluster.members, tls).await?;
-    view.read_only = match patroni::is_read_only(&cluster.members, tls).await {
+    (view.settings, view.read_only) = match patroni::read_config(&cluster.members, tls).await {
         // Before its first start a cluster has no configuration yet.
-        Err(_) if !view.members.iter().any(Member::is_well) => false,
+        Err(_) if !view.members.iter().any(Member::is_well) => Default::default(),
         answer => answer?,
     };
     if view.primary().is_some() {

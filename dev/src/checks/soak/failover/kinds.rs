@@ -112,6 +112,8 @@ pub const ALL: &[Kind] = &[
     other("gateway-pod", 3.0, 5, &[Script("pod-killed GATEWAY")]),
     unnoticed("api-server-away", 120, &[Script("api-server-away")]),
     unnoticed("api-server-frozen", 120, &[Script("api-server-frozen")]),
+    Kind { runs: 3, ..failover("after-bulk-write", 8.0, &[Script("bulk-written SHARD"), FROZEN]) },
+    Kind { runs: 3, ..failover("back-without-wal", 8.0, &[FROZEN, Script("wal-removed-meanwhile SHARD")]) },
     patroni_alone("without-sentinels", &[Script("sentinels-frozen SHARD"), FROZEN]),
     Kind { lasts: 40, ..patroni_alone("patroni-frozen", &[Script("member-fails SHARD primary patroni-frozen")]) },
     patroni_alone("off-primary-deleted", &[OFF, DELETED]),

@@ -10,6 +10,7 @@ use super::PostgresError;
 use serde_json::Value;
 use shop_kit_tls::Tls;
 use shop_plan::component::postgres::{Patroni, READ_ONLY, View};
+use shop_plan::digest::digest_of_json;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
@@ -27,10 +28,11 @@ pub async fn read_cluster(members: &[Patroni], tls: Option<&Tls>) -> Result<View
     })
 }
 
-/// Whether transactions do not write unless they ask to.
-pub async fn is_read_only(members: &[Patroni], tls: Option<&Tls>) -> Result<bool, PostgresError> {
+/// The digest of the dynamic configuration, and whether by it transactions do not write unless they ask to.
+pub async fn read_config(members: &[Patroni], tls: Option<&Tls>) -> Result<(String, bool), PostgresError> {
     let answer = rest::get(members, tls, "/config", "reading the configuration").await?;
-    Ok(answer.body["postgresql"]["parameters"][READ_ONLY] == "on")
+    let is_read_only = answer.body["postgresql"]["parameters"][READ_ONLY] == "on";
+    Ok((digest_of_json(&answer.body), is_read_only))
 }
 
 /// How far a standby has got in the WAL, in bytes.

@@ -36,6 +36,7 @@ pub(super) fn cluster(body: &Value) -> Result<View, serde_json::Error> {
     Ok(View {
         members: members.into_iter().map(member).collect(),
         paused: pause,
+        settings: String::new(),
         read_only: false,
         free_space: None,
     })

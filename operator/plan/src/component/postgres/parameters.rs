@@ -57,6 +57,7 @@ const FIXED: &[(&str, &str)] = &[
 
 fn sized(database: &Database, Bytes(memory): Bytes, Bytes(disk): Bytes) -> Vec<(&'static str, String)> {
     let work = memory / 4 / u64::from(database.max_connections.max(1));
+    let wal = megabytes((disk / 8).clamp(64 * MIB, 8 * GIB));
     vec![
         ("max_connections", database.max_connections.to_string()),
         (SHARED_BUFFERS, megabytes((memory / 4).clamp(16 * MIB, 32 * GIB))),
@@ -64,8 +65,9 @@ fn sized(database: &Database, Bytes(memory): Bytes, Bytes(disk): Bytes) -> Vec<(
         ("maintenance_work_mem", megabytes((memory / 16).clamp(16 * MIB, GIB))),
         ("work_mem", megabytes(work.clamp(MIB, 64 * MIB))),
         ("min_wal_size", megabytes((disk / 32).clamp(32 * MIB, GIB))),
-        ("max_wal_size", megabytes((disk / 8).clamp(64 * MIB, 8 * GIB))),
-        ("wal_keep_size", megabytes((disk / 32).clamp(16 * MIB, GIB))),
+        ("max_wal_size", wal.clone()),
+        // A former primary is rewound to where its last checkpoint began, which may be so long ago. Else it is cloned.
+        ("wal_keep_size", wal),
         // A standby that stays away must not fill the primary's disk; when it returns it is cloned again.
         ("max_slot_wal_keep_size", megabytes((disk / 4).max(128 * MIB))),
     ]

@@ -1,6 +1,7 @@
 """Puts a member of a Patroni cluster in order, then becomes Patroni (the arguments after the cluster's name). Runs
 once it holds the volume. Without those arguments it only records that this member has become the primary, with
-`--grace-period` it only prints that of its deleted pod, and with `--password` it gives Patroni's file the present one."""
+`--grace-period` it only prints that of its deleted pod, with `--password` it gives Patroni's file the present one, and
+with `--missing-wal` it prints what a rewound database lacks."""
 
 import json
 import os
@@ -21,6 +22,8 @@ INCOMPLETE = "/data/postgres.incomplete"
 UNFINISHED = "/data/.unfinished"
 # Patroni's file as this pod runs with it.
 OWN_FILE = "/tmp/patroni.yml"
+# What Patroni runs as pg_rewind.
+REWIND = "/tmp/pg_rewind"
 # Seconds that other members get to be there, or to create the first database of a cluster.
 OTHERS = 60
 # Beside Patroni's own record, which names nobody while commits wait for no standby.
@@ -100,6 +103,50 @@ def control():
     return {name: value.strip() for name, _, value in lines}
 
 
+def segment(position):
+    """Of 16 MiB, counted from the beginning of the WAL."""
+    high, low = position.split("/")
+    return int(high, 16) << 8 | int(low, 16) >> 24
+
+
+def missing_wal():
+    """The first file that a rewound database has to replay and neither it nor the primary has, whose WAL pg_rewind has
+    copied. It takes the files of its own away if the primary lacks them, and says nothing."""
+    if "backup_label" not in entries():
+        return None
+    with open(DATA + "/backup_label") as label:
+        begin = next(line.split()[3] for line in label if line.startswith("START WAL LOCATION:"))
+    newest, files = int(control()["Min recovery ending loc's timeline"]), os.listdir(DATA + "/pg_wal")
+    if newest == 1:
+        ends = []
+    else:
+        with open(f"{DATA}/pg_wal/{newest:08X}.history") as history:
+            ends = [line.split()[:2] for line in history if line.strip() and not line.startswith("#")]
+    # From the first file of its timeline on, the primary has them all.
+    first = min(name for name in files if len(name) == 24 and name.startswith(f"{newest:08X}"))
+    for number in range(segment(begin), int(first[8:16], 16) << 8 | int(first[16:], 16)):
+        timeline = next((int(timeline) for timeline, end in ends if number < segment(end)), newest)
+        name = f"{timeline:08X}{number >> 8:08X}{number & 255:08X}"
+        if name not in files:
+            return name
+    return None
+
+
+def with_checked_rewind(config):
+    """Without that file the server would be starting for ever. After a rewind that fails, Patroni clones the primary. When
+    the check itself fails, nothing is known."""
+    with open(REWIND, "w") as script:
+        script.write(f"""#!/bin/sh
+pg_rewind "$@" || exit
+[ "$1" != --help ] && missing=$('{sys.executable}' '{sys.argv[0]}' --missing-wal) && [ "$missing" ] || exit 0
+echo "the primary no longer has the WAL file $missing" >&2
+exit 1
+""")
+    os.chmod(REWIND, 0o755)
+    config["postgresql"]["bin_name"] = {"pg_rewind": REWIND}
+    return config
+
+
 def is_partial_copy(files):
     """pg_basebackup copies the control file last, and renames its manifest when all is on disk. Postgres renames the
     label when it starts for the first time."""
@@ -115,9 +162,7 @@ def is_partial_bootstrap(files, identity):
     told = control()
     if told["Database system identifier"] == identity or "recovery" in told["Database cluster state"]:
         return False
-    high, low = told["Latest checkpoint location"].split("/")
-    segments = int(high, 16) << 8 | int(low, 16) >> 24
-    return segments < 3 and told["Latest checkpoint's TimeLineID"] == "1"
+    return segment(told["Latest checkpoint location"]) < 3 and told["Latest checkpoint's TimeLineID"] == "1"
 
 
 def is_unstarted_copy(files):
@@ -231,7 +276,7 @@ def with_own_buffers(path):
         config = json.load(file)
     if "SHARED_BUFFERS" in os.environ:
         config["postgresql"]["parameters"]["shared_buffers"] = os.environ["SHARED_BUFFERS"]
-    return with_password(config)
+    return with_password(with_checked_rewind(config))
 
 
 def with_password(config):
@@ -262,6 +307,8 @@ def wait_for_its_turn():
 if sys.argv[1:] == ["--grace-period"]:
     seconds = grace_period()
     sys.exit(1 if seconds is None else print(seconds))
+if sys.argv[1:] == ["--missing-wal"]:
+    sys.exit(print(missing_wal() or ""))
 if sys.argv[1:] == ["--password"]:
     with open(OWN_FILE) as own:
         with_password(json.load(own))

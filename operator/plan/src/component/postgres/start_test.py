@@ -131,7 +131,7 @@ class Start(unittest.TestCase):
     def test_an_old_pod_keeps_the_buffers_that_fit_its_memory(self):
         volume, newer = Volume({}), {"postgresql": {"parameters": {"shared_buffers": "8GB"}}}
         script, os.environ["SHARED_BUFFERS"] = volume.script("x-0"), "128MB"
-        script["OWN_FILE"] = volume.folder + "/own.yml"
+        script.update(OWN_FILE=volume.folder + "/own.yml", REWIND=volume.folder + "/pg_rewind")
         with open(script["with_own_buffers"](volume.write("patroni.yml", json.dumps(newer)))) as file:
             self.assertEqual(json.load(file)["postgresql"]["parameters"], {"shared_buffers": "128MB"})
 
@@ -240,6 +240,23 @@ class Start(unittest.TestCase):
         for files in PARTIAL_COPIES:
             self.removed(files)
             self.removed(files | MARK)
+
+    def test_a_rewound_database_needs_each_segment_from_the_timeline_that_ends_it(self):
+        def missing(*files):
+            told = {
+                "postgres/backup_label": "START WAL LOCATION: 0/FE39E7C8 (file 0000000100000000000000FE)\n",
+                "postgres/pg_wal/00000003.history": "1\t1/842290\tno target\n\n2\t1/1000000\tno target\n",
+                CONTROL: "Min recovery ending loc's timeline:   3\n",
+            }
+            return Volume(told | {"postgres/pg_wal/" + name: "" for name in files}).script("x-0")["missing_wal"]()
+
+        first = ["0000000100000000000000FE", "0000000100000000000000FF"]
+        later = ["000000020000000100000000", "000000030000000100000001"]
+        beside = ["000000010000000100000000", "000000030000000100000002"]
+        self.assertIsNone(missing(*first, *later))
+        for name in first + later:
+            self.assertEqual(missing(*{*first, *later, *beside} - {name}), name)
+        self.assertIsNone(Volume(database(STANDBY)).script("x-0")["missing_wal"]())
 
     def test_what_cannot_be_read_is_not_touched(self):
         whole = database(control()) | MARK

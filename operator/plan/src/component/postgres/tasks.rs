@@ -38,6 +38,8 @@ pub enum Task {
         scope: String,
         members: Vec<Patroni>,
         config: serde_json::Value,
+        /// The digest of what it has, so that it runs again after `patronictl edit-config`.
+        found: Option<String>,
     },
     /// Makes a standby the primary, before the pod of the present one is restarted or removed.
     Switchover {
@@ -159,6 +161,7 @@ fn settings(shard: &Shard<'_>, members: Vec<Patroni>, seen: &Observed) -> Task {
         scope: shard.scope(),
         members,
         config,
+        found: shard.view(seen).known().map(|view| view.settings.clone()),
     }
 }
 

@@ -19,6 +19,8 @@ pub struct View {
     pub members: Vec<Member>,
     /// Patroni leaves failover to people.
     pub paused: bool,
+    /// The digest of Patroni's settings.
+    pub settings: String,
     /// By Patroni's settings, transactions do not write unless they ask to.
     pub read_only: bool,
     /// Bytes on the volume of the primary, if that answers.
@@ -192,6 +194,7 @@ impl View {
         Self {
             members: (0..instances).map(member).collect(),
             paused: false,
+            settings: String::new(),
             read_only: false,
             free_space: None,
         }

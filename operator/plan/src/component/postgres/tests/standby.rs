@@ -156,6 +156,19 @@ fn settings(shop: &ValidatedShop, seen: &Observed) -> Value {
 }
 
 #[test]
+fn settings_that_somebody_has_edited_are_set_again() {
+    let task = |change| {
+        let (shop, mut seen) = world(change);
+        seen.done.clear();
+        let mut tasks = orders().plan(&shop, &seen).unwrap().tasks.into_iter();
+        let settings = tasks.find(|task| task.summary().verb == "ensure_patroni_config");
+        settings.unwrap().digest()
+    };
+    assert_eq!(task(|_| {}), task(|view| view.free_space = Some(1 << 40)));
+    assert_ne!(task(|_| {}), task(|view| view.settings = "edited".into()));
+}
+
+#[test]
 fn settings_fit_a_pod_that_waits_for_its_restart_with_more_memory() {
     let (shop, mut seen) = world(|_| {});
     seen.done.clear();
