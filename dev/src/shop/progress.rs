@@ -36,8 +36,9 @@ pub fn unsettled(shop: &Value) -> Option<String> {
         let Some(found) = kube::condition_of(shop, kind) else {
             return Some(format!("no condition {kind}"));
         };
-        // A single instance is the user's choice.
-        let settled = found["status"] == *wanted || found["reason"] == "SingleInstance";
+        // A single instance is the user's choice, and so is when pods are moved.
+        let is_left = found["reason"] == "SingleInstance" || found["reason"] == "PodsOnOneNode";
+        let settled = found["status"] == *wanted || is_left;
         (!settled).then(|| said(found))
     })
 }

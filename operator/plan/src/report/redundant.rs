@@ -6,10 +6,11 @@ use super::ready::Facts;
 use crate::component::{Database, ENGINES};
 use crate::health::State;
 use crate::observed::Observed;
-use crate::pod;
-use crate::shop::ValidatedShop;
+use crate::shop::{Service, ValidatedShop};
 use crate::topology::sizing::{self, Tier};
+use crate::{names, pod};
 use shop_api::condition::REDUNDANT;
+use std::collections::BTreeMap;
 
 pub fn set(facts: &Facts, conditions: &mut Conditions) {
     let Running {
@@ -54,7 +55,10 @@ pub fn set(facts: &Facts, conditions: &mut Conditions) {
     if single.is_empty() {
         return match ENGINES.iter().find_map(|engine| engine.exposure(shop, facts.seen)) {
             Some(message) => conditions.set(REDUNDANT, "False", "NoSpareMember", &message),
-            None => conditions.set(REDUNDANT, "True", "NoSingleInstance", ""),
+            None => match on_one_node(shop, facts.seen) {
+                Some(message) => conditions.set(REDUNDANT, "False", "PodsOnOneNode", &message),
+                None => conditions.set(REDUNDANT, "True", "NoSingleInstance", ""),
+            },
         };
     }
     let mut message = format!("orders need what has a single instance: {}", single.join(", "));
@@ -82,6 +86,36 @@ fn single_instances(shop: &ValidatedShop) -> Vec<String> {
     all.filter(|(_, instances, needed)| instances < needed)
         .map(|(name, ..)| name)
         .collect()
+}
+
+/// The first Deployment that an order needs and whose pods all run on one node. The scheduler puts them there when no other
+/// node takes them, and never moves them.
+fn on_one_node(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
+    let small = sizing::sizes(Tier::Small);
+    let is_needed = |component: &str, part: &str| {
+        let service = part.strip_suffix("-work");
+        let pods = small.pods_of(service.unwrap_or(part));
+        let is_built_in = |one: &Service| one.built_in.is_some() && one.name == service.unwrap_or(part);
+        match component {
+            "service" => shop.services.iter().any(is_built_in) && service.map_or(pods.api, |_| pods.worker) > 1,
+            _ => component == "gateway" || (part.ends_with("-pooler") && !part.ends_with("-readers-pooler")),
+        }
+    };
+    let mut nodes = BTreeMap::<&str, Vec<Option<&str>>>::new();
+    let pods = seen.pods.known()?.iter();
+    for one in pods.filter(|one| pod::is_of_deployment(one) && !pod::is_replaced(one) && !pod::is_terminating(one)) {
+        let label = |key| pod::label(one, key).unwrap_or_default();
+        if is_needed(label(names::COMPONENT), label(names::NAME)) {
+            nodes.entry(label(names::NAME)).or_default().push(pod::node(one));
+        }
+    }
+    nodes.into_iter().find_map(|(part, nodes)| {
+        let node = nodes[0].filter(|_| nodes.len() > 1 && nodes.iter().all(|node| *node == nodes[0]))?;
+        let (shop, namespace) = (&shop.name, &shop.namespace);
+        Some(format!(
+            "all pods of {part} run on {node}; once another has room: kubectl rollout restart deployment/{shop}-{part} -n {namespace}"
+        ))
+    })
 }
 
 /// The node that runs the primary and every other instance of its shard.

@@ -256,6 +256,42 @@ fn redundant_wants_a_second_instance_on_another_node() {
 }
 
 #[test]
+fn redundant_wants_what_an_order_passes_on_more_than_one_node() {
+    let with = |component: &str, part: &str, nodes: &[&str]| {
+        let one = |node: &&str| {
+            let mut pod = pod("demo", component, part, &format!("demo-{part}-x"));
+            pod.spec.get_or_insert_default().node_name = Some((*node).into());
+            let owner =
+                json!([{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "x", "uid": "x", "controller": true}]);
+            pod.metadata.owner_references = serde_json::from_value(owner).expect("owners");
+            pod
+        };
+        let seen = Observed {
+            pods: Seen::Known(nodes.iter().map(one).collect()),
+            ..tested(1, true)
+        };
+        let shop = after(ready_shop(), &plan(State::Ready), &seen, 60);
+        find(&shop, "Redundant").message.clone()
+    };
+    for (component, part) in [
+        ("postgres", "orders-1-pooler"),
+        ("gateway", "gateway"),
+        ("service", "order-work"),
+    ] {
+        let told = with(component, part, &["a", "a"]);
+        assert!(
+            told.ends_with(&format!("restart deployment/demo-{part} -n default")),
+            "{told}"
+        );
+        assert_eq!(
+            with(component, part, &["a", "a", "b"]) + &with(component, part, &["a"]),
+            ""
+        );
+    }
+    assert_eq!(with("service", "recommendation", &["a", "a"]), "");
+}
+
+#[test]
 fn redundant_wants_a_majority_of_brokers_without_any_one_node() {
     let with = |nodes: &[&str]| {
         let broker = |(ordinal, node): (usize, &&str)| {
