@@ -61,6 +61,10 @@ tests:
     input_series:
       - series: shop_primary_changes_total{namespace="shops", shop="demo", database="orders-0"}
         values: 0x69 1x9 2x9 3x90
+      - series: shop_primary_changes_total{namespace="shops", shop="demo", database="catalog-0"}
+        values: 0x59 1x120
+      - series: shop_operator_tasks_total{namespace="shops", shop="demo", task="switchover", outcome="succeeded"}
+        values: 0x59 1x120
       - series: shop_primary_changes_total{namespace="shops", shop="drained", database="orders-0"}
         values: 0x69 1x9 2x9 3x90
       - series: shop_operator_tasks_total{namespace="shops", shop="drained", task="switchover", outcome="succeeded"}

@@ -470,11 +470,12 @@ groups:
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
 
-      # A switchover that the operator asked for explains changes: nodes are being drained, or pods restarted.
+      # Each switchover that the operator asked for explains one change: nodes are being drained, or pods restarted.
       - alert: ShopPrimaryFlapping
         expr: |
           sum by (namespace, shop, database) (increase(shop_primary_changes_total[1h])) > 2.5
-          unless on (namespace, shop) increase(shop_operator_tasks_total{task="switchover"}[1h]) > 0
+          unless on (namespace, shop) sum by (namespace, shop) (increase(shop_primary_changes_total[1h]))
+            - sum by (namespace, shop) (increase(shop_operator_tasks_total{task="switchover"}[1h])) < 2.5
         labels: {severity: warning}
         annotations:
           summary: Database {{ $labels.database }} of {{ $labels.namespace }}/{{ $labels.shop }} keeps failing over

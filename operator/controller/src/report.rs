@@ -7,6 +7,7 @@ use crate::events::{self, EventText};
 use crate::installation;
 use crate::memory::Shared;
 use crate::watch::read_shop;
+use k8s_openapi::api::core::v1::Endpoints;
 use kube::api::{ApiResource, DynamicObject, Patch, PatchParams};
 use kube::{Api, ResourceExt};
 use serde_json::{Value, json};
@@ -140,14 +141,34 @@ async fn tell_switchovers(context: &Context, shop: &ShopDeployment, memory: &Sha
     };
     for (database, [before, now]) in changes {
         counter(&database).inc();
+        let lock = leader_lock(context, shop, &database).await;
+        let failure = lock.as_ref().and_then(|lock| takeover(lock, &now));
+        let how = match (&lock, failure) {
+            (_, Some(failure)) => format!(", which was fenced: {failure}"),
+            (Some(_), None) => ", which handed over or let its leader lock expire".to_owned(),
+            (None, None) => String::new(),
+        };
         let text = EventText {
-            warning: false,
+            warning: failure.is_some(),
             action: "Reconcile",
             reason: "PrimaryChanged",
-            note: &format!("{now} is the primary of {database} now; before it was {before}"),
+            note: &format!("{now} is the primary of {database} now; before it was {before}{how}"),
         };
         events::publish(context, shop, text).await;
     }
+}
+
+/// Its annotations, if they can be read.
+async fn leader_lock(context: &Context, shop: &ShopDeployment, database: &str) -> Option<BTreeMap<String, String>> {
+    let api: Api<Endpoints> = Api::namespaced(context.client.clone(), &shop.namespace()?);
+    let lock = api.get_metadata(&format!("{}-{database}", shop.name_any())).await;
+    lock.ok()?.metadata.annotations
+}
+
+/// Why a sentinel gave `primary` the lock that it has now. What one wrote earlier stays on the lock.
+fn takeover<'a>(lock: &'a BTreeMap<String, String>, primary: &str) -> Option<&'a str> {
+    let (time, reason) = lock.get("shop-operator.io/takeover")?.split_once(' ')?;
+    (lock.get("leader")? == primary && lock.get("acquireTime")? == time).then_some(reason)
 }
 
 /// `orders-0` → its primary, of each database that has one.
@@ -225,6 +246,16 @@ mod tests {
         let changed = [("orders-0".to_owned(), ["a".to_owned(), "b".to_owned()])];
         assert_eq!(changes(&mut known, of("b")), changed);
         assert_eq!(changes(&mut known, of("b")), []);
+    }
+
+    #[test]
+    fn an_earlier_takeover_does_not_explain_a_switchover() {
+        let lock = |acquired: &str| {
+            let lock = json!({"leader": "b", "acquireTime": acquired, "shop-operator.io/takeover": "10:00 it hung"});
+            serde_json::from_value(lock).expect("annotations")
+        };
+        assert_eq!(takeover(&lock("10:00"), "b"), Some("it hung"));
+        assert_eq!(takeover(&lock("11:00"), "b"), None);
     }
 
     #[test]

@@ -98,16 +98,10 @@ async fn take_over(api: &Kubernetes, case: &Case<'_>, server: &mut Server) -> Re
     ensure!(matches!(written, Ok(Ok(()))), "this member's own disk does not write");
     runs?;
     let former = takeover::take_over(api, case).await?;
-    let takeover::Failure {
-        evidence,
-        votes,
-        overdue,
-    } = case.failure;
     log!(
         "WARNING",
-        "{former} is fenced, and this member has the leader lock: {evidence:?}, {votes} of {} sentinels voted, {} ms after a write was due",
-        case.policy.voters,
-        overdue.as_millis()
+        "{former} is fenced, and this member has the leader lock: {}",
+        case.reason()
     );
     // Without it the poolers follow when the former primary has fallen silent.
     let _ = server.announce_lock().await;

@@ -15,6 +15,8 @@ use std::time::Duration;
 const FENCED: &str = "shop-operator.io/fenced";
 /// On the lock: when primaries that may have been alive were replaced in the last hour.
 const FAILOVERS: &str = "shop-operator.io/failovers";
+/// On the lock, for the operator's event: the `acquireTime` of the last takeover, and its reason.
+const TAKEOVER: &str = "shop-operator.io/takeover";
 const HOUR: i64 = 3600;
 /// A switchover leaves the former primary nothing to rewind, so it gets this long to end.
 const SWITCHOVER: Duration = Duration::from_secs(5);
@@ -66,6 +68,21 @@ pub struct Case<'a> {
     pub failure: Failure,
 }
 
+impl Case<'_> {
+    /// Of the former primary.
+    pub fn reason(&self) -> String {
+        let sentinels = format!("{} of {} sentinels", self.failure.votes, self.policy.voters);
+        match self.failure.evidence {
+            Evidence::Silent => format!(
+                "a write was overdue by {:.1} s for {sentinels}",
+                self.failure.overdue.as_secs_f64()
+            ),
+            Evidence::Stopped => format!("it had stopped serving for {sentinels}"),
+            Evidence::PodMissing => "its pod was deleted by force".to_owned(),
+        }
+    }
+}
+
 impl Record {
     fn get(&self, key: &str) -> &str {
         self.values.get(key).map_or("", String::as_str)
@@ -110,7 +127,7 @@ pub async fn take_over(records: &impl Records, case: &Case<'_>) -> Result<String
     let transitions = lock.get("transitions").parse().unwrap_or(0_u64) + 1;
     let mine = json!({
         "leader": case.me, "acquireTime": now, "renewTime": now, "transitions": transitions.to_string(),
-        FAILOVERS: failovers,
+        FAILOVERS: failovers, TAKEOVER: format!("{now} {}", case.reason()),
     });
     let locking = records.write(Name::Lock, &lock.version, mine).await;
     locking.context("the leader lock cannot be taken")?;
