@@ -1887,23 +1887,23 @@ spec:
                         - message: >-
                             names a parameter that the operator sets itself; these are
                             archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file,
-                            data_checksums, data_directory, default_transaction_read_only, hba_file,
-                            hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections,
-                            max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name,
-                            recovery_target, reserved_connections, restore_command, session_preload_libraries,
-                            shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit,
-                            synchronous_standby_names, unix_socket_directories, unix_socket_group,
-                            wal_level, wal_log_hints
+                            data_checksums, data_directory, default_transaction_read_only, fsync,
+                            full_page_writes, hba_file, hot_standby, ident_file, listen_addresses,
+                            local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port,
+                            primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command,
+                            session_preload_libraries, shared_preload_libraries, ssl,
+                            superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories,
+                            unix_socket_group, wal_level, wal_log_hints
                           rule: >-
                             self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
                             'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
-                            'data_directory', 'default_transaction_read_only', 'hba_file', 'hot_standby',
-                            'ident_file', 'listen_addresses', 'local_preload_libraries', 'max_connections',
-                            'max_replication_slots', 'max_wal_senders', 'port', 'primary_conninfo',
-                            'primary_slot_name', 'recovery_target', 'reserved_connections', 'restore_command',
-                            'session_preload_libraries', 'shared_preload_libraries', 'ssl',
-                            'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names', 'unix_socket_directories',
-                            'unix_socket_group', 'wal_level', 'wal_log_hints']))
+                            'data_directory', 'default_transaction_read_only', 'fsync', 'full_page_writes',
+                            'hba_file', 'hot_standby', 'ident_file', 'listen_addresses',
+                            'local_preload_libraries', 'max_connections', 'max_replication_slots', 'max_wal_senders', 'port',
+                            'primary_conninfo', 'primary_slot_name', 'recovery_target', 'reserved_connections',
+                            'restore_command', 'session_preload_libraries', 'shared_preload_libraries', 'ssl',
+                            'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names',
+                            'unix_socket_directories', 'unix_socket_group', 'wal_level', 'wal_log_hints']))
                         - message: >-
                             names of parameters are lower-case letters, digits, '_' and '.', starting with
                             a letter or '_'
@@ -2291,23 +2291,23 @@ spec:
                         - message: >-
                             names a parameter that the operator sets itself; these are
                             archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file,
-                            data_checksums, data_directory, default_transaction_read_only, hba_file,
-                            hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections,
-                            max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name,
-                            recovery_target, reserved_connections, restore_command, session_preload_libraries,
-                            shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit,
-                            synchronous_standby_names, unix_socket_directories, unix_socket_group,
-                            wal_level, wal_log_hints
+                            data_checksums, data_directory, default_transaction_read_only, fsync,
+                            full_page_writes, hba_file, hot_standby, ident_file, listen_addresses,
+                            local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port,
+                            primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command,
+                            session_preload_libraries, shared_preload_libraries, ssl,
+                            superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories,
+                            unix_socket_group, wal_level, wal_log_hints
                           rule: >-
                             self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
                             'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
-                            'data_directory', 'default_transaction_read_only', 'hba_file', 'hot_standby',
-                            'ident_file', 'listen_addresses', 'local_preload_libraries', 'max_connections',
-                            'max_replication_slots', 'max_wal_senders', 'port', 'primary_conninfo',
-                            'primary_slot_name', 'recovery_target', 'reserved_connections', 'restore_command',
-                            'session_preload_libraries', 'shared_preload_libraries', 'ssl',
-                            'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names', 'unix_socket_directories',
-                            'unix_socket_group', 'wal_level', 'wal_log_hints']))
+                            'data_directory', 'default_transaction_read_only', 'fsync', 'full_page_writes',
+                            'hba_file', 'hot_standby', 'ident_file', 'listen_addresses',
+                            'local_preload_libraries', 'max_connections', 'max_replication_slots', 'max_wal_senders', 'port',
+                            'primary_conninfo', 'primary_slot_name', 'recovery_target', 'reserved_connections',
+                            'restore_command', 'session_preload_libraries', 'shared_preload_libraries', 'ssl',
+                            'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names',
+                            'unix_socket_directories', 'unix_socket_group', 'wal_level', 'wal_log_hints']))
                         - message: >-
                             names of parameters are lower-case letters, digits, '_' and '.', starting with
                             a letter or '_'
@@ -2701,23 +2701,23 @@ spec:
                         - message: >-
                             names a parameter that the operator sets itself; these are
                             archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file,
-                            data_checksums, data_directory, default_transaction_read_only, hba_file,
-                            hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections,
-                            max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name,
-                            recovery_target, reserved_connections, restore_command, session_preload_libraries,
-                            shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit,
-                            synchronous_standby_names, unix_socket_directories, unix_socket_group,
-                            wal_level, wal_log_hints
+                            data_checksums, data_directory, default_transaction_read_only, fsync,
+                            full_page_writes, hba_file, hot_standby, ident_file, listen_addresses,
+                            local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port,
+                            primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command,
+                            session_preload_libraries, shared_preload_libraries, ssl,
+                            superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories,
+                            unix_socket_group, wal_level, wal_log_hints
                           rule: >-
                             self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
                             'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
-                            'data_directory', 'default_transaction_read_only', 'hba_file', 'hot_standby',
-                            'ident_file', 'listen_addresses', 'local_preload_libraries', 'max_connections',
-                            'max_replication_slots', 'max_wal_senders', 'port', 'primary_conninfo',
-                            'primary_slot_name', 'recovery_target', 'reserved_connections', 'restore_command',
-                            'session_preload_libraries', 'shared_preload_libraries', 'ssl',
-                            'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names', 'unix_socket_directories',
-                            'unix_socket_group', 'wal_level', 'wal_log_hints']))
+                            'data_directory', 'default_transaction_read_only', 'fsync', 'full_page_writes',
+                            'hba_file', 'hot_standby', 'ident_file', 'listen_addresses',
+                            'local_preload_libraries', 'max_connections', 'max_replication_slots', 'max_wal_senders', 'port',
+                            'primary_conninfo', 'primary_slot_name', 'recovery_target', 'reserved_connections',
+                            'restore_command', 'session_preload_libraries', 'shared_preload_libraries', 'ssl',
+                            'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names',
+                            'unix_socket_directories', 'unix_socket_group', 'wal_level', 'wal_log_hints']))
                         - message: >-
                             names of parameters are lower-case letters, digits, '_' and '.', starting with
                             a letter or '_'

@@ -6,8 +6,8 @@ use shop_contract::api::INTERNAL;
 use shop_contract::service;
 
 /// Parameters of postgresql.conf that the operator or Patroni sets; a user's value would be overwritten or would break
-/// replication, so it is refused.
-pub const RESERVED_PARAMETERS: [&str; 33] = [
+/// replication or durability, so it is refused.
+pub const RESERVED_PARAMETERS: [&str; 35] = [
     "archive_cleanup_command",
     "archive_command",
     "archive_library",
@@ -17,6 +17,8 @@ pub const RESERVED_PARAMETERS: [&str; 33] = [
     "data_checksums",
     "data_directory",
     "default_transaction_read_only",
+    "fsync",
+    "full_page_writes",
     "hba_file",
     "hot_standby",
     "ident_file",

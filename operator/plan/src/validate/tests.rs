@@ -342,6 +342,7 @@ fn a_parameter_is_known_by_one_spelling_only() {
         "\"\"",
         "9lives",
         "superuser_reserved_connections",
+        "fsync",
     ];
     for name in refused {
         let found = problems(&of(name));
