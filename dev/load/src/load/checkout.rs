@@ -105,6 +105,7 @@ pub async fn checkout(
         since = Instant::now();
     }
     log.write(Line::Unknown { key, user }).await?;
+    recorder.pauses.ended(key, Instant::now(), &End::Unknown);
     Ok(End::Unknown)
 }
 

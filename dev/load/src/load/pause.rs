@@ -19,6 +19,8 @@ pub struct Pauses(Mutex<Checkouts>);
 struct Checkouts {
     /// Without an answer so far: when each was due.
     open: HashMap<Uuid, Instant>,
+    /// Turned away, or given up.
+    in_vain: Vec<Placed>,
     /// Acknowledged, by shard.
     placed: BTreeMap<u16, Vec<Placed>>,
 }
@@ -43,19 +45,16 @@ impl Pauses {
 
     pub fn ended(&self, key: Uuid, at: Instant, end: &End) {
         let mut checkouts = self.lock();
+        let Some(due) = checkouts.open.remove(&key) else { return };
         match end {
-            End::Placed(order) => {
-                if let Some(due) = checkouts.open.remove(&key) {
-                    let placed = checkouts.placed.entry(order.shard).or_default();
-                    placed.push(Placed { due, at });
-                }
-            }
+            End::Placed(order) => checkouts
+                .placed
+                .entry(order.shard)
+                .or_default()
+                .push(Placed { due, at }),
             // The shop's own answer, such as "out of stock".
-            End::Refused(409 | 422, _) => {
-                checkouts.open.remove(&key);
-            }
-            // Whoever was turned away otherwise still wants to buy.
-            End::Refused(..) | End::Unknown => {}
+            End::Refused(409 | 422, _) => {}
+            End::Refused(..) | End::Unknown => checkouts.in_vain.push(Placed { due, at }),
         }
     }
 
@@ -64,8 +63,11 @@ impl Pauses {
         let (now, checkouts) = (Instant::now(), self.lock());
         let served = checkouts.placed.values().filter_map(|placed| longest(placed));
         let (from, lasted) = served.max_by_key(|(_, lasted)| *lasted)?;
-        let in_vain = checkouts.open.values().map(|due| (*due, now - *due));
-        let (from, lasted) = in_vain.chain([(from, lasted)]).max_by_key(|(_, lasted)| *lasted)?;
+        let open = checkouts.open.values().map(|due| (*due, now - *due));
+        let until = |gone: &Placed| all_sell_again(&checkouts.placed, gone.at).unwrap_or(now);
+        let in_vain = checkouts.in_vain.iter().map(|gone| (gone.due, until(gone) - gone.due));
+        let all = open.chain(in_vain).chain([(from, lasted)]);
+        let (from, lasted) = all.max_by_key(|(_, lasted)| *lasted)?;
         Some(Pause {
             seconds: lasted.as_secs_f64(),
             from: Timestamp::now() - (now - from),
@@ -75,6 +77,14 @@ impl Pauses {
     fn lock(&self) -> MutexGuard<'_, Checkouts> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// Who was turned away still wants to buy, and only an order would have told in which shard.
+fn all_sell_again(shards: &BTreeMap<u16, Vec<Placed>>, after: Instant) -> Option<Instant> {
+    let next = |placed: &Vec<Placed>| placed.iter().map(|order| order.at).filter(|at| *at > after).min();
+    shards
+        .values()
+        .try_fold(after, |last, placed| Some(last.max(next(placed)?)))
 }
 
 /// In one shard: from an order, or the arrival of the first who waits after it, to the next order.
@@ -109,6 +119,24 @@ mod tests {
             })
             .collect();
         longest(&placed).unwrap().1.as_millis() / 100
+    }
+
+    #[test]
+    fn who_has_given_up_counts_until_every_shard_sells_again() {
+        let (pauses, begun) = (Pauses::default(), Instant::now() - Duration::from_secs(20));
+        let at = |seconds| begun + Duration::from_secs(seconds);
+        let sell = |shard, second| {
+            let (due, at) = (at(second), at(second));
+            pauses.lock().placed.entry(shard).or_default().push(Placed { due, at });
+        };
+        for (shard, second) in [(0, 0), (1, 0), (1, 6)] {
+            sell(shard, second);
+        }
+        pauses.wanted(Uuid::nil(), at(1));
+        pauses.ended(Uuid::nil(), at(5), &End::Unknown);
+        assert!(pauses.longest().unwrap().seconds >= 19.0);
+        sell(0, 9);
+        assert_eq!(pauses.longest().unwrap().seconds.round() as u64, 8);
     }
 
     #[test]

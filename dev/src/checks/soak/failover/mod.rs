@@ -44,7 +44,9 @@ struct Target<'a> {
     admin: Admin<'a>,
     /// Such as `orders-0`.
     shard: String,
+    /// Before the fault.
     members: Vec<Value>,
+    poolers: Vec<Value>,
 }
 
 /// Whether each kind has had its runs.
@@ -213,11 +215,13 @@ impl<'a> Target<'a> {
             admin,
             shard,
             members: Vec::new(),
+            poolers: Vec::new(),
         };
         target
             .wait_until_whole()
             .context("the shop is not well to begin with")?;
         target.members = target.pods("")?;
+        target.poolers = target.pods("-pooler")?;
         // A failover every minute is what the policy's guard is there to prevent.
         let locks = [
             "annotate",
@@ -230,6 +234,7 @@ impl<'a> Target<'a> {
         Ok(target)
     }
 
+    /// `labels` go on where the shard's name ends.
     fn pods(&self, labels: &str) -> Result<Vec<Value>> {
         self.admin
             .pods(&format!("app.kubernetes.io/name={}{labels}", self.shard))
@@ -260,14 +265,12 @@ impl<'a> Target<'a> {
     /// Seconds from the promotion until the last pooler that could do so during the fault had followed.
     fn followed(&self, struck: Timestamp, undone: Timestamp) -> Result<Option<f64>> {
         let since = format!("--since-time={struck:.0}");
-        let logs = |labels: String| {
-            let labels = format!("app.kubernetes.io/instance={NAME},app.kubernetes.io/name={labels}");
-            self.admin
-                .run(&["logs", "-l", &labels, "--timestamps", "--tail=-1", &since])
-        };
-        let primary = logs(format!("{},role=primary", self.shard))?;
-        let poolers = logs(format!("{}-pooler", self.shard))?;
-        Ok(following::seconds(&primary, &poolers, undone))
+        let log = |pod: &Value| self.admin.run(&["logs", &name(pod), "--timestamps", &since]);
+        let primary = self.pods(",role=primary")?.pop().context("the shard has no primary")?;
+        let address = primary["status"]["podIP"].as_str().unwrap_or_default();
+        // One that was on a lost node may be gone, and its replacement had nobody to follow.
+        let poolers = Vec::from_iter(self.poolers.iter().filter_map(|pod| log(pod).ok()));
+        Ok(following::seconds(&log(&primary)?, address, &poolers, undone))
     }
 
     fn node(&self, role: &str) -> Result<Node> {
