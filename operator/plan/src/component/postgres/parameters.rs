@@ -53,6 +53,8 @@ const FIXED: &[(&str, &str)] = &[
     ("tcp_keepalives_interval", "5"),
     ("wal_sender_timeout", "10s"),
     ("wal_receiver_timeout", "10s"),
+    // A standby that is promoted just as it finds its primary gone may sleep through the request for so long.
+    ("wal_retrieve_retry_interval", "500ms"),
 ];
 
 fn sized(database: &Database, Bytes(memory): Bytes, Bytes(disk): Bytes) -> Vec<(&'static str, String)> {
