@@ -103,8 +103,7 @@ impl Records for Kubernetes {
         if answer.status() == reqwest::StatusCode::NOT_FOUND {
             return Ok(false);
         }
-        let pod: Value = answer.error_for_status()?.json().await?;
-        Ok(pod["metadata"]["annotations"]["status"].is_string())
+        Ok(has_reported(&answer.error_for_status()?.json().await?))
     }
 
     async fn write(&self, name: Name, version: &str, values: Value) -> Result<()> {
@@ -118,6 +117,28 @@ impl Records for Kubernetes {
     }
 }
 
+/// The Patroni of a pod that was deleted by force may report itself on the next pod of its name, with its own address.
+fn has_reported(pod: &Value) -> bool {
+    let told = pod["metadata"]["annotations"]["status"].as_str().unwrap_or_default();
+    let is_told = |ip: &str| told.contains(&format!("//{ip}:")) || told.contains(&format!("//[{ip}]:"));
+    pod["status"]["podIP"].as_str().is_some_and(is_told)
+}
+
 fn account(file: &str) -> Result<String> {
     std::fs::read_to_string(format!("{ACCOUNT}/{file}")).with_context(|| format!("cannot read {ACCOUNT}/{file}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_pod_is_no_member_by_what_its_predecessor_reports() {
+        let pod = |told: &str, ip: Option<&str>| {
+            let told = json!({"api_url": format!("https://{told}:8008/patroni")}).to_string();
+            has_reported(&json!({"metadata": {"annotations": {"status": told}}, "status": {"podIP": ip}}))
+        };
+        assert!(pod("10.0.0.1", Some("10.0.0.1")) && pod("[fd00::1]", Some("fd00::1")));
+        assert!(!pod("10.0.0.1", None) && !pod("10.0.0.12", Some("10.0.0.1")));
+    }
 }
