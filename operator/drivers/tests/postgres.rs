@@ -165,6 +165,26 @@ async fn free_space_is_told_also_where_transactions_do_not_write() {
 }
 
 #[tokio::test]
+async fn free_space_is_told_also_while_the_standby_is_lost() {
+    let (login, database) = (superuser().await, wanted("alone"));
+    ensure_database(&login, &database).await.unwrap();
+    // All other databases of the server wait for nothing.
+    for statement in [
+        r#"alter database "alone ""d'b" set synchronous_commit = on"#,
+        "alter system set synchronous_standby_names = 'nobody'",
+        "select pg_reload_conf(), pg_sleep(0.2)",
+    ] {
+        run(&login, statement.to_owned()).await;
+    }
+    let inside = Login {
+        database: database.database,
+        ..login
+    };
+    let told = tokio::time::timeout(std::time::Duration::from_secs(30), free_space(&inside)).await;
+    assert!(matches!(told, Ok(Ok(_))), "{told:?}");
+}
+
+#[tokio::test]
 async fn two_at_once_do_not_disturb_each_other() {
     let (login, database) = (superuser().await, wanted("twice"));
     let (one, two) = tokio::join!(ensure_database(&login, &database), ensure_database(&login, &database));

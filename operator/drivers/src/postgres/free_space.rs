@@ -20,8 +20,10 @@ pub async fn free_space(login: &Login) -> Result<u64, PostgresError> {
 }
 
 /// The program runs in the folder of the data. `%a` are the free blocks and `%S` is their size.
+/// The session waits for no standby: at its end it drops the table, and no fast shutdown interrupts that wait.
 async fn read(server: &mut PgConnection) -> Result<i64, sqlx::Error> {
-    let ask = r#"create temporary table free_space (blocks bigint, size bigint);
+    let ask = r#"set synchronous_commit to local;
+        create temporary table free_space (blocks bigint, size bigint);
         copy free_space from program 'stat --file-system --format="%a %S" .' with (delimiter ' ')"#;
     sqlx::raw_sql(ask).execute(&mut *server).await?;
     sqlx::query_scalar("select blocks * size from free_space")
