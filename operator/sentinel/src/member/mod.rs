@@ -30,9 +30,10 @@ pub async fn run() -> Result<()> {
     let (mut server, mut judge, mut reason) = (Server::new()?, Judge::default(), Once::default());
     let (tell, mut deletions) = mpsc::channel(1);
     tokio::spawn(api.clone().watch_deletions(tell));
-    let mut is_deleted = false;
     loop {
-        let was_deleted = std::mem::take(&mut is_deleted) || deletions.try_recv().is_ok();
+        if deletions.try_recv().is_ok() {
+            judge.hear_of_deletion(Instant::now());
+        }
         // It looks also while the policy is off: the server's statistics show that it runs.
         let seen = server.look().await;
         let is_primary = seen
@@ -43,18 +44,20 @@ pub async fn run() -> Result<()> {
             let _ = server.announce_lock().await;
         }
         let (Ok(seen), Some(policy)) = (seen, patroni::policy().await) else {
-            judge = Judge::default();
+            judge.lose_sight();
             sleep(REST).await;
             continue;
         };
-        let acted = match judge.look(Instant::now(), &seen, was_deleted, &policy) {
+        let acted = match judge.look(Instant::now(), &seen, &policy) {
             Verdict::Alone => {
                 sleep(REST).await;
                 continue;
             }
             Verdict::Calm => {
                 reason.clear();
-                is_deleted = timeout(CALM, deletions.recv()).await.is_ok();
+                if let Ok(Some(())) = timeout(CALM, deletions.recv()).await {
+                    judge.hear_of_deletion(Instant::now());
+                }
                 continue;
             }
             Verdict::Doubt => {

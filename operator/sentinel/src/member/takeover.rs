@@ -118,7 +118,11 @@ pub async fn take_over(records: &impl Records, case: &Case<'_>) -> Result<String
         ensure!(!holder.is_empty(), "the leader lock is free");
         ensure!(!records.is_member(holder).await?, "{holder} is there");
     }
-    let failovers = guard(&lock, case)?;
+    let failovers = match guard(&lock, case) {
+        // Somebody has lost patience with the silent primary, and deleted it by force.
+        Err(_) if !holder.is_empty() && !records.is_member(holder).await? => lock.get(FAILOVERS).to_owned(),
+        failovers => failovers?,
+    };
 
     let fenced = json!({FENCED: format!("{former}, whose lock had version {}", lock.version)});
     let fencing = records.write(Name::Sync, &sync.version, fenced).await;

@@ -16,6 +16,8 @@ const DETECTION_WITH_BACKLOG: Duration = Duration::from_secs(15);
 const HEAD_START: Duration = Duration::from_millis(1500);
 /// A pooler that has not found a new primary within this time does not reach it.
 const TIME_TO_FOLLOW: Duration = Duration::from_secs(15);
+/// A takeover may have to be tried again: the deleted primary still renews its lock. By then Patroni has noticed the deletion.
+const DELETION_COUNTS_FOR: Duration = Duration::from_secs(6);
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -35,11 +37,25 @@ pub struct Judge {
     timeline: u32,
     same_timeline: Silence,
     silence: Silence,
+    deletion: Option<Instant>,
 }
 
 impl Judge {
-    /// `is_deleted`: a primary's pod has just been.
-    pub fn look(&mut self, now: Instant, seen: &Seen, is_deleted: bool, policy: &Policy) -> Verdict {
+    /// Of a primary's pod.
+    pub fn hear_of_deletion(&mut self, now: Instant) {
+        self.deletion = Some(now);
+    }
+
+    /// Of its own server. Silence meanwhile says nothing about the other member.
+    pub fn lose_sight(&mut self) {
+        *self = Self {
+            deletion: self.deletion,
+            ..Self::default()
+        };
+    }
+
+    pub fn look(&mut self, now: Instant, seen: &Seen, policy: &Policy) -> Verdict {
+        let is_deleted = self.deletion.is_some_and(|at| now - at < DELETION_COUNTS_FOR);
         let has_moved = std::mem::replace(&mut self.position, seen.position) != seen.position;
         let is_majority = |votes: usize| votes * 2 > policy.voters;
         match seen.role {
@@ -146,12 +162,7 @@ mod tests {
         let (mut judge, begun) = (Judge::default(), Instant::now());
         let verdicts = (0..=tenths).map(|tenth| {
             seen.position = Some(if moves { tenth.into() } else { 0 });
-            judge.look(
-                begun + Duration::from_millis(100) * tenth,
-                &seen,
-                false,
-                &Policy::example(),
-            )
+            judge.look(begun + Duration::from_millis(100) * tenth, &seen, &Policy::example())
         });
         verdicts.collect::<Vec<_>>().pop().unwrap()
     }
@@ -179,6 +190,19 @@ mod tests {
             failed(standby(false, false), false, &[WELL]),
             Some(Evidence::PodMissing)
         );
+    }
+
+    #[test]
+    fn a_deletion_outlasts_a_takeover_that_fails() {
+        let (mut judge, begun) = (Judge::default(), Instant::now());
+        judge.hear_of_deletion(begun);
+        let mut is_failed = |seconds| {
+            let now = begun + Duration::from_secs(seconds);
+            let verdict = judge.look(now, &seen(STREAMING, &[WELL, WELL]), &Policy::example());
+            judge.lose_sight();
+            matches!(verdict, Verdict::PrimaryFailed(_))
+        };
+        assert!(is_failed(0) && is_failed(1) && !is_failed(6));
     }
 
     #[test]

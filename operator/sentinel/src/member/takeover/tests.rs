@@ -148,7 +148,7 @@ async fn only_the_synchronous_standby_takes_over_and_only_from_its_primary() {
 }
 
 #[tokio::test]
-async fn silence_is_believed_only_so_often_and_a_stopped_primary_always() {
+async fn silence_is_believed_only_so_often_and_a_stopped_or_deleted_primary_always() {
     let world = World::new(&[]);
     let at = async |second, evidence| {
         world.0.borrow_mut().now = Timestamp::from_second(second).unwrap();
@@ -163,6 +163,9 @@ async fn silence_is_believed_only_so_often_and_a_stopped_primary_always() {
     );
     assert!(at(3599, Silent).await.contains("maxPerHour"));
     assert_eq!(at(3600, Silent).await, "");
+    world.set(Name::Lock, json!({"leader": "deleted"}));
+    world.set(Name::Sync, json!({"leader": "deleted"}));
+    assert_eq!(world.take_over(Silent).await.as_deref(), Ok("deleted"));
 }
 
 #[tokio::test]
