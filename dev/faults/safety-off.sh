@@ -12,8 +12,7 @@ case ${3:?which safety?} in
         ;;
     # It does without its standby and tells nobody.
     fence)
-        alter() { k exec "$primary" -- psql -c "alter system $1" -c 'select pg_reload_conf()'; }
-        defer eval "alter 'reset synchronous_standby_names' || true"
-        alter "set synchronous_standby_names to ''"
+        defer eval "override $primary synchronous_standby_names || true"
+        override "$primary" synchronous_standby_names ''
         ;;
 esac

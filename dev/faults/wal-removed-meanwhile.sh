@@ -1,12 +1,11 @@
 # By the time this ends, the primary of a shard has removed the WAL that a member which is away would need: SHARD
 remove_wal() {
-    local primary _
+    local primary status=0 _
     primary=$(k get endpoints "$SHOP-$1" -o 'jsonpath={.metadata.annotations.leader}')
-    alter() { k exec "$primary" -- psql -c "alter system $1" -c 'select pg_reload_conf()'; }
-    alter 'set wal_keep_size = 0' && alter 'set max_slot_wal_keep_size = 0' || return
+    override "$primary" wal_keep_size 0 && override "$primary" max_slot_wal_keep_size 0 || status=1
     for _ in 1 2 3; do
         k exec "$primary" -- psql -c 'select pg_switch_wal()' -c checkpoint
     done
-    alter 'reset wal_keep_size' && alter 'reset max_slot_wal_keep_size'
+    override "$primary" wal_keep_size && override "$primary" max_slot_wal_keep_size && return $status
 }
 defer remove_wal "${2:?which shard?}"
