@@ -24,8 +24,8 @@ pub struct Daemon {
     pub envs: Vec<(String, String)>,
     /// Network namespace to run in; the host's when None.
     pub netns: Option<String>,
-    /// A `cgroup.procs` file to join first.
-    pub join: PathBuf,
+    /// The `cgroup.procs` files to join first.
+    pub join: Vec<PathBuf>,
     /// The text of its configuration file, so that a change restarts it.
     pub config: String,
 }
@@ -87,8 +87,10 @@ impl Records {
         }
         let file = command::open_log(log)?;
         let mut line = Command::new("setsid");
-        line.args(["sh", "-c", r#"echo $$ >"$1" || exit 97; shift; exec "$@""#, "sh"])
-            .arg(&daemon.join);
+        for procs in &daemon.join {
+            line.args(["sh", "-c", r#"echo $$ >"$0" || exit 97; exec "$@""#])
+                .arg(procs);
+        }
         if let Some(netns) = &daemon.netns {
             // Not `ip netns exec`: that remounts /sys and hides the cgroups from the kubelet.
             line.arg("nsenter").arg(format!("--net=/run/netns/{netns}"));

@@ -1,6 +1,6 @@
 //! Cgroups of the cluster, under version 1 and version 2 alike: one for the control plane, one per node.
 //! A node's daemons and pods all lie below its group, which makes "stop everything of node2" exact.
-//! Under version 1 daemons join the freezer hierarchy only; pods lie in all of them.
+//! Under version 1 daemons join the freezer and CPU hierarchies only; pods lie in all of them.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -68,8 +68,8 @@ impl Cgroups {
         }
     }
 
-    /// Makes the group in every hierarchy; its file for daemons to join is returned.
-    pub fn ensure(&self, group: &str) -> Result<PathBuf> {
+    /// Makes the group in every hierarchy; its files for daemons to join are returned.
+    pub fn ensure(&self, group: &str) -> Result<Vec<PathBuf>> {
         match self {
             Cgroups::V1 { hierarchies } => {
                 for hierarchy in hierarchies {
@@ -88,37 +88,35 @@ impl Cgroups {
                 delegate(&root.join(group))?;
             }
         }
-        let host = self.tracking(group).join("host");
-        make(&host)?;
-        Ok(host.join("cgroup.procs"))
+        let cpu = matches!(self, Cgroups::V1 { .. }).then(|| Path::new(ROOT).join("cpu").join(group));
+        let hosts = cpu
+            .into_iter()
+            .chain([self.tracking(group)])
+            .map(|group| group.join("host"));
+        hosts
+            .map(|host| make(&host).map(|()| host.join("cgroup.procs")))
+            .collect()
     }
 
-    /// How much CPU a group gets when there is too little, beside what runs outside our groups and counts 1 for each busy
-    /// thread: a compiler, and under version 1 a node's own daemons. On a real machine they slow pods down much less.
-    /// Where this program has a group itself, as under systemd, all groups stay equal.
-    pub fn set_cpu_weight(&self, group: &str, weight: u32) -> Result<()> {
-        let own = std::fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
-        if !in_root(&own) {
-            return Ok(());
-        }
-        let (folder, file, one) = match self {
-            Cgroups::V1 { .. } => (Path::new(ROOT).join("cpu").join(group), "cpu.shares", 1024),
-            Cgroups::V2 { root } => (root.join(group), "cpu.weight", 100),
+    /// When there is too little CPU. A group counts as much as one of the kernel's workers, which every `fsync` waits for:
+    /// beside much heavier groups they starve.
+    pub fn count_twice(&self, group: &str) -> Result<()> {
+        self.set_cpu_weight(group, 200)
+    }
+
+    /// Before the node's daemons. A real node has more cores for its pods, and its kubelet slows them down much less.
+    pub fn put_pods_first(&self, node: &str) -> Result<()> {
+        self.set_cpu_weight(node, 100)?;
+        self.set_cpu_weight(&format!("{node}/host"), 20)
+    }
+
+    fn set_cpu_weight(&self, group: &str, percent: u32) -> Result<()> {
+        let (folder, file, weight) = match self {
+            Cgroups::V1 { .. } => (Path::new(ROOT).join("cpu"), "cpu.shares", percent * 1024 / 100),
+            Cgroups::V2 { root } => (root.clone(), "cpu.weight", percent),
         };
-        let file = folder.join(file);
-        std::fs::write(&file, (weight * one).to_string())
-            .with_context(|| format!("{} cannot be written", file.display()))
-    }
-
-    /// Under version 1 the processes of a group are not in its CPU group until they are put there.
-    pub fn join_cpu(&self, group: &str) {
-        if let Cgroups::V1 { .. } = self {
-            let procs = Path::new(ROOT).join("cpu").join(group).join("cgroup.procs");
-            for pid in self.pids(group) {
-                // It may have ended.
-                let _ = std::fs::write(&procs, pid.to_string());
-            }
-        }
+        let file = folder.join(group).join(file);
+        std::fs::write(&file, weight.to_string()).with_context(|| format!("{} cannot be written", file.display()))
     }
 
     pub fn freeze(&self, group: &str, frozen: bool) -> Result<()> {
@@ -208,19 +206,6 @@ impl Cgroups {
     }
 }
 
-/// Whether a process with this `/proc/PID/cgroup` shares the CPU with the groups at the top.
-fn in_root(cgroup: &str) -> bool {
-    let mut lines = cgroup
-        .lines()
-        .filter_map(|line| line.split_once(':')?.1.split_once(':'));
-    let of_cpu = lines
-        .clone()
-        .find(|(controllers, _)| controllers.split(',').any(|one| one == "cpu"));
-    of_cpu
-        .or_else(|| lines.find(|(controllers, _)| controllers.is_empty()))
-        .is_some_and(|(_, path)| path == "/")
-}
-
 fn make(folder: &Path) -> Result<()> {
     std::fs::create_dir_all(folder).with_context(|| format!("cannot make the cgroup {}", folder.display()))
 }
@@ -277,12 +262,6 @@ mod tests {
                 root: root.path().to_path_buf()
             }
         );
-    }
-
-    #[test]
-    fn only_beside_the_root_group_a_weight_is_due() {
-        assert!(in_root("6:freezer:/x\n2:cpu,cpuacct:/\n0::/x\n") && in_root("0::/\n"));
-        assert!(!in_root("2:cpu,cpuacct:/user.slice\n0::/\n") && !in_root("0::/user.slice/a\n"));
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! etcd, API server, controller manager, scheduler, volumes and registry as daemons of the host. Pure: commands, no
 //! starting.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::Result;
 use serde_json::json;
@@ -14,14 +14,14 @@ use crate::user;
 
 pub const GROUP: &str = "shop-control";
 
-fn daemon(place: &Place, tool: &list::Tool, join: &Path, args: Vec<String>) -> Result<Daemon> {
+fn daemon(place: &Place, tool: &list::Tool, join: &[PathBuf], args: Vec<String>) -> Result<Daemon> {
     Ok(Daemon {
         name: tool.name.to_string(),
         program: tools::path(place, tool)?,
         args,
         envs: vec![("OTEL_TRACES_EXPORTER".into(), "none".into())],
         netns: None,
-        join: join.to_path_buf(),
+        join: join.to_vec(),
         config: String::new(),
     })
 }
@@ -31,7 +31,7 @@ fn flags(pairs: &[(&str, &str)]) -> Vec<String> {
     pairs.iter().map(|(name, value)| format!("--{name}={value}")).collect()
 }
 
-pub fn etcd(place: &Place, join: &Path) -> Result<Daemon> {
+pub fn etcd(place: &Place, join: &[PathBuf]) -> Result<Daemon> {
     let data = place.state().join("etcd");
     let args = flags(&[
         ("data-dir", &data.to_string_lossy()),
@@ -53,7 +53,7 @@ pub fn audit_policy(place: &Place) -> PathBuf {
     place.state().join("audit-policy.yaml")
 }
 
-pub fn api_server(place: &Place, join: &Path, family: Family) -> Result<Daemon> {
+pub fn api_server(place: &Place, join: &[PathBuf], family: Family) -> Result<Daemon> {
     let pki = place.pki();
     let file = |name: &str| pki.join(name).to_string_lossy().into_owned();
     let args = flags(&[
@@ -91,7 +91,7 @@ pub fn api_server(place: &Place, join: &Path, family: Family) -> Result<Daemon> 
     daemon(place, &list::API_SERVER, join, args)
 }
 
-pub fn controller_manager(place: &Place, join: &Path) -> Result<Daemon> {
+pub fn controller_manager(place: &Place, join: &[PathBuf]) -> Result<Daemon> {
     let pki = place.pki();
     let file = |name: &str| pki.join(name).to_string_lossy().into_owned();
     let own = file("controller-manager.conf");
@@ -111,7 +111,7 @@ pub fn controller_manager(place: &Place, join: &Path) -> Result<Daemon> {
     daemon(place, &list::CONTROLLER_MANAGER, join, args)
 }
 
-pub fn scheduler(place: &Place, join: &Path) -> Result<Daemon> {
+pub fn scheduler(place: &Place, join: &[PathBuf]) -> Result<Daemon> {
     let own = place.pki().join("scheduler.conf");
     let own = own.to_string_lossy();
     let args = flags(&[
@@ -124,7 +124,7 @@ pub fn scheduler(place: &Place, join: &Path) -> Result<Daemon> {
 }
 
 /// Provisions, grows and deletes volumes. Those that exist are mounted before it listens.
-pub fn volume(place: &Place, join: &Path) -> Result<Daemon> {
+pub fn volume(place: &Place, join: &[PathBuf]) -> Result<Daemon> {
     let args = flags(&[
         ("kubeconfig", &place.pki().join("volume.conf").to_string_lossy()),
         ("folder", &place.volumes().to_string_lossy()),
@@ -134,7 +134,7 @@ pub fn volume(place: &Place, join: &Path) -> Result<Daemon> {
 }
 
 /// The registry's layers lie in the cache, so that a fresh checkout has nothing to push.
-pub fn registry(place: &Place, join: &Path) -> Result<Daemon> {
+pub fn registry(place: &Place, join: &[PathBuf]) -> Result<Daemon> {
     let config = json!({
         "version": "0.1",
         "log": {"level": "warn", "accesslog": {"disabled": true}},

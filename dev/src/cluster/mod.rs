@@ -109,8 +109,7 @@ impl<'a> Cluster<'a> {
         self.start(&control_plane::controller_manager(self.place, &join)?)?;
         self.start(&control_plane::scheduler(self.place, &join)?)?;
         // A starved API server lets the databases' leader locks expire.
-        self.cgroups.set_cpu_weight(control_plane::GROUP, 16)?;
-        self.cgroups.join_cpu(control_plane::GROUP);
+        self.cgroups.count_twice(control_plane::GROUP)?;
         // Pods that were there before find their volumes mounted.
         self.wait_for(&list::VOLUME, VOLUME_PORT, &|| true)?;
         // A node that was Ready when the cluster stopped still says so; only a report after the start counts.

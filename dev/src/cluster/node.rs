@@ -44,7 +44,7 @@ impl Nodes<'_> {
     pub fn start_runtime(&self, node: Node) -> Result<()> {
         network::ensure_node(node, self.count, self.family)?;
         let join = self.cgroups.ensure(&node.handle())?;
-        self.cgroups.set_cpu_weight(&node.handle(), 8)?;
+        self.cgroups.put_pods_first(&node.handle())?;
         if self.cgroups.frozen(&node.handle()) {
             self.cgroups.freeze(&node.handle(), false)?;
         }
@@ -83,19 +83,26 @@ impl Nodes<'_> {
         daemon_names(node).iter().all(|name| self.records.alive(name).is_some())
     }
 
-    fn daemon(&self, setup: &Setup, kind: &str, tool: &list::Tool, join: &Path, args: Vec<String>) -> Result<Daemon> {
+    fn daemon(
+        &self,
+        setup: &Setup,
+        kind: &str,
+        tool: &list::Tool,
+        join: &[PathBuf],
+        args: Vec<String>,
+    ) -> Result<Daemon> {
         Ok(Daemon {
             name: format!("{kind}-{}", setup.node.name()),
             program: tools::path(self.place, tool)?,
             args,
             envs: Vec::new(),
             netns: Some(setup.node.handle()),
-            join: join.to_path_buf(),
+            join: join.to_vec(),
             config: String::new(),
         })
     }
 
-    fn containerd(&self, setup: &Setup, join: &Path, config: String) -> Result<Daemon> {
+    fn containerd(&self, setup: &Setup, join: &[PathBuf], config: String) -> Result<Daemon> {
         let file = setup.root.join("containerd.toml");
         let args = vec!["--config".into(), text(&file), "--log-level".into(), "warn".into()];
         let mut daemon = self.daemon(setup, "containerd", &list::CONTAINERD, join, args)?;
@@ -113,7 +120,7 @@ impl Nodes<'_> {
         Ok(daemon)
     }
 
-    fn kubelet(&self, setup: &Setup, join: &Path) -> Result<Daemon> {
+    fn kubelet(&self, setup: &Setup, join: &[PathBuf]) -> Result<Daemon> {
         let name = setup.node.name();
         let args = vec![
             format!("--config={}", text(&setup.root.join("kubelet.json"))),
@@ -129,7 +136,7 @@ impl Nodes<'_> {
         Ok(daemon)
     }
 
-    fn kube_proxy(&self, setup: &Setup, join: &Path) -> Result<Daemon> {
+    fn kube_proxy(&self, setup: &Setup, join: &[PathBuf]) -> Result<Daemon> {
         let args = vec![format!("--config={}", text(&setup.root.join("kube-proxy.json")))];
         let mut daemon = self.daemon(setup, "kube-proxy", &list::KUBE_PROXY, join, args)?;
         daemon.config = setup.kube_proxy().to_string();
