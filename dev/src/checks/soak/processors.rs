@@ -37,10 +37,17 @@ impl Usage {
     pub fn busy_percent(&self, from: Timestamp, seconds: f64) -> Option<u64> {
         let until = from.checked_add(Duration::try_from_secs_f64(seconds).ok()?).ok()?;
         let first = self.0.iter().rfind(|sample| sample.at <= from)?;
-        let last = self.0.iter().find(|sample| sample.at >= until)?;
-        let idle = (100 * last.idle.saturating_sub(first.idle)).checked_div(last.all.saturating_sub(first.all))?;
-        Some(100_u64.saturating_sub(idle))
+        busy_percent(first, self.0.iter().find(|sample| sample.at >= until)?)
     }
+
+    pub fn busy_percent_throughout(&self) -> Option<u64> {
+        busy_percent(self.0.first()?, self.0.last()?)
+    }
+}
+
+fn busy_percent(first: &Sample, last: &Sample) -> Option<u64> {
+    let idle = (100 * last.idle.saturating_sub(first.idle)).checked_div(last.all.saturating_sub(first.all))?;
+    Some(100_u64.saturating_sub(idle))
 }
 
 /// proc_stat(5): user, nice, system, idle, iowait, irq, softirq, steal. The columns after them count twice.

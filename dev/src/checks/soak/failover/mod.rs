@@ -16,6 +16,7 @@ use serde_json::Value;
 
 use super::Round;
 use super::customers::{Impact, under_load};
+use super::processors::Usage;
 use crate::cluster::address::{Node, host_port};
 use crate::cluster::{Cluster, network};
 use crate::place::Place;
@@ -139,7 +140,8 @@ fn measure(round: &Round<'_>, kind: &Kind, mut target: Target<'_>, run: &mut Run
         &[LOAD, &["--gateway", &gateway, "--rate", &rate]].concat(),
         |_| {
             // At any moment between two probes, and between two renewals of the lock.
-            sleep(Duration::from_millis(1000 + target.admin.random.below(5000)));
+            let calm = Duration::from_millis(1000 + target.admin.random.below(5000));
+            run.busy_percent = Usage::during(|| sleep(calm)).1.busy_percent_throughout();
             ensure!(!writers.writes().is_empty(), "the primary acknowledges no write");
             target.strike(round, kind.strikes, &mut |at, hits_node| {
                 struck = at;
@@ -265,12 +267,17 @@ impl<'a> Target<'a> {
     /// Seconds from the promotion until the last pooler that could do so during the fault had followed.
     fn followed(&self, struck: Timestamp, undone: Timestamp) -> Result<Option<f64>> {
         let since = format!("--since-time={struck:.0}");
-        let log = |pod: &Value| self.admin.run(&["logs", &name(pod), "--timestamps", &since]);
+        let log = |pod: &Value| self.admin.run(&["logs", &name(pod), &since]);
         let primary = self.pods(",role=primary")?.pop().context("the shard has no primary")?;
         let address = primary["status"]["podIP"].as_str().unwrap_or_default();
         // One that was on a lost node may be gone, and its replacement had nobody to follow.
         let poolers = Vec::from_iter(self.poolers.iter().filter_map(|pod| log(pod).ok()));
-        Ok(following::seconds(&log(&primary)?, address, &poolers, undone))
+        Ok(following::seconds(
+            &log(&primary)?,
+            address,
+            &poolers,
+            &(struck..undone),
+        ))
     }
 
     fn node(&self, role: &str) -> Result<Node> {

@@ -20,6 +20,8 @@ pub struct Run {
     /// Customers a second.
     pub rate: u16,
     pub seed: u64,
+    /// Of this machine's processors, in the seconds before the fault. What is left is all that a failover gets.
+    pub busy_percent: Option<u64>,
     /// Seconds: the longest time in which nobody of a shard could buy, and from the fault to the successor's first write.
     pub pause: Option<f64>,
     pub promotion: Option<f64>,
@@ -50,6 +52,7 @@ struct Row {
     lost_writes: usize,
     writes_by_a_second_primary: usize,
     missed_goals: usize,
+    median_busy_percent: Option<f64>,
 }
 
 /// Of this release, under this load.
@@ -69,13 +72,13 @@ pub fn print(place: &Place, runs: &[Run]) -> Result<usize> {
     let rows: Vec<Row> = kinds::ALL.iter().filter_map(|kind| row(kind, runs)).collect();
     screen_line!("\nseconds in which nobody of a shard could buy");
     screen_line!(
-        "fault                  runs  median    max   goal  promotion  followed  failed  writes  lost  2nd primary  missed"
+        "fault                  runs  median    max   goal  promotion  followed  failed  writes  lost  2nd primary  missed  CPU before"
     );
     for row in &rows {
         let promotion = row.median_promotion_seconds.map(|seconds| format!("{seconds:.1}"));
         let followed = row.median_followed_seconds.map(|seconds| format!("{seconds:.2}"));
         screen_line!(
-            "{:<22} {:>4} {:>7.1} {:>6.1} {:>6} {:>10} {:>9} {:>7} {:>7} {:>5} {:>12} {:>7}",
+            "{:<22} {:>4} {:>7.1} {:>6.1} {:>6} {:>10} {:>9} {:>7} {:>7} {:>5} {:>12} {:>7} {:>11}",
             row.fault,
             row.runs,
             row.median_seconds,
@@ -87,7 +90,10 @@ pub fn print(place: &Place, runs: &[Run]) -> Result<usize> {
             row.acknowledged_writes,
             row.lost_writes,
             row.writes_by_a_second_primary,
-            row.missed_goals
+            row.missed_goals,
+            row.median_busy_percent
+                .map(|busy| format!("{busy} %"))
+                .unwrap_or_default()
         );
     }
     let file = place.state().join("failover.json");
@@ -114,6 +120,7 @@ fn row(kind: &Kind, runs: &[Run]) -> Option<Row> {
         lost_writes: runs().map(|run| run.lost).sum(),
         writes_by_a_second_primary: runs().map(|run| run.by_a_second_primary).sum(),
         missed_goals: runs().filter(|run| run.missed.is_some()).count(),
+        median_busy_percent: percentile(runs().filter_map(|run| Some(run.busy_percent? as f64)), 50),
     })
 }
 
