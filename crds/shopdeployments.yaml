@@ -1518,7 +1518,7 @@ spec:
               overcommit:
                 default: false
                 description: |-
-                  For trying a shop out on a small or shared cluster: pods request a tenth of the CPU and a quarter of the memory
+                  For trying a shop out on a small or shared cluster: most pods request 5 % of the CPU and a quarter of the memory
                   they are sized for. Limits, and requests that are written below, stay as they are. Default false. A change
                   restarts every pod, one at a time.
                 type: boolean

@@ -80,7 +80,7 @@ pub struct ShopDeploymentSpec {
     /// an order needs. Medium, up to 1M: orders 4 shards of 1+2, catalog 1+3, payments 1+1, services 3 pods. Large, up
     /// to 10M: orders 16 shards of 1+2, Redis 6×(1+1), RabbitMQ 5. Huge, above: orders 64 shards, Redis 12×(1+2).
     pub audience: Audience,
-    /// For trying a shop out on a small or shared cluster: pods request a tenth of the CPU and a quarter of the memory
+    /// For trying a shop out on a small or shared cluster: most pods request 5 % of the CPU and a quarter of the memory
     /// they are sized for. Limits, and requests that are written below, stay as they are. Default false. A change
     /// restarts every pod, one at a time.
     pub overcommit: bool,

@@ -36,7 +36,7 @@ impl Compute {
     /// The same with small requests, for a cluster on which a shop is only tried out.
     pub fn overcommitted(self) -> Self {
         Self {
-            cpu: (self.cpu / 10).max(self.least_cpu),
+            cpu: (self.cpu / 20).max(self.least_cpu),
             memory: Bytes(self.memory.0 / 4),
             ..self
         }
@@ -123,7 +123,7 @@ pub fn volume(bytes: u64) -> Bytes {
 pub fn compute(cpu: u64, memory_mi: u64, limit_mi: u64) -> Compute {
     Compute {
         cpu,
-        least_cpu: 10,
+        least_cpu: 5,
         memory: Bytes(memory_mi * MI),
         memory_limit: Bytes(limit_mi * MI),
     }
