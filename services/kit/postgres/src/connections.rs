@@ -5,6 +5,7 @@
 //! See docs/decisions/connection-pooling.md.
 
 use crate::acquire_timeout::{AcquireTimeout, Attempts};
+use crate::permits::{Permit, Permits};
 use crate::pool::FRESH;
 use crate::spare::Spare;
 use sqlx::pool::PoolConnection;
@@ -12,7 +13,6 @@ use sqlx::{PgConnection, PgPool, Postgres};
 use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// How long a busy connection may stay out of sqlx's pool, which closes connections above a certain age.
 const MAX_BORROWED: Duration = Duration::from_secs(60);
@@ -23,7 +23,7 @@ pub(crate) struct Connections {
     pool: PgPool,
     spare: Spare,
     /// One for each connection the pool may have, so that whoever has a permit finds a connection.
-    permits: Arc<Semaphore>,
+    permits: Arc<Permits>,
     acquire_timeout: Mutex<AcquireTimeout>,
     idle: Mutex<Idle>,
 }
@@ -49,7 +49,7 @@ pub(crate) struct PooledConnection {
     connection: PoolConnection<Postgres>,
     out_since: Instant,
     home: Arc<Connections>,
-    _permit: OwnedSemaphorePermit,
+    _permit: Permit,
 }
 
 impl Connections {
@@ -59,7 +59,7 @@ impl Connections {
         Self {
             pool,
             spare,
-            permits: Arc::new(Semaphore::new(permits)),
+            permits: Permits::new(permits),
             acquire_timeout: Mutex::new(AcquireTimeout::new(acquire_timeout)),
             idle: Mutex::default(),
         }
@@ -75,12 +75,7 @@ impl Connections {
     }
 
     pub(crate) async fn acquire(self: &Arc<Self>, attempts: &mut Attempts) -> Result<PooledConnection, sqlx::Error> {
-        let permit = tokio::time::timeout(attempts.left(), self.permits.clone().acquire_owned()).await;
-        let permit = match permit {
-            Ok(Ok(permit)) => permit,
-            Ok(Err(_)) => return Err(sqlx::Error::PoolClosed),
-            Err(_) => return Err(sqlx::Error::PoolTimedOut),
-        };
+        let permit = self.permits.acquire(attempts.left()).await?;
         let (connection, out_since) = match self.warmest() {
             Some(warm) => (warm.connection, warm.out_since),
             None => (self.connect(attempts).await?, Instant::now()),
@@ -103,6 +98,7 @@ impl Connections {
                 Err(_) => sqlx::Error::PoolTimedOut,
             };
             if matches!(error, sqlx::Error::PoolClosed) || !attempts.again().await {
+                self.permits.waited_in_vain();
                 return Err(error);
             }
         }

@@ -10,6 +10,7 @@ mod executor;
 mod map_file;
 mod migrate;
 mod migration_session;
+mod permits;
 mod pool;
 mod purge;
 mod query;
