@@ -89,7 +89,11 @@ pub const ALL: &[Recipe] = &[
     program("server", "server", SERVER),
 ];
 
-/// A program that runs on this machine, in no image; compiled with the others, because it shares their dependencies.
+/// Programs that run on this machine, in no image; compiled with the others, because they share their dependencies.
+const PLUGIN: Program = Program {
+    package: "shop-kubectl",
+    binary: "kubectl-shop",
+};
 const LOAD: Program = Program {
     package: "shop-load",
     binary: "shop-load",
@@ -100,7 +104,7 @@ pub fn programs() -> impl Iterator<Item = Program> {
         Content::Packages | Content::Module(_) => None,
         Content::Program(program) => Some(program),
     });
-    in_images.chain([LOAD])
+    in_images.chain([PLUGIN, LOAD])
 }
 
 impl Recipe {

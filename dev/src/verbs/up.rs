@@ -59,8 +59,8 @@ pub enum Size {
     Medium,
 }
 
-/// The program, for `shop-operator plan`.
-const OPERATOR: &str = "shop-operator";
+/// What `./shop env` puts on the PATH.
+const PROGRAMS: [&str; 2] = ["kubectl-shop", "shop-operator"];
 /// Longest wait for a shop on a busy machine.
 const SHOP_LIMIT: Duration = Duration::from_secs(900);
 
@@ -107,9 +107,9 @@ fn hints(context: Option<&str>, gateway: &str) -> Vec<(String, &'static str)> {
         None => vec![
             (
                 r#"eval "$(./shop env)""#.to_string(),
-                "kubectl, helm and shop-operator on your PATH",
+                "kubectl, its plugin and helm on your PATH",
             ),
-            ("kubectl get shop -o wide".to_string(), ""),
+            ("kubectl shop status".to_string(), ""),
             products(gateway),
             ("./shop dashboards".to_string(), "dashboards, alerts, traces and logs"),
             ("./shop down".to_string(), ""),
@@ -265,8 +265,10 @@ fn images_step(
     screen.step("images", |step| {
         prepare(step)?;
         let built = images::build(place, Some(registry), &|text| step.say(text))?;
-        let operator = crate::images::program(place, OPERATOR, &place.log("programs"))?;
-        link(&operator, &place.bin().join(OPERATOR))?;
+        for name in PROGRAMS {
+            let program = crate::images::program(place, name, &place.log("programs"))?;
+            link(&program, &place.bin().join(name))?;
+        }
         let text = format!("{} images, {}", built.references.len(), screen::size(built.bytes));
         Ok((built.references, text))
     })

@@ -19,6 +19,11 @@ pub const STALLED: &str = "Stalled";
 
 /// Reason of [`READY`] when a synthetic order fails.
 pub const CHECKOUT_FAILS: &str = "CheckoutFails";
+/// Reason of [`READY`] while the shop is run by a spec with `suspend`.
+pub const SUSPENDED: &str = "Suspended";
+/// Reasons of [`ENCRYPTED`] while new certificates are on their way.
+pub const REPLACING_AUTHORITY: &str = "ReplacingAuthority";
+pub const WAITING_FOR_ISSUER: &str = "WaitingForIssuer";
 /// The reason of `Stalled` while nothing is in the way but members whose node is lost.
 pub const NODE_LOST: &str = "NodeLost";
 

@@ -1,6 +1,6 @@
 //! The collector of one shop, `shop-operator collect`: it reads the statistics of datastores (`metrics`), follows all
-//! containers (`logs`), takes traces (`spans`) and tells the operator what does not work (`status`). [`search`] finds
-//! what it has stored. Its memory is bounded, it changes nothing in the shop, and no request waits for it.
+//! containers (`logs`), takes traces (`spans`) and tells the operator what does not work (`status`). Its
+//! memory is bounded, it changes nothing in the shop, and no request waits for it.
 //! See docs/decisions/collector.md.
 
 mod client;
@@ -8,12 +8,15 @@ mod logs;
 mod metrics;
 mod pods;
 mod rate_limit;
-mod record;
-pub mod search;
+pub mod record;
 mod server;
 mod spans;
 mod status;
 mod store;
+
+pub use client::url;
+pub use logs::line::{is_heartbeat, record as log_record};
+pub use store::QUERY;
 
 use anyhow::Context as _;
 use shop_contract::port::{OTLP_HTTP, SERVICE_ADMIN};

@@ -1,8 +1,7 @@
-//! The subcommands that `shop-collector` carries out: `collect`, `trace` and `logs`. One thread is enough for each.
+//! `shop-operator collect`, which `shop-collector` carries out. One thread is enough for it.
 
 use crate::telemetry;
 use shop_plan::component::observability::collector::{CONFIG, Config};
-use std::io::Write;
 use std::net::IpAddr;
 use std::process::ExitCode;
 
@@ -30,20 +29,6 @@ fn config(text: &str) -> Result<Config, String> {
 pub fn collect(CollectArguments { config, listen, log }: CollectArguments) -> ExitCode {
     telemetry::start(&log);
     crate::exit_code(block_on(shop_collector::run(config, listen)))
-}
-
-pub fn print(search: impl Future<Output = anyhow::Result<String>>) -> ExitCode {
-    match block_on(search) {
-        Ok(text) => {
-            // Whoever reads it, such as `head`, may have seen enough.
-            let _ = std::io::stdout().write_all(text.as_bytes());
-            ExitCode::SUCCESS
-        }
-        Err(error) => {
-            eprintln!("error: {error:#}");
-            ExitCode::FAILURE
-        }
-    }
 }
 
 fn block_on<T>(work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {

@@ -14,6 +14,8 @@ pub const NAME: &str = "app.kubernetes.io/name";
 pub const OPERATOR: &str = "shop-operator";
 /// Selects every object the operator made.
 pub const MANAGED_SELECTOR: &str = "app.kubernetes.io/managed-by=shop-operator";
+/// Selects the operator's own Deployment and pods, by the label that the chart gives them.
+pub const OPERATOR_SELECTOR: &str = "app.kubernetes.io/name=shop-operator";
 /// Annotation on every object: the [`crate::object::ComponentId`] that planned it.
 pub const COMPONENT_ANNOTATION: &str = "shop-operator.io/component";
 /// Annotation on every applied object: the digest of what was applied.

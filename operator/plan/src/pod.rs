@@ -212,6 +212,9 @@ pub fn problem_of(pod: &Pod) -> Option<String> {
     Some(format!("pod {name}: {problem}"))
 }
 
+/// In a problem, what follows may be the end of a log.
+pub const BEFORE_LAST_WORDS: &str = " restarts): ";
+
 fn container_problem(container: &ContainerStatus) -> Option<String> {
     let waiting = container.state.as_ref()?.waiting.as_ref()?;
     let message = waiting.message.as_deref().unwrap_or_default();
@@ -223,7 +226,7 @@ fn container_problem(container: &ContainerStatus) -> Option<String> {
             let words = end.and_then(|end| end.message.as_deref()).and_then(last_line);
             let words = words.unwrap_or_else(|| format!("kubectl logs -c {} --previous tells why", container.name));
             Some(format!(
-                "container {} keeps crashing{code} ({} restarts): {words}",
+                "container {} keeps crashing{code} ({}{BEFORE_LAST_WORDS}{words}",
                 container.name, container.restart_count
             ))
         }

@@ -1,4 +1,4 @@
-//! Which crate may know which: `contract ← api ← plan ← drivers ← collector ← controller`. Arrows of the workspace's
+//! Which crate may know which: `contract ← api ← plan ← drivers ← collector ← controller ← kubectl`. Arrows of the workspace's
 //! own crates and a few that would make `plan` impure.
 
 use serde_json::Value;
@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// What a crate may depend on, besides crates of others.
-const ALLOWED: [(&str, &[&str]); 8] = [
+const ALLOWED: [(&str, &[&str]); 9] = [
     ("shop-contract", &[]),
     ("shop-sentinel", &[]),
     ("shop-client", &["shop-contract"]),
@@ -33,6 +33,16 @@ const ALLOWED: [(&str, &[&str]); 8] = [
             "shop-contract",
             "shop-drivers",
             "shop-kit-tls",
+            "shop-plan",
+        ],
+    ),
+    (
+        "shop-kubectl",
+        &[
+            "shop-api",
+            "shop-collector",
+            "shop-contract",
+            "shop-controller",
             "shop-plan",
         ],
     ),

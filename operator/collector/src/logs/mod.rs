@@ -3,7 +3,7 @@
 
 mod follow;
 mod level;
-mod line;
+pub mod line;
 mod reader;
 #[cfg(test)]
 mod tests;

@@ -2,25 +2,25 @@
 
 use crate::cache::{Cache, ShopKey};
 use crate::kinds::{KINDS, KindIndex};
+use crate::kubeconfig::Kubeconfig;
 use crate::memory;
 use crate::observe;
 use anyhow::Context as _;
 use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
 use k8s_openapi::api::core::v1::EnvVar;
+use kube::Api;
 use kube::api::{DynamicObject, ListParams};
-use kube::{Api, Client, Config};
 use serde_json::Value;
 use shop_api::ShopDeployment;
 use shop_plan::component::{self, View};
 use shop_plan::difference::stamped;
 use shop_plan::inputs::Images;
+use shop_plan::names::OPERATOR_SELECTOR;
 use shop_plan::observed::{Observed, Seen};
 use shop_plan::{Plan, names};
 use std::collections::{BTreeMap, HashSet};
 use tokio::runtime::{Builder, Runtime};
 
-/// The label the chart gives the operator's Deployment.
-const OPERATOR: &str = "app.kubernetes.io/name=shop-operator";
 const IMAGES: &str = "SHOP_OPERATOR_IMAGES";
 const IMAGE_PULL_SECRETS: &str = "SHOP_OPERATOR_IMAGE_PULL_SECRETS";
 
@@ -74,37 +74,29 @@ fn as_if_healthy(sets: &[StatefulSet]) -> Seen<BTreeMap<String, Seen<View>>> {
     Seen::Known(component::if_healthy(sets.iter().filter(several)))
 }
 
-/// The world of the current kubeconfig. The shop gets the identity and the status it has there, from which the operator
+/// The world of a cluster. The shop gets the identity and the status it has there, from which the operator
 /// plans too.
-pub fn of_cluster(shop: &mut ShopDeployment) -> anyhow::Result<(Vec<Value>, Observed)> {
-    runtime()?.block_on(read_cluster(shop))
+pub fn of_cluster(kubeconfig: &Kubeconfig, shop: &mut ShopDeployment) -> anyhow::Result<(Vec<Value>, Observed)> {
+    runtime()?.block_on(read_cluster(kubeconfig, shop))
 }
 
-fn runtime() -> std::io::Result<Runtime> {
+pub fn runtime() -> std::io::Result<Runtime> {
     Builder::new_current_thread().enable_all().build()
 }
 
-/// Where kubectl would create an object that names no namespace.
-pub fn current_namespace() -> anyhow::Result<String> {
-    let config = runtime()?.block_on(Config::infer());
-    let named = config.ok().map(|config| config.default_namespace);
-    let named = named.filter(|namespace| !namespace.is_empty());
-    Ok(named.unwrap_or_else(|| "default".to_owned()))
-}
-
-/// What the operator in the cluster of the current kubeconfig was installed with: its images, and the Secrets to pull them.
-pub fn installed(namespace: &str) -> anyhow::Result<(Images, Vec<String>)> {
+/// What the operator in a cluster was installed with: its images, and the Secrets to pull them.
+pub fn installed(kubeconfig: &Kubeconfig, namespace: &str) -> anyhow::Result<(Images, Vec<String>)> {
     let found = runtime()?
-        .block_on(read_environment(namespace))
+        .block_on(read_environment(kubeconfig, namespace))
         .and_then(|environment| settings(&environment));
     found.with_context(|| {
         format!("the operator's images are not known: --operator-namespace is {namespace}, or pass --images")
     })
 }
 
-async fn read_environment(namespace: &str) -> anyhow::Result<Vec<EnvVar>> {
-    let api: Api<Deployment> = Api::namespaced(client().await?, namespace);
-    let listed = api.list(&ListParams::default().labels(OPERATOR)).await?;
+async fn read_environment(kubeconfig: &Kubeconfig, namespace: &str) -> anyhow::Result<Vec<EnvVar>> {
+    let api: Api<Deployment> = Api::namespaced(kubeconfig.client().await?, namespace);
+    let listed = api.list(&ListParams::default().labels(OPERATOR_SELECTOR)).await?;
     let containers = listed
         .items
         .into_iter()
@@ -121,20 +113,15 @@ fn settings(environment: &[EnvVar]) -> anyhow::Result<(Images, Vec<String>)> {
         let setting = environment.iter().find(|setting| setting.name == name)?;
         setting.value.as_deref()
     };
-    let images = of(IMAGES).with_context(|| format!("no Deployment with the label {OPERATOR} sets {IMAGES}"))?;
+    let images =
+        of(IMAGES).with_context(|| format!("no Deployment with the label {OPERATOR_SELECTOR} sets {IMAGES}"))?;
     let images = crate::images(images).map_err(anyhow::Error::msg)?;
     let secrets = of(IMAGE_PULL_SECRETS).into_iter().flat_map(|names| names.split(','));
     Ok((images, secrets.map(str::to_owned).collect()))
 }
 
-async fn client() -> anyhow::Result<Client> {
-    Client::try_default()
-        .await
-        .context("no cluster: no readable kubeconfig")
-}
-
-async fn read_cluster(shop: &mut ShopDeployment) -> anyhow::Result<(Vec<Value>, Observed)> {
-    let client = client().await?;
+async fn read_cluster(kubeconfig: &Kubeconfig, shop: &mut ShopDeployment) -> anyhow::Result<(Vec<Value>, Observed)> {
+    let client = kubeconfig.client().await?;
     let key = ShopKey {
         namespace: shop.metadata.namespace.clone().unwrap_or_default(),
         name: shop.metadata.name.clone().unwrap_or_default(),

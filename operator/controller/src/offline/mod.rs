@@ -4,6 +4,7 @@
 mod before;
 mod unknown_fields;
 
+use crate::kubeconfig::Kubeconfig;
 use anyhow::Context as _;
 use clap::ValueEnum;
 use serde_json::Value;
@@ -29,14 +30,11 @@ pub struct PlanArguments {
     /// Compare with the plan of this older file.
     #[arg(long, conflicts_with = "against")]
     from: Option<PathBuf>,
-    /// Compare with what runs in the cluster of the current kubeconfig (reads only).
+    /// Compare with what runs in the cluster (reads only).
     #[arg(long, value_enum)]
     against: Option<Against>,
     #[arg(short, long, value_enum, default_value = "text")]
     output: Output,
-    /// Namespace of the shop when the file names none [default: that of the kubeconfig's current context].
-    #[arg(short, long)]
-    namespace: Option<String>,
     /// Images the operator was installed with, as JSON [default: with --against cluster those of the installation, else
     /// stand-ins].
     #[arg(long, env = "SHOP_OPERATOR_IMAGES", value_parser = crate::images)]
@@ -66,22 +64,22 @@ enum Output {
     Json,
 }
 
-pub fn print_crd() -> ExitCode {
+pub(crate) fn print_crd() -> ExitCode {
     match serde_saphyr::to_string(&shop_api::crd()) {
         Ok(yaml) => said(&yaml),
         Err(error) => failed(&anyhow::Error::from(error)),
     }
 }
 
-pub fn print_completion(shell: clap_complete::Shell, command: &mut clap::Command) -> ExitCode {
+pub(crate) fn print_completion(shell: clap_complete::Shell, command: &mut clap::Command) -> ExitCode {
     let mut script = Vec::new();
     let name = command.get_name().to_owned();
     clap_complete::generate(shell, command, name, &mut script);
     said(&String::from_utf8_lossy(&script))
 }
 
-pub fn plan(arguments: &PlanArguments) -> ExitCode {
-    match explained(arguments) {
+pub fn plan(arguments: &PlanArguments, kubeconfig: &Kubeconfig) -> ExitCode {
+    match explained(arguments, kubeconfig) {
         Ok(Ok(explanation)) => match text(&explanation, arguments.output) {
             Ok(text) => said(&text),
             Err(error) => failed(&error),
@@ -118,12 +116,9 @@ fn text(explanation: &Explanation, output: Output) -> anyhow::Result<String> {
 
 type Checked<T> = Result<T, Vec<Problem>>;
 
-fn explained(arguments: &PlanArguments) -> anyhow::Result<Checked<Explanation>> {
+fn explained(arguments: &PlanArguments, kubeconfig: &Kubeconfig) -> anyhow::Result<Checked<Explanation>> {
     let mut inputs = inputs(arguments);
-    let namespace = match &arguments.namespace {
-        Some(namespace) => namespace.clone(),
-        None => before::current_namespace()?,
-    };
+    let namespace = before::runtime()?.block_on(kubeconfig.namespace());
     let mut shop = match read(&arguments.file, &namespace)? {
         Ok(shop) => shop,
         Err(problems) => return Ok(Err(problems)),
@@ -142,9 +137,10 @@ fn explained(arguments: &PlanArguments) -> anyhow::Result<Checked<Explanation>> 
         }
         (None, Some(Against::Cluster)) => {
             if arguments.images.is_none() {
-                (inputs.images, inputs.image_pull_secrets) = before::installed(&arguments.operator_namespace)?;
+                (inputs.images, inputs.image_pull_secrets) =
+                    before::installed(kubeconfig, &arguments.operator_namespace)?;
             }
-            before::of_cluster(&mut shop)?
+            before::of_cluster(kubeconfig, &mut shop)?
         }
         (None, None) => (Vec::new(), before::nothing()),
     };

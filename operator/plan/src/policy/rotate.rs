@@ -8,7 +8,7 @@ pub const CERTIFICATES: &str = "certificates";
 pub const AUTHORITY: &str = "authority";
 pub const PASSWORDS: &str = "passwords";
 pub const TOKEN_KEY: &str = "token-key";
-const ALL: [&str; 4] = [CERTIFICATES, AUTHORITY, PASSWORDS, TOKEN_KEY];
+pub const ALL: [&str; 4] = [CERTIFICATES, AUTHORITY, PASSWORDS, TOKEN_KEY];
 
 /// `done` is the value that was recorded.
 pub fn is_asked(shop: &ValidatedShop, what: &str, done: &str) -> bool {

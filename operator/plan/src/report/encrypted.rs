@@ -3,7 +3,7 @@
 use super::Running;
 use super::conditions::Conditions;
 use crate::policy::certificates::given_name;
-use shop_api::condition::ENCRYPTED;
+use shop_api::condition::{ENCRYPTED, REPLACING_AUTHORITY, WAITING_FOR_ISSUER};
 
 pub fn set(Running { shop, plan, .. }: Running, conditions: &mut Conditions) {
     let status = if shop.is_encrypted { "True" } else { "False" };
@@ -20,9 +20,9 @@ pub fn set(Running { shop, plan, .. }: Running, conditions: &mut Conditions) {
     } else if let Some((wanted, waiting)) = waiting {
         (
             if wanted.waits_for_issuer {
-                "WaitingForIssuer"
+                WAITING_FOR_ISSUER
             } else {
-                "ReplacingAuthority"
+                REPLACING_AUTHORITY
             },
             waiting,
         )

@@ -8,7 +8,7 @@ use crate::observed::{Observed, Seen, SyntheticOrder};
 use crate::policy::synthetic_order::{INTERVAL, is_on_order_path};
 use crate::task::SYNTHETIC_ORDER;
 use jiff::Timestamp;
-use shop_api::condition::{CHECKOUT_FAILS, Condition};
+use shop_api::condition::{CHECKOUT_FAILS, Condition, SUSPENDED};
 use std::time::Duration;
 
 /// A synthetic order that is older says nothing of now. Three intervals, so that a slow one or two change nothing.
@@ -66,7 +66,7 @@ impl Facts<'_> {
 pub fn decide(facts: &Facts, before: Option<&Condition>) -> Ready {
     let shop = facts.running.shop;
     if shop.suspend {
-        return no("Suspended", "every workload is scaled to zero; data are kept".into());
+        return no(SUSPENDED, "every workload is scaled to zero; data are kept".into());
     }
     match &facts.seen.synthetic_order {
         // One of before the shop was resumed says nothing of how it is now, whatever came of it.

@@ -24,6 +24,7 @@ mod new_queues_begin;
 mod nobody_else_commands_patroni;
 mod object_storage;
 mod observability;
+mod plugin;
 mod pooler_leaves_quietly;
 mod redis_heals;
 mod refused_pods;

@@ -69,12 +69,12 @@ async fn an_order_leads_to_its_trace_and_logs_which_hold_no_secret() {
             free_space_is_known(&demo)
         })
         .await;
-        let mut command = tokio::process::Command::new("shop-operator");
+        let mut command = tokio::process::Command::new("kubectl-shop");
         let printed = command
             .args(["trace", &order.to_string()])
             .output()
             .await
-            .expect("shop-operator");
+            .expect("kubectl-shop");
         let text = String::from_utf8_lossy(&printed.stdout);
         assert!(text.contains("gateway") && text.contains("confirmed"), "{printed:?}");
 

@@ -15,7 +15,7 @@ use shop_contract::port::{self, VICTORIA_METRICS, VMALERT};
 const RULES: &str = include_str!("alerts.yaml");
 /// Where the links in that file lead.
 const DASHBOARDS: &str = "http://localhost:3000";
-const RUNBOOKS: &str = "https://github.com/shop-operator/shop-operator/blob/main/runbooks";
+pub const RUNBOOKS: &str = "https://github.com/shop-operator/shop-operator/blob/main/runbooks";
 /// Half of all series, which only the authors of these programs read.
 const INTERNALS: &str = "erlang_.*|go_.*|flag|vm_.*_bucket|vm_cache_.*|envoy_.*_cx_(length|connect)_ms_bucket";
 

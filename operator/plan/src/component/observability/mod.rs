@@ -23,6 +23,7 @@ use crate::object::ComponentId;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub use engine::Engine;
+pub use metrics::RUNBOOKS;
 pub use settings::{Sampling, Settings, Store};
 use shop_contract::port::{self, OTLP_HTTP};
 

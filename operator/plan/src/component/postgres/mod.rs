@@ -36,6 +36,7 @@ pub use config::{MONITOR, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY, S
 pub use credentials::MONITOR as MONITOR_PASSWORD;
 pub use engine::Engine;
 use instances::instances;
+pub use pod::CONTAINER;
 use pooler::Upstream;
 #[cfg(test)]
 pub use rollout::rollout;

@@ -51,26 +51,19 @@ fn ids_and_durations_are_checked() {
 }
 
 #[test]
-fn the_shop_is_the_only_one_or_named_and_has_a_store() {
-    let shop = |(name, mode)| json!({"metadata": {"name": name}, "spec": {"observability": {"mode": mode}}});
-    let shops = [("a", "embedded"), ("b", "external")].map(|it| from_value(shop(it)).unwrap());
-    assert_eq!(shop::choose(&shops[..1], None, "shops").unwrap(), "a");
-    for (wanted, told) in [
-        (None, "one of a, b"),
-        (Some("b"), "mode is external"),
-        (Some("c"), "no shop c"),
+fn without_a_store_all_words_and_fields_have_to_match() {
+    let line = from_value(json!({"level": "warn", "part": "order", "_msg": "too late", "order_id": "ab-cd"})).unwrap();
+    let matches = |query| pods::Filter::parse(query).unwrap().matches(&line);
+    assert!(["*", "late", "level:warn part:order ab-cd"].into_iter().all(matches));
+    assert!(!["early", "level:error late", "pod:order"].into_iter().any(matches));
+    // They would match nothing, which looks like good news.
+    for query in [
+        "level:in(warn, error)",
+        "* | stats count()",
+        "a or b",
+        "-late",
+        "level:=warn",
     ] {
-        let error = shop::choose(&shops, wanted, "shops").unwrap_err().to_string();
-        assert!(error.contains(told), "{error}");
+        assert!(pods::Filter::parse(query).is_err(), "{query}");
     }
-}
-
-#[test]
-fn a_refused_edit_does_not_hide_the_store() {
-    let (spec, status) = (
-        json!({"observability": {}}),
-        json!({"components": [{"name": "observability/logs"}]}),
-    );
-    let shop = from_value(json!({"metadata": {"name": "a"}, "spec": spec, "status": status})).unwrap();
-    assert_eq!(shop::choose(&[shop], None, "shops").unwrap(), "a");
 }

@@ -1,7 +1,7 @@
 //! Traces as text: a row for each span below its parent, with a bar that shows when it ran. Pure.
 
 use super::print::{pairs, printable};
-use crate::record::{MESSAGE, Record};
+use shop_collector::record::{MESSAGE, Record};
 use std::collections::BTreeSet;
 
 /// Characters for the whole time of a trace.

@@ -1,34 +1,41 @@
-//! `shop-operator trace` and `shop-operator logs`: arguments in, text for a terminal out. They only read.
+//! `kubectl shop logs` and `trace`: from the shop's log store, and without one from its pods.
 
+mod pods;
 mod print;
-mod shop;
 #[cfg(test)]
 mod tests;
 mod waterfall;
 
-use crate::record::{LOG, Record, SPAN};
-use anyhow::ensure;
-use jiff::{SignedDuration, Span, SpanRelativeTo, Timestamp};
-use shop::{Shop, ShopArguments};
+use crate::cluster::{Forward, refuse};
+use crate::duration;
+use crate::shop::Shop;
+use crate::terminal::note;
+use anyhow::{Context as _, bail, ensure};
+use jiff::{SignedDuration, Timestamp};
+use shop_collector::record::{LOG, Record, SPAN};
+use shop_contract::port::VICTORIA_LOGS;
 use shop_contract::request_id::root_span;
+use shop_plan::component::observability::LOGS;
+use std::time::Duration;
 use uuid::Uuid;
 
 /// Of one order, the first ones: a customer may have looked at it any number of times.
 const MAX_TRACES: usize = 20;
 const MAX_RECORDS: usize = 2000;
+/// Longer than the store works on a query.
+const DEADLINE: Duration = Duration::from_secs(40);
 
 #[derive(clap::Args)]
 pub struct TraceArguments {
     /// The id of an order or of a request (UUIDs with dashes), or of a trace (32 hexadecimal digits).
     #[arg(value_parser = id)]
-    id: Id,
-    #[command(flatten)]
-    shop: ShopArguments,
+    pub id: Id,
 }
 
 #[derive(clap::Args)]
 pub struct LogsArguments {
     /// The id of an order, a request or a trace, or LogsQL such as `level:error part:payment` or `* | stats by (pod) count()`.
+    /// Without a log store: words, and `FIELD:VALUE`.
     #[arg(default_value = "*")]
     query: Vec<String>,
     /// How far to look back, such as `90s`, `2h` or `3d`.
@@ -37,18 +44,23 @@ pub struct LogsArguments {
     /// Print no more than this many lines, the latest ones.
     #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u32).range(1..))]
     limit: u32,
-    #[command(flatten)]
-    shop: ShopArguments,
+    /// Read the pods although there is a log store, as when that is down.
+    #[arg(long)]
+    from_pods: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Id {
+pub enum Id {
     Order(Uuid),
     Trace(u128),
 }
 
-pub async fn trace(TraceArguments { id, shop }: TraceArguments) -> anyhow::Result<String> {
-    let shop = Shop::find(shop).await?;
+pub async fn trace(shop: &Shop, id: Id) -> anyhow::Result<String> {
+    ensure!(
+        shop.store(LOGS).is_some(),
+        "shop {} stores no traces: set spec.observability.mode to embedded, or ask your own store",
+        shop.name
+    );
     let filter = match id {
         Id::Trace(trace) => format!("trace_id:=\"{trace:032x}\""),
         Id::Order(order) => format!(
@@ -56,16 +68,18 @@ pub async fn trace(TraceArguments { id, shop }: TraceArguments) -> anyhow::Resul
              | stats by (trace_id) min(_time) as began | first {MAX_TRACES} by (began) | fields trace_id)"
         ),
     };
-    let records = shop
-        .query(&[("query", &format!("{filter} | first {MAX_RECORDS} by (_time)"))])
-        .await?;
-    ensure!(!records.is_empty(), not_found(id, &shop.name));
+    let records = search(
+        shop,
+        &[("query", &format!("{filter} | first {MAX_RECORDS} by (_time)"))],
+    )
+    .await?;
+    ensure!(!records.is_empty(), refuse(not_found(id, &shop.name)));
     if records.len() == MAX_RECORDS {
-        eprintln!("These are only the first {MAX_RECORDS} spans and log lines.");
+        note(format!("These are only the first {MAX_RECORDS} spans and log lines."));
     }
     let (spans, lines): (Vec<_>, Vec<_>) = records.into_iter().partition(|record| record.get("signal") == SPAN);
     if spans.is_empty() {
-        eprintln!("{}", not_found(id, &shop.name));
+        note(not_found(id, &shop.name));
     }
     let heading = if lines.is_empty() { "no log lines" } else { "logs" };
     Ok(format!(
@@ -75,30 +89,55 @@ pub async fn trace(TraceArguments { id, shop }: TraceArguments) -> anyhow::Resul
     ))
 }
 
-pub async fn logs(arguments: LogsArguments) -> anyhow::Result<String> {
+pub async fn logs(shop: &Shop, arguments: LogsArguments) -> anyhow::Result<String> {
     let LogsArguments {
         query,
         since,
         limit,
-        shop,
+        from_pods,
     } = arguments;
-    let start = Timestamp::now().saturating_sub(since)?.max(Timestamp::UNIX_EPOCH);
-    let parameters = [
-        ("query", &*with_ids(query.join(" "))),
-        ("extra_stream_filters", &format!("{{signal={LOG:?}}}")),
-        ("start", &start.to_string()),
-        ("limit", &limit.to_string()),
-    ];
-    let mut lines = Shop::find(shop).await?.query(&parameters).await?;
+    let query = query.join(" ");
+    let mut lines = if from_pods || shop.store(LOGS).is_none() {
+        pods::read(shop, &pods::Filter::parse(&query)?, since).await?
+    } else {
+        let start = Timestamp::now().saturating_sub(since)?.max(Timestamp::UNIX_EPOCH);
+        let parameters = [
+            ("query", &*with_ids(query)),
+            ("extra_stream_filters", &format!("{{signal={LOG:?}}}")),
+            ("start", &start.to_string()),
+            ("limit", &limit.to_string()),
+        ];
+        search(shop, &parameters).await?
+    };
     lines.sort_by_cached_key(Record::time);
+    lines.drain(..lines.len().saturating_sub(limit as usize));
     if lines.is_empty() {
-        eprintln!(
+        note(format!(
             "No line of the last {since:#} matches; --since looks further back. Case matters, and levels are in lower case."
-        );
+        ));
     } else if lines.len() == limit as usize {
-        eprintln!("These are the latest {limit} lines; --limit prints more.");
+        note(format!("These are the latest {limit} lines; --limit prints more."));
     }
     Ok(print::lines(&lines))
+}
+
+async fn search(shop: &Shop, parameters: &[(&str, &str)]) -> anyhow::Result<Vec<Record>> {
+    let pod = shop.store(LOGS).context("there is no log store")?;
+    let path = shop_collector::url("", shop_collector::QUERY, parameters);
+    let answer = async {
+        Forward::to(&shop.cluster, &pod, VICTORIA_LOGS)
+            .await?
+            .get(&path, DEADLINE)
+            .await
+    };
+    let (status, text) = answer
+        .await
+        .context("the log store cannot be asked (logs --from-pods does without it)")?;
+    match status.as_u16() {
+        200 => Record::from_lines(&text).context("the log store's answer is unreadable"),
+        400 | 422 => bail!("the log store refuses the query: {}", text.trim()),
+        _ => bail!("the log store answers {status}: {}", text.trim()),
+    }
 }
 
 /// A bare word is searched in the message only, where no id is.
@@ -131,11 +170,4 @@ fn id(text: &str) -> Result<Id, &'static str> {
             Err("neither the id of an order or request (a UUID with dashes) nor of a trace (32 hexadecimal digits)")
         }
     }
-}
-
-fn duration(text: &str) -> Result<SignedDuration, &'static str> {
-    let span = text.parse::<Span>();
-    let duration = span.and_then(|span| span.to_duration(SpanRelativeTo::days_are_24_hours()));
-    let duration = duration.ok().filter(SignedDuration::is_positive);
-    duration.ok_or("not a duration such as 90s, 15m, 2h or 3d")
 }

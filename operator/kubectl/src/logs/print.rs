@@ -1,6 +1,6 @@
 //! Log records as lines for a terminal. Pure.
 
-use crate::record::{MESSAGE, Record, TIME};
+use shop_collector::record::{MESSAGE, Record, TIME};
 
 /// They lead a line, or follow from its pod.
 const IMPLIED: [&str; 13] = [

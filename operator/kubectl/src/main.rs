@@ -1,0 +1,218 @@
+//! `kubectl shop`: looks at a shop and operates it, with the rights of whoever calls it. See docs/kubectl-shop.md.
+
+mod change;
+mod check;
+mod cluster;
+mod completion;
+mod database;
+mod logs;
+mod order;
+mod report;
+mod shards;
+mod shop;
+mod status;
+mod terminal;
+mod version;
+
+use clap::{CommandFactory, Parser, Subcommand};
+use cluster::{Cluster, Refusal};
+use jiff::{SignedDuration, Span, SpanRelativeTo};
+use shop::Shop;
+use shop_operator::kubeconfig::Kubeconfig;
+use shop_operator::offline;
+use std::process::ExitCode;
+use terminal::{Format, say};
+
+const NO: u8 = 1;
+const UNKNOWN: u8 = 2;
+
+/// Looks at a shop and operates it.
+#[derive(Parser)]
+#[command(
+    name = "kubectl-shop",
+    bin_name = "kubectl shop",
+    version,
+    arg_required_else_help = true
+)]
+#[command(after_help = "Exit code: 0 done, or yes; 1 refused, or no; 2 no answer, or wrong arguments.")]
+struct Arguments {
+    #[command(subcommand)]
+    command: Command,
+    /// Needed when the namespace has several
+    #[arg(long, global = true)]
+    shop: Option<String>,
+    #[command(flatten)]
+    kubeconfig: Kubeconfig,
+}
+
+#[derive(Subcommand)]
+enum Command {
+    /// Whether customers can buy, what is wrong, and what to do
+    Status {
+        #[command(flatten)]
+        named: Named,
+        /// Show it again whenever it changes
+        #[arg(short, long)]
+        watch: bool,
+        #[command(flatten)]
+        format: Format,
+    },
+    /// Check the operator and a shop, or a cluster before the installation
+    Check {
+        #[command(flatten)]
+        named: Named,
+        /// Whether this cluster can run the operator and a shop
+        #[arg(long, conflicts_with = "name")]
+        pre: bool,
+        #[command(flatten)]
+        format: Format,
+    },
+    /// The members of each database: role, node and lag
+    Shards(shards::Arguments),
+    /// All that is known of an order: history, payment, stock, mails, events and trace
+    Order(order::Arguments),
+    /// The logs of all parts, in the order of time
+    Logs(logs::LogsArguments),
+    /// The traces and log lines of an order or a request
+    Trace(logs::TraceArguments),
+    /// Write a support bundle without secrets
+    Report(report::Arguments),
+    /// Say what a spec would create or change, without touching anything
+    Plan(offline::PlanArguments),
+    /// Open psql on a database, read-only unless you ask
+    Psql(database::Psql),
+    /// Make a standby the primary of its database
+    Switchover(database::Switchover),
+    /// Replace the pods of a part, one at a time
+    Restart(change::Restart),
+    /// Replace certificates, passwords or the key of access tokens
+    Rotate(change::Rotate),
+    /// Stop all pods of a shop and keep its data
+    Suspend(change::Suspend),
+    /// Start a suspended shop
+    Resume(change::Resume),
+    /// The versions of this plugin, the operator and the shops
+    Version {
+        /// Ask no cluster
+        #[arg(long)]
+        client: bool,
+        #[command(flatten)]
+        format: Format,
+    },
+    /// Print the script that kubectl completes with; save it as kubectl_complete-shop on your PATH
+    Completion,
+}
+
+#[derive(clap::Args)]
+struct Named {
+    /// Needed when the namespace has several
+    #[arg(value_name = "SHOP", conflicts_with = "shop")]
+    name: Option<String>,
+}
+
+/// What a command prints, and whether that is good news.
+struct Answer {
+    text: String,
+    is_yes: bool,
+}
+
+impl From<String> for Answer {
+    fn from(text: String) -> Self {
+        Self { text, is_yes: true }
+    }
+}
+
+fn main() -> ExitCode {
+    let words = Vec::from_iter(
+        std::env::args_os()
+            .skip(1)
+            .map(|word| word.to_string_lossy().into_owned()),
+    );
+    if let Some((completion::COMMAND, typed)) = words.split_first().map(|(first, rest)| (first.as_str(), rest)) {
+        say(&completion::complete(Arguments::command(), typed));
+        return ExitCode::SUCCESS;
+    }
+    let arguments = Arguments::parse();
+    if let Command::Plan(plan) = &arguments.command {
+        return offline::plan(plan, &arguments.kubeconfig);
+    }
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let answer = runtime.map_err(anyhow::Error::from).and_then(|runtime| {
+        let answer = runtime.block_on(run(arguments));
+        // A name that is being looked up must not delay the end.
+        runtime.shutdown_background();
+        answer
+    });
+    match answer {
+        Ok(Answer { text, is_yes }) => {
+            say(&text);
+            ExitCode::from(if is_yes { 0 } else { NO })
+        }
+        Err(error) => {
+            terminal::note(format!("error: {error:#}"));
+            ExitCode::from(if error.is::<Refusal>() { NO } else { UNKNOWN })
+        }
+    }
+}
+
+async fn run(
+    Arguments {
+        command,
+        shop,
+        kubeconfig,
+    }: Arguments,
+) -> anyhow::Result<Answer> {
+    let cluster = async || kubeconfig.client().await.map(Cluster::new);
+    let find = async |name: &Option<String>| Shop::find(cluster().await?, name.as_deref().or(shop.as_deref())).await;
+    Ok(match command {
+        Command::Status {
+            named,
+            watch: false,
+            format,
+        } => status::once(&find(&named.name).await?, format).await,
+        Command::Status { named, format, .. } => status::watch(find(&named.name).await?, format).await,
+        Command::Check { pre: true, format, .. } => check::answer(&check::cluster(&cluster().await?).await?, format),
+        Command::Check { named, format, .. } => {
+            let shop = find(&named.name).await?;
+            check::answer(&check::shop(&shop, &shop.operator(cluster::TIMEOUT).await), format)
+        }
+        Command::Shards(it) => shards::show(&find(&it.named.name).await?, &it).await?.into(),
+        Command::Order(it) => order::show(&find(&None).await?, &it).await?,
+        Command::Logs(it) => logs::logs(&find(&None).await?, it).await?.into(),
+        Command::Trace(it) => logs::trace(&find(&None).await?, it.id).await?.into(),
+        Command::Report(it) => report::write(&find(&it.named.name).await?, &it).await?.into(),
+        Command::Psql(it) => database::psql(&find(&None).await?, &it, &kubeconfig).await?.into(),
+        Command::Switchover(it) => database::switchover(&find(&None).await?, &it).await?.into(),
+        Command::Restart(it) => change::restart(&find(&None).await?, &it).await?.into(),
+        Command::Rotate(it) => change::rotate(&find(&None).await?, &it).await?.into(),
+        Command::Suspend(it) => change::suspend(&find(&it.named.name).await?, &it).await?.into(),
+        Command::Resume(it) => change::resume(&find(&it.named.name).await?, &it).await?.into(),
+        Command::Version { client: true, format } => version::show(None, format).await?.into(),
+        Command::Version { format, .. } => version::show(Some(&cluster().await?), format).await?.into(),
+        Command::Completion => completion::SCRIPT.to_owned().into(),
+        Command::Plan(_) => unreachable!("it has a runtime of its own"),
+    })
+}
+
+fn duration(text: &str) -> Result<SignedDuration, &'static str> {
+    let span = text.parse::<Span>();
+    let duration = span.and_then(|span| span.to_duration(SpanRelativeTo::days_are_24_hours()));
+    let duration = duration.ok().filter(SignedDuration::is_positive);
+    duration.ok_or("not a duration such as 90s, 15m, 2h or 3d")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_command_has_its_rights_in_the_manual() {
+        Arguments::command().debug_assert();
+        let manual = include_str!("../../../docs/kubectl-shop.md");
+        let (_, rights) = manual.split_once("## Rights").unwrap();
+        for command in Arguments::command().get_subcommands() {
+            let row = format!("\n| `{}", command.get_name());
+            assert!(rights.contains(&row), "{row}");
+        }
+    }
+}

@@ -1,0 +1,237 @@
+//! `kubectl shop order`: what each database knows of an order. Its id does not tell its shard, so all are asked.
+
+use crate::Answer;
+use crate::cluster::{AT_ONCE, TIMEOUT, refuse};
+use crate::logs::{self, Id};
+use crate::shards::{self, Shard};
+use crate::shop::Shop;
+use crate::terminal::{Format, Output, Screen, note};
+use anyhow::{Context as _, Result, ensure};
+use futures::StreamExt;
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use shop_contract::currency;
+use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_plan::component::observability::LOGS;
+use shop_plan::component::postgres::{CONTAINER, READ_ONLY};
+use uuid::Uuid;
+
+const CLOCK_SKEW_MILLISECONDS: u128 = 10_000;
+
+#[derive(clap::Args)]
+pub struct Arguments {
+    id: Uuid,
+    /// Leave out the trace and the log lines
+    #[arg(long)]
+    no_trace: bool,
+    #[command(flatten)]
+    format: Format,
+}
+
+/// What is null does not exist, unless its database is among `not_asked`.
+#[derive(Debug, Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Order {
+    id: Uuid,
+    shard: Option<String>,
+    order: Value,
+    payment: Value,
+    stock: Value,
+    history: Vec<Step>,
+    not_asked: Vec<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct Step {
+    time: Timestamp,
+    of: String,
+    what: String,
+}
+
+pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<Answer> {
+    let (id, shards) = (arguments.id, shards::all(shop).await?);
+    let ask = async |shard: &Shard| (shard.name.clone(), query(shop, shard, id).await);
+    let order = gather(
+        id,
+        futures::stream::iter(&shards)
+            .map(ask)
+            .buffered(AT_ONCE)
+            .collect()
+            .await,
+    )?;
+    let mut text = arguments.format.print(&order, |screen| print(screen, &order));
+    if arguments.format.output == Output::Text && !arguments.no_trace && shop.store(LOGS).is_some() {
+        match logs::trace(shop, Id::Order(id)).await {
+            Ok(trace) => text += &format!("\n{trace}"),
+            Err(error) => note(format!("{error:#}")),
+        }
+    }
+    Ok(Answer {
+        text,
+        is_yes: !order.order.is_null(),
+    })
+}
+
+/// Null when it knows nothing. A synchronous standby has all that was acknowledged.
+async fn query(shop: &Shop, shard: &Shard, id: Uuid) -> Result<Value> {
+    let sql = match shard.database.as_str() {
+        CATALOG => include_str!("catalog.sql"),
+        PAYMENTS => include_str!("payments.sql"),
+        _ => include_str!("orders.sql"),
+    };
+    let synchronous = || shard.standbys().find(|member| member.role == shards::Role::Synchronous);
+    let member = shard.primary().filter(|primary| primary.ready).or_else(synchronous);
+    let pod = &member.context("it has no primary that is ready")?.pod;
+    let login = format!(
+        "dbname={} options='-c {READ_ONLY}=on -c statement_timeout=10s'",
+        shard.database
+    );
+    // Ids of orders and of events begin with their milliseconds, by clocks that may differ.
+    let since = Uuid::from_u128(id.as_u128().saturating_sub(CLOCK_SKEW_MILLISECONDS << 80));
+    let sql = sql
+        .replace(":id", &format!("'{id}'"))
+        .replace(":since", &format!("'{since}'"));
+    let command = ["psql", "-XAtq", "-d", &login, "-c", &sql];
+    let row = shop.cluster.exec(pod, CONTAINER, &command, TIMEOUT).await?;
+    Ok(if row.trim().is_empty() {
+        Value::Null
+    } else {
+        serde_json::from_str(&row)?
+    })
+}
+
+fn gather(id: Uuid, answers: Vec<(String, Result<Value>)>) -> Result<Order> {
+    let mut all = Order { id, ..Order::default() };
+    let (mut silent, mut is_asked) = (Vec::new(), false);
+    for (shard, answer) in answers {
+        is_asked |= shard.starts_with(ORDERS);
+        let mut found = match answer {
+            Ok(found) => found,
+            Err(error) => {
+                silent.push((shard, error));
+                continue;
+            }
+        };
+        let Some(history) = found.as_object_mut().and_then(|fields| fields.remove("history")) else {
+            continue;
+        };
+        all.history.extend(Vec::<Step>::deserialize(history)?);
+        match () {
+            () if shard.starts_with(CATALOG) => all.stock = found["state"].take(),
+            () if shard.starts_with(PAYMENTS) => all.payment = found,
+            () => (all.order, all.shard) = (found, Some(shard)),
+        }
+    }
+    all.history.sort_by_key(|step| step.time);
+    // It is in one shard only.
+    silent.retain(|(shard, _)| all.order.is_null() || !shard.starts_with(ORDERS));
+    let is_absent = is_asked && !silent.iter().any(|(shard, _)| shard.starts_with(ORDERS));
+    all.not_asked = silent
+        .iter()
+        .map(|(shard, error)| format!("{shard}: {error:#}"))
+        .collect();
+    if all.order.is_null() {
+        ensure!(
+            is_absent,
+            "it is unknown whether order {id} exists:\n{}",
+            all.not_asked.join("\n")
+        );
+        let has_traces = !all.history.is_empty() || !all.payment.is_null();
+        ensure!(
+            has_traces,
+            refuse(format!(
+                "no shard has order {id}; months that were detached are not searched"
+            ))
+        );
+    }
+    Ok(all)
+}
+
+fn print(screen: &mut Screen, all: &Order) {
+    let Order { id, order, payment, .. } = all;
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let money =
+        |of: &Value, minor: &Value| currency::format(minor.as_i64().unwrap_or_default(), &text(&of["currency"]));
+    let because = |reason: &Value| reason.as_str().map(|reason| format!(" ({reason})")).unwrap_or_default();
+    let none = |database| match all.not_asked.iter().any(|shard| shard.starts_with(database)) {
+        true => "unknown".to_owned(),
+        false => "none".to_owned(),
+    };
+    match &all.shard {
+        None => screen.entry("order", &format!("{id} is in no shard")),
+        Some(shard) => {
+            let (status, reason) = (text(&order["status"]), because(&order["cancelReason"]));
+            let synthetic = if order["synthetic"] == true { ", synthetic" } else { "" };
+            screen.entry(
+                "order",
+                &format!(
+                    "{id} {status}{reason}, {}{synthetic}",
+                    money(order, &order["totalMinor"])
+                ),
+            );
+            screen.entry("customer", &format!("{} in {shard}", text(&order["customer"])));
+        }
+    }
+    for line in order["lines"].as_array().into_iter().flatten() {
+        let (quantity, product, price) = (
+            &line["quantity"],
+            text(&line["product"]),
+            money(order, &line["priceMinor"]),
+        );
+        screen.entry("line", &format!("{quantity} of {product} at {price}"));
+    }
+    let paid = payment["state"].as_str().map(|state| {
+        let (amount, refunded) = (
+            money(payment, &payment["amountMinor"]),
+            money(payment, &payment["refundedMinor"]),
+        );
+        format!(
+            "{state}{}, {amount}, of which {refunded} refunded",
+            because(&payment["reason"])
+        )
+    });
+    screen.entry("payment", &paid.unwrap_or_else(|| none(PAYMENTS)));
+    screen.entry(
+        "stock",
+        &all.stock.as_str().map_or_else(|| none(CATALOG), str::to_owned),
+    );
+    all.not_asked.iter().for_each(|why| screen.entry("not asked", why));
+    screen.text.push('\n');
+    let rows = all
+        .history
+        .iter()
+        .map(|step| [format!("{:.3}", step.time), step.of.clone(), step.what.clone()]);
+    screen.table(["time", "of", "what"], &Vec::from_iter(rows));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::Refusal;
+    use anyhow::anyhow;
+    use serde_json::json;
+
+    #[test]
+    fn an_order_is_absent_only_when_every_shard_says_so() {
+        let with = |first: Result<Value>, second: Result<Value>| {
+            let payments = ("payments-0".into(), Err(anyhow!("down")));
+            gather(
+                Uuid::nil(),
+                vec![("orders-0".into(), first), ("orders-1".into(), second), payments],
+            )
+        };
+        assert!(with(Ok(Value::Null), Ok(Value::Null)).unwrap_err().is::<Refusal>());
+        assert!(!with(Ok(Value::Null), Err(anyhow!("down"))).unwrap_err().is::<Refusal>());
+        assert!(!gather(Uuid::nil(), Vec::new()).unwrap_err().is::<Refusal>());
+        let found = with(Err(anyhow!("down")), Ok(json!({"status": "placed", "history": []}))).unwrap();
+        assert_eq!(found.not_asked, ["payments-0: down"]);
+        let mut screen = Screen::new(80);
+        print(&mut screen, &found);
+        assert!(
+            screen.text.contains("payment      unknown\nstock        none\n"),
+            "{}",
+            screen.text
+        );
+    }
+}

@@ -1,0 +1,148 @@
+//! The overview as text. Pure.
+
+use super::{Overview, State};
+use crate::check::Outcome;
+use crate::shop::Shop;
+use crate::terminal::Screen;
+use console::Color;
+use jiff::Timestamp;
+use shop_api::condition::RECONCILING;
+use shop_api::status::{ComponentState, ComponentStatus};
+use std::collections::BTreeMap;
+
+pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Timestamp) {
+    let Overview {
+        name,
+        namespace,
+        status,
+        ..
+    } = overview;
+    let (colour, state) = match overview.state {
+        State::Ready => (Color::Green, "READY"),
+        State::Degraded => (Color::Yellow, "DEGRADED"),
+        State::NotReady => (Color::Red, "NOT READY"),
+        State::Suspended => (Color::Blue, "SUSPENDED"),
+        State::Unknown => (Color::Red, "UNKNOWN"),
+    };
+    let since = overview
+        .since
+        .map(|since| format!(", since {since:.0} ({})", age(since, now)));
+    screen.coloured(
+        Some(colour),
+        state,
+        &format!("{namespace}/{name}{}", since.unwrap_or_default()),
+    );
+    if let Some(traffic) = &overview.metrics.traffic {
+        let (requests, errors) = (traffic.requests_per_second, traffic.errors_per_second);
+        let percent = if requests > 0.0 { 100.0 * errors / requests } else { 0.0 };
+        let slowest = traffic
+            .checkout_p99_seconds
+            .map(|seconds| format!(", checkout p99 {:.0} ms", 1000.0 * seconds));
+        let slowest = slowest.unwrap_or_default();
+        screen.entry(
+            "traffic",
+            &format!("{requests:.1} req/s, {percent:.2} % fail{slowest} (last 5m)"),
+        );
+    }
+    components(screen, &status.components);
+    if !status.error_budget_left.is_empty() {
+        let each = status
+            .error_budget_left
+            .iter()
+            .map(|(name, left)| format!("{name} {left} left"));
+        screen.entry("error budget", &Vec::from_iter(each).join(", "));
+    }
+    if !status.version.is_empty() {
+        let upgrade = status.upgrading_to.as_ref().map(|to| format!(", upgrading to {to}"));
+        screen.entry("release", &format!("{}{}", status.version, upgrade.unwrap_or_default()));
+    }
+    let under_way = status
+        .condition(RECONCILING)
+        .filter(|it| it.status == "True" || it.reason == "UpgradePending");
+    list(screen, None, "under way", under_way.map(|it| it.message.clone()));
+    let events = overview.events.iter();
+    list(
+        screen,
+        None,
+        "events",
+        events.map(|it| format!("{} ago: {}", age(it.time, now), it.message)),
+    );
+    list(screen, None, "not shown", overview.not_shown.iter().cloned());
+    problems(screen, shop, overview);
+}
+
+/// A line for each kind, such as all services.
+fn components(screen: &mut Screen, components: &[ComponentStatus]) {
+    let mut kinds = BTreeMap::<&str, Vec<(&str, &ComponentStatus)>>::new();
+    for component in components {
+        let (kind, name) = component.name.split_once('/').unwrap_or((&component.name, ""));
+        let kind = match kind {
+            "service" => "services",
+            "observability" => "telemetry",
+            kind => kind,
+        };
+        kinds.entry(kind).or_default().push((name, component));
+    }
+    for (kind, mut all) in kinds {
+        // What has no pods is worth a word only when something is wrong with it.
+        all.retain(|(_, it)| it.wanted > 0 || it.state != ComponentState::Ready);
+        let is_well = |it: &ComponentStatus| matches!(it.state, ComponentState::Ready | ComponentState::Suspended);
+        let each = all.iter().map(|(name, it)| {
+            let state = if is_well(it) {
+                String::new()
+            } else {
+                format!("{:?}", it.state).to_uppercase()
+            };
+            format!("{name} {}/{} {state}", it.ready, it.wanted).trim().to_owned()
+        });
+        let colour = (!all.iter().all(|(_, it)| is_well(it))).then_some(Color::Yellow);
+        list(screen, colour, kind, Some(Vec::from_iter(each).join(", ")));
+    }
+}
+
+/// Last, where the eye is when the screen has scrolled.
+fn problems(screen: &mut Screen, shop: &Shop, overview: &Overview) {
+    let with = |outcome| overview.problems.iter().filter(move |check| check.outcome == outcome);
+    let alerts = &overview.metrics.alerts;
+    list(
+        screen,
+        None,
+        "note",
+        with(Outcome::Warning).map(|it| format!("{}: {}", it.name, it.message)),
+    );
+    let firing = Vec::from_iter(alerts.iter().map(|(name, severity)| format!("{name} ({severity})")));
+    list(screen, Some(Color::Red), "alerts", Some(firing.join(", ")));
+    list(
+        screen,
+        Some(Color::Red),
+        "why",
+        with(Outcome::Failed).map(|it| it.message.clone()),
+    );
+    let hints = with(Outcome::Failed).map(|it| it.hint.clone());
+    list(
+        screen,
+        None,
+        "do",
+        hints.chain(alerts.keys().map(|name| shop.runbook(name))),
+    );
+}
+
+/// Each text once, and the label before the first.
+fn list(screen: &mut Screen, colour: Option<Color>, label: &str, texts: impl IntoIterator<Item = String>) {
+    let mut told = Vec::new();
+    for text in texts {
+        if !text.is_empty() && !told.contains(&text) {
+            screen.coloured(colour, if told.is_empty() { label } else { "" }, &text);
+            told.push(text);
+        }
+    }
+}
+
+fn age(since: Timestamp, now: Timestamp) -> String {
+    match now.duration_since(since).as_secs().max(0) {
+        seconds @ ..120 => format!("{seconds}s"),
+        seconds @ ..7200 => format!("{}m", seconds / 60),
+        seconds @ ..172_800 => format!("{}h", seconds / 3600),
+        seconds => format!("{}d", seconds / 86_400),
+    }
+}

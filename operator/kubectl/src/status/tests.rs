@@ -1,0 +1,62 @@
+use super::*;
+use crate::shop::tests::shop;
+use crate::terminal::Screen;
+use anyhow::anyhow;
+use serde_json::json;
+
+#[tokio::test]
+async fn a_degraded_shop_says_why_and_what_to_do() {
+    let conditions = [
+        ["Degraded", "True", "ComponentsDegraded", "node node2 is not ready"],
+        [
+            "Redundant",
+            "False",
+            "NoSynchronousReplica",
+            "no synchronous replica: orders shard 1",
+        ],
+    ];
+    let components = json!([
+        {"name": "gateway", "state": "Ready", "ready": 2, "wanted": 2},
+        {"name": "postgres/catalog", "state": "Ready", "ready": 2, "wanted": 2},
+        {"name": "postgres/orders", "state": "Degraded", "ready": 3, "wanted": 4},
+        {"name": "prerequisites", "state": "Ready"},
+    ]);
+    let spec = json!({"observability": {"alerts": {"runbooksUrl": "https://r.example/"}}});
+    let shop = shop(&spec, &conditions, &components);
+    let metrics = Metrics {
+        traffic: Some(metrics::Traffic {
+            requests_per_second: 200.0,
+            errors_per_second: 0.1,
+            checkout_p99_seconds: Some(0.041),
+        }),
+        alerts: [("ShopDegraded".into(), "warning".into())].into(),
+    };
+    let (overview, mut screen) = (
+        overview(&shop, &Operator::Runs, Ok(metrics), Err(anyhow!("forbidden"))),
+        Screen::new(80),
+    );
+    print::overview(&mut screen, &shop, &overview, "2026-01-05T02:17:51Z".parse().unwrap());
+    let wanted = "\
+DEGRADED     default/demo, since 2026-01-05T02:13:41Z (4m)
+traffic      200.0 req/s, 0.05 % fail, checkout p99 41 ms (last 5m)
+gateway      2/2
+postgres     catalog 2/2, orders 3/4 DEGRADED
+release      VERSION+ab
+not shown    events: forbidden
+alerts       ShopDegraded (warning)
+why          node node2 is not ready
+             no synchronous replica: orders shard 1
+do           https://r.example/ShopDegraded.md
+             https://r.example/ShopNotRedundant.md
+";
+    assert_eq!(screen.text, wanted.replace("VERSION", shop_operator::VERSION));
+}
+
+#[tokio::test]
+async fn ready_is_not_believed_while_the_operator_is_away() {
+    let shop = shop(&json!({}), &[], &json!([]));
+    let state = |operator| overview(&shop, &operator, Ok(Metrics::default()), Ok(Vec::new())).state;
+    assert_eq!(state(Operator::Runs), State::Ready);
+    assert_eq!(state(Operator::Unknown("forbidden".into())), State::Ready);
+    assert_eq!(state(Operator::Away("gone".into())), State::Unknown);
+}
