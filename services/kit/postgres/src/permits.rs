@@ -1,13 +1,17 @@
 //! Whose turn it is to have a connection: ordinarily theirs who have waited longest. But in a queue that is as long as
 //! the timeout, each would get its turn with no time left, begin a login and give it up, and the pool would never fill
-//! again. So once somebody has waited in vain, those with the most time left go first, until nobody waits any more
-//! (adaptive LIFO; Maurer, "Fail at Scale", ACM Queue 13(8), 2015).
+//! again. So while requests keep waiting in vain, those with the most time left go first (adaptive LIFO; Maurer, "Fail at
+//! Scale", ACM Queue 13(8), 2015).
 //! See docs/decisions/connection-pooling.md.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
+
+/// Waits in vain that are so far apart are overload. Those at the end of a failover are not: there the next ones are
+/// saved by going first. A queue that is served within this time is short again.
+const WHILE: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(crate) struct Permits(Mutex<Queue>);
@@ -18,8 +22,32 @@ struct Queue {
     /// By deadline, and among equals by arrival.
     waiting: BTreeMap<(Instant, u64), oneshot::Sender<Permit>>,
     arrivals: u64,
-    is_overloaded: bool,
+    load: Load,
     is_closed: bool,
+}
+
+#[derive(Debug, Default)]
+struct Load {
+    /// The first and the last wait in vain since the queue was short.
+    in_vain: Option<(Instant, Instant)>,
+    /// Since when permits that are passed on have been counted, and how many.
+    turns: Option<(Instant, usize)>,
+}
+
+impl Load {
+    fn waited_in_vain(&mut self, now: Instant) {
+        self.in_vain.get_or_insert((now, now)).1 = now;
+    }
+
+    /// For each permit that is passed on. Not until the queue is empty: it never is while clients ask again at once.
+    fn is_too_much(&mut self, waiting: usize, now: Instant) -> bool {
+        self.turns.take_if(|(since, _)| now.duration_since(*since) >= WHILE);
+        let (_, turns) = self.turns.get_or_insert((now, 0));
+        *turns += 1;
+        self.in_vain.take_if(|_| waiting <= *turns);
+        self.in_vain
+            .is_some_and(|(first, last)| last.duration_since(first) >= WHILE)
+    }
 }
 
 /// Passed on when it is dropped.
@@ -62,7 +90,7 @@ impl Permits {
 
     /// For a permit, or with one for a connection.
     pub(crate) fn waited_in_vain(&self) {
-        self.queue().is_overloaded = true;
+        self.queue().load.waited_in_vain(Instant::now());
     }
 
     pub(crate) fn close(&self) {
@@ -74,14 +102,14 @@ impl Permits {
     /// Without one, the permit is free.
     fn next(&self) -> Option<oneshot::Sender<Permit>> {
         let mut queue = self.queue();
-        let next = if queue.is_overloaded {
+        let waiting = queue.waiting.len();
+        let next = if queue.load.is_too_much(waiting, Instant::now()) {
             queue.waiting.pop_last()
         } else {
             queue.waiting.pop_first()
         };
         if next.is_none() {
             queue.free += 1;
-            queue.is_overloaded = false;
         }
         next.map(|(_, sender)| sender)
     }
@@ -111,24 +139,28 @@ mod tests {
 
     const LONG: Duration = Duration::from_secs(600);
 
-    /// Of two who wait while `meanwhile` happens, whether the second is served first.
-    async fn is_overtaken(permits: &Arc<Permits>, meanwhile: impl Future) -> bool {
-        let held = permits.acquire(LONG).await.unwrap();
-        let [mut first, mut second] = [(); 2].map(|()| permits.acquire(LONG).boxed());
-        assert!((&mut first).now_or_never().is_none() && (&mut second).now_or_never().is_none());
-        meanwhile.await;
-        drop(held);
-        let served = [&mut first, &mut second].map(|waiting| waiting.now_or_never());
-        assert_eq!(served.iter().flatten().count(), 1);
-        served[1].is_some()
+    #[test]
+    fn overload_begins_when_waits_stay_in_vain_and_ends_when_the_queue_is_short() {
+        let (mut load, begun) = (Load::default(), Instant::now());
+        let at = |tenths: u64| begun + Duration::from_millis(100 * tenths);
+        (0..5).for_each(|tenths| load.waited_in_vain(at(tenths)));
+        assert!(!load.is_too_much(30, at(20)));
+        load.waited_in_vain(at(30));
+        // Three in a second leave 30 waiting for long, and 30 do not.
+        assert!((10..40).all(|third| load.is_too_much(30, at(3 * third))));
+        assert!(!(0..30).all(|_| load.is_too_much(30, at(200))));
+        assert!(!load.is_too_much(30, at(300)));
     }
 
     #[tokio::test]
-    async fn the_latest_goes_first_from_a_timeout_until_nobody_waits() {
+    async fn ordinarily_the_first_goes_first() {
         let permits = Permits::new(1);
-        assert!(!is_overtaken(&permits, async {}).await);
-        assert!(is_overtaken(&permits, permits.acquire(Duration::ZERO)).await);
-        assert!(!is_overtaken(&permits, async {}).await);
+        let held = permits.acquire(LONG).await.unwrap();
+        let mut waiting = [(); 2].map(|()| permits.acquire(LONG).boxed());
+        assert!(waiting.iter_mut().all(|one| one.now_or_never().is_none()));
+        drop(held);
+        let served = waiting.each_mut().map(|one| one.now_or_never());
+        assert_eq!(served.each_ref().map(Option::is_some), [true, false]);
     }
 
     #[tokio::test]

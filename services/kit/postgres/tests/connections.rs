@@ -149,29 +149,35 @@ async fn a_slow_login_goes_on_while_other_attempts_to_connect_are_lost() {
 }
 
 #[tokio::test]
-async fn after_a_login_that_came_too_late_the_request_with_the_most_time_goes_first() {
+async fn when_logins_keep_coming_too_late_the_request_with_the_most_time_goes_first() {
     let mut database = database().await;
-    (database.timeouts.connections, database.timeouts.acquire) = (1, Duration::from_secs(4));
+    (database.timeouts.connections, database.timeouts.acquire) = (1, Duration::from_secs(6));
     run(&database.pool("postgres/test"), "create sequence turn").await;
     let (listener, there) = on_the_way(&mut database).await;
     let pool = database.pool("postgres/test");
-    let turn = async |moments: u32| {
-        tokio::time::sleep(MOMENT * moments).await;
-        sqlx::query_scalar::<_, i64>("select nextval('turn')")
-            .fetch_one(pool.executor())
-            .await
-    };
-    let outage = async {
-        turn(0).await.unwrap_err();
-        tokio::spawn(async move {
-            while let Ok((mut client, _)) = listener.accept().await {
+    let is_back = Arc::new(AtomicBool::new(false));
+    let may_pass = is_back.clone();
+    tokio::spawn(async move {
+        // Until then logins are refused, and tried again.
+        while let Ok((mut client, _)) = listener.accept().await {
+            if may_pass.load(Ordering::SeqCst) {
                 let mut server = TcpStream::connect(there.clone()).await.unwrap();
                 tokio::spawn(async move { tokio::io::copy_bidirectional(&mut client, &mut server).await });
             }
-        });
-    };
-    let ((), _, latest) = tokio::join!(outage, turn(14), turn(16));
-    assert_eq!(latest.unwrap(), 1);
+        }
+    });
+    let mut requests = Vec::new();
+    for moments in [0, 10, 15, 1] {
+        tokio::time::sleep(MOMENT * moments).await;
+        let pool = pool.clone();
+        let turn = sqlx::query_scalar::<_, i64>("select nextval('turn')");
+        requests.push(tokio::spawn(async move { turn.fetch_one(pool.executor()).await }));
+    }
+    for in_vain in requests.drain(..2) {
+        in_vain.await.unwrap().unwrap_err();
+    }
+    is_back.store(true, Ordering::SeqCst);
+    assert_eq!(requests.remove(1).await.unwrap().unwrap(), 1);
 }
 
 #[tokio::test]
