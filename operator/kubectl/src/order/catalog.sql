@@ -7,9 +7,6 @@ select json_build_object(
         select created_at, 'stock', concat(abs(quantity), ' of ', product_id, ' ', kind)
         from stock_movements where order_id = :id
         union all
-        select first_seen, 'violation', concat(invariant, ': ', detail)
-        from reconciliation_findings where object = :id and resolved_at is null
-        union all
         select created_at, 'event', kind || case when published_at is null then ' waits in the outbox' else '' end
         from (select * from inventory_outbox where id > :since order by id limit 50000) as events where strpos(payload, :id) > 0
     ) as history))

@@ -119,6 +119,7 @@ fn gather(id: Uuid, answers: Vec<(String, Result<Value>)>) -> Result<Order> {
         all.history.extend(Vec::<Step>::deserialize(history)?);
         match () {
             () if shard.starts_with(CATALOG) => all.stock = found["state"].take(),
+            () if shard.starts_with(PAYMENTS) && found["state"].is_null() => {}
             () if shard.starts_with(PAYMENTS) => all.payment = found,
             () => (all.order, all.shard) = (found, Some(shard)),
         }

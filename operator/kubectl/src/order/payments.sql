@@ -8,7 +8,10 @@ select json_build_object(
         select created_at, 'refund', concat(amount_minor, ' minor units ', state)
         from payment_refunds where payment_id = p.id
         union all
+        select first_seen, 'violation', concat(invariant, ': ', detail)
+        from reconciliation_findings where object = :id and resolved_at is null
+        union all
         select created_at, 'event', kind || case when published_at is null then ' waits in the outbox' else '' end
         from (select * from payment_outbox where id > :since order by id limit 50000) as events where strpos(payload, :id) > 0
     ) as history))
-from payments p where order_id = :id
+from (select) as one left join payments p on p.order_id = :id

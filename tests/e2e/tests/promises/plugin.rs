@@ -143,9 +143,11 @@ async fn grant(demo: &Shop) {
                 json!({"apiGroups": ["*"], "resources": [resource], "verbs": Vec::from_iter(verbs.split(','))})
             });
         let (version, options) = ("rbac.authorization.k8s.io/v1", PatchParams::apply("e2e"));
-        let role = json!({"apiVersion": version, "kind": "Role", "rules": Vec::from_iter(rules)});
+        let role =
+            json!({"apiVersion": version, "kind": "Role", "metadata": {"name": name}, "rules": Vec::from_iter(rules)});
         roles.patch(&name, &options, &Patch::Apply(role)).await.expect("a Role");
-        let binding = json!({"apiVersion": version, "kind": "RoleBinding", "subjects": [{"kind": "User", "name": name}],
+        let binding = json!({"apiVersion": version, "kind": "RoleBinding", "metadata": {"name": name},
+            "subjects": [{"kind": "User", "name": name}],
             "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": name}});
         bindings
             .patch(&name, &options, &Patch::Apply(binding))
