@@ -13,6 +13,7 @@ use sqlx::{PgConnection, PgPool, Postgres};
 use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+use tokio::sync::oneshot;
 
 /// How long a busy connection may stay out of sqlx's pool, which closes connections above a certain age.
 const MAX_BORROWED: Duration = Duration::from_secs(60);
@@ -76,9 +77,12 @@ impl Connections {
 
     pub(crate) async fn acquire(self: &Arc<Self>, attempts: &mut Attempts) -> Result<PooledConnection, sqlx::Error> {
         let permit = self.permits.acquire(attempts.left()).await?;
-        let (connection, out_since) = match self.warmest() {
-            Some(warm) => (warm.connection, warm.out_since),
-            None => (self.connect(attempts).await?, Instant::now()),
+        let (connection, out_since, permit) = match self.warmest() {
+            Some(warm) => (warm.connection, warm.out_since, permit),
+            None => {
+                let (connection, permit) = self.connect(permit, attempts).await?;
+                (connection, Instant::now(), permit)
+            }
         };
         Ok(PooledConnection {
             connection,
@@ -90,18 +94,39 @@ impl Connections {
 
     /// From sqlx's pool. The caller keeps its permit between two attempts, so that only a few of those who wait log in
     /// again and again.
-    async fn connect(&self, attempts: &mut Attempts) -> Result<PoolConnection<Postgres>, sqlx::Error> {
+    async fn connect(
+        self: &Arc<Self>,
+        mut permit: Permit,
+        attempts: &mut Attempts,
+    ) -> sqlx::Result<(PoolConnection<Postgres>, Permit)> {
         loop {
-            let error = match tokio::time::timeout(attempts.left(), self.spare.race(&self.pool)).await {
-                Ok(Ok(connection)) => return Ok(connection),
-                Ok(Err(error)) => error,
-                Err(_) => sqlx::Error::PoolTimedOut,
+            let ended = tokio::time::timeout(attempts.left(), self.log_in(permit)).await;
+            let Ok(Ok((outcome, kept))) = ended else {
+                self.permits.waited_in_vain();
+                return Err(sqlx::Error::PoolTimedOut);
             };
+            let error = match outcome {
+                Ok(connection) => return Ok((connection, kept)),
+                Err(error) => error,
+            };
+            permit = kept;
             if matches!(error, sqlx::Error::PoolClosed) || !attempts.again().await {
                 self.permits.waited_in_vain();
                 return Err(error);
             }
         }
+    }
+
+    /// It goes on, with its permit, when its request has given up, and then serves the next one. Otherwise each request would
+    /// begin a login with a slow pooler, give it up, and make the pooler slower still.
+    fn log_in(self: &Arc<Self>, permit: Permit) -> oneshot::Receiver<(sqlx::Result<PoolConnection<Postgres>>, Permit)> {
+        let (home, (request, outcome)) = (self.clone(), oneshot::channel());
+        tokio::spawn(async move {
+            if let Err((Ok(connection), _permit)) = request.send((home.spare.race(&home.pool).await, permit)) {
+                home.keep_warm(connection, Instant::now());
+            }
+        });
+        outcome
     }
 
     /// The most recently used. When that one is too cold, so are the others: all of them go back to sqlx's pool.

@@ -1,7 +1,7 @@
 //! Whose turn it is to have a connection: ordinarily theirs who have waited longest. But in a queue that is as long as
-//! the timeout, each would get its turn with no time left, begin a login and give it up, and the pool would never fill
-//! again. So while requests keep waiting in vain, those with the most time left go first (adaptive LIFO; Maurer, "Fail at
-//! Scale", ACM Queue 13(8), 2015).
+//! the timeout, a request would wait that long for each of its statements, and be served when its customer has left. So
+//! while requests keep waiting in vain, those with the most time left go first (adaptive LIFO; Maurer, "Fail at Scale",
+//! ACM Queue 13(8), 2015).
 //! See docs/decisions/connection-pooling.md.
 
 use std::collections::BTreeMap;

@@ -28,7 +28,7 @@ pub(crate) struct Spare {
     losses: Losses,
     looked_up: Mutex<Option<Instant>>,
     patience: Mutex<Patience>,
-    /// For the attempt on the first way that may outlive its request. More would fill the pool while they lead to a lost node.
+    /// For the attempt on the first way that may outlive its race. More would fill the pool while they lead to a lost node.
     outliving: Arc<Semaphore>,
 }
 
@@ -76,8 +76,7 @@ impl Spare {
         }
     }
 
-    /// A login goes on when its request has ended or got a connection here, and then serves the next one. Otherwise each request
-    /// would begin one with a slow pooler, give it up, and make the pooler slower still.
+    /// A login goes on when the second way was sooner, and then serves the next request.
     async fn seen_through(&self, first: &PgPool) -> sqlx::Result<PoolConnection<Postgres>> {
         let acquire = first.acquire();
         let Ok(permit) = self.outliving.clone().try_acquire_owned() else {

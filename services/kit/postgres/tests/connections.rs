@@ -123,6 +123,32 @@ async fn a_login_nobody_waits_for_any_more_serves_the_next_request() {
 }
 
 #[tokio::test]
+async fn requests_that_give_up_begin_no_more_logins_than_the_pool_has_places() {
+    let mut database = database().await;
+    (database.timeouts.connections, database.timeouts.acquire) = (2, Duration::from_secs(600));
+    let (listener, _) = on_the_way(&mut database).await;
+    let (pool, logins) = (database.pool("postgres/test"), Arc::new(AtomicU64::new(0)));
+    let count = logins.clone();
+    tokio::spawn(async move {
+        while let Ok((mut client, _)) = listener.accept().await {
+            let count = count.clone();
+            // Nobody answers. Connections that say nothing are no logins.
+            tokio::spawn(async move {
+                count.fetch_add(client.read_u8().await.is_ok().into(), Ordering::SeqCst);
+                tokio::io::copy(&mut client, &mut tokio::io::sink()).await
+            });
+        }
+    });
+    for _ in 0..12 {
+        let request = sqlx::query("select 1").execute(pool.executor());
+        tokio::time::timeout(MOMENT, request).await.unwrap_err();
+    }
+    // Each place tries two ways.
+    let logins = logins.load(Ordering::SeqCst);
+    assert!((1..=4).contains(&logins), "{logins}");
+}
+
+#[tokio::test]
 async fn a_slow_login_goes_on_while_other_attempts_to_connect_are_lost() {
     let mut database = database().await;
     let (listener, there) = on_the_way(&mut database).await;
