@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// Of its connections, and of what it knows of the name.
 const KEPT: Duration = Duration::from_secs(30);
@@ -30,6 +30,8 @@ pub(crate) struct Spare {
     patience: Mutex<Patience>,
     /// For the attempt on the first way that may outlive its race. More would fill the pool while they lead to a lost node.
     outliving: Arc<Semaphore>,
+    /// While no connection is lost, one at a time tries this way: the pooler may be merely busy.
+    without_loss: Semaphore,
 }
 
 /// With the first way: four times what that has taken of late. It halves each second, however many connections are taken
@@ -62,6 +64,7 @@ impl Spare {
             looked_up: Mutex::default(),
             patience: Mutex::new(Patience(ATTEMPT_DELAY, Instant::now())),
             outliving: Arc::new(Semaphore::new(1)),
+            without_loss: Semaphore::new(1),
         }
     }
 
@@ -100,7 +103,13 @@ impl Spare {
         };
         address.set_port(options.get_port());
         // The first way was slow of late, but perhaps because it led to a lost node.
-        let _ = timeout(patience.saturating_sub(ATTEMPT_DELAY), self.losses.noticed(address)).await;
+        let _turn = tokio::select! {
+            () = self.losses.noticed(address) => None,
+            turn = async {
+                sleep(patience.saturating_sub(ATTEMPT_DELAY)).await;
+                self.without_loss.acquire().await
+            } => turn.ok(),
+        };
         let options = options.host(&address.ip().to_string());
         self.pool
             .set_connect_options(shop_kit_tls::postgres_options(options, self.tls.as_ref()));

@@ -143,9 +143,9 @@ async fn requests_that_give_up_begin_no_more_logins_than_the_pool_has_places() {
         let request = sqlx::query("select 1").execute(pool.executor());
         tokio::time::timeout(MOMENT, request).await.unwrap_err();
     }
-    // Each place tries two ways.
+    // One of them tries the second way as well.
     let logins = logins.load(Ordering::SeqCst);
-    assert!((1..=4).contains(&logins), "{logins}");
+    assert!((1..=3).contains(&logins), "{logins}");
 }
 
 #[tokio::test]

@@ -101,6 +101,8 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
     let mut settings = vec![
         ("listen_addr", "*".to_owned()),
         ("listen_port", PGBOUNCER.to_string()),
+        // Beyond it the kernel is silent, which clients take for a lost node and answer with more attempts. Default: 128.
+        ("listen_backlog", "2048".into()),
         ("unix_socket_dir", "/tmp".into()),
         ("auth_type", "scram-sha-256".into()),
         ("auth_file", format!("{USERS}/users.txt")),
