@@ -240,7 +240,7 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
         return Ok(format!("spec.suspend of {name} is {wanted} already: nothing to do\n"));
     }
     if !how.wait {
-        return Ok(told(how.dry_run, &format!("{name} is {state}")));
+        return Ok(told(how.dry_run, &format!("{name} will be {state}")));
     }
     wait(how.timeout, async || {
         let now = shop.again().await?;
@@ -300,7 +300,7 @@ fn options(dry_run: bool) -> PatchParams {
 
 fn told(dry_run: bool, what: &str) -> String {
     match dry_run {
-        true => format!("dry run: {what}\n"),
+        true => format!("dry run, nothing was changed: {what}\n"),
         false => format!("requested: {what}; kubectl shop status -w follows it\n"),
     }
 }

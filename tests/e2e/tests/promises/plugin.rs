@@ -59,9 +59,9 @@ async fn the_plugin_works_with_the_rights_of_its_page() {
         eventually(SOON, "the order has a trace", || succeeds("trace", vec![&id])).await;
         said("logs", &[]).await;
         assert!(
-            said("logs --from-pods", &["part:gateway", "--since", "1d"])
+            said("logs --from-pods", &["part:catalog-0", "--since", "1d"])
                 .await
-                .contains("demo-gateway-")
+                .contains("demo-catalog-0-")
         );
 
         let count = format!("select count(*) from orders where id = '{id}'");
