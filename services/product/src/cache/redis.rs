@@ -137,18 +137,29 @@ impl RedisCache {
         std::mem::replace(&mut *held.unwrap_or_else(PoisonError::into_inner), connection)
     }
 
-    /// A new connection after each loss, because a restart may have changed every address.
+    /// A new connection only when the old one stays silent, because a restart may have changed every address. A busy Redis is
+    /// often late, and a handshake with each of its servers each time would keep it busy.
     async fn stay_connected(&self) {
         loop {
             match self.connect().await {
-                Ok(connection) => {
-                    tracing::info!("redis is in use");
-                    self.replace(Some(connection));
-                    self.inner.lost.notified().await;
-                }
+                Ok(connection) => self.keep_using(connection).await,
                 Err(error) => tracing::debug!("redis: {error}"),
             }
             tokio::time::sleep(PAUSE).await;
+        }
+    }
+
+    async fn keep_using(&self, mut connection: Connection) {
+        loop {
+            tracing::info!("redis is in use");
+            self.replace(Some(connection.clone()));
+            self.inner.lost.notified().await;
+            tokio::time::sleep(PAUSE).await;
+            // Of a cluster, every primary has to answer.
+            let answer = tokio::time::timeout(CONNECT_TIMEOUT, connection.query::<()>(&redis::cmd("PING"))).await;
+            if !matches!(answer, Ok(Ok(()))) {
+                return;
+            }
         }
     }
 

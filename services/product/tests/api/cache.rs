@@ -2,10 +2,12 @@
 
 use crate::catalogue::{Catalogue, TIMEOUT, until};
 use serde_json::json;
-use shop_kit_config::HostPort;
+use shop_kit_config::{HostPort, Secret};
 use shop_kit_testbed::{Redis, RedisCluster};
-use shop_product::cache::{Entry, Kind};
+use shop_product::cache::{Entry, Kind, RedisCache};
+use shop_product::config::RedisSettings;
 use std::time::Duration;
+use tokio_util::sync::CancellationToken;
 
 #[tokio::test]
 async fn a_product_is_cached_when_it_was_read() {
@@ -131,4 +133,35 @@ async fn without_a_redis_that_stopped_products_are_still_read() {
         assert_eq!(shop.get(&path).await.0, 200);
     }
     assert!(!shop.redis.is_connected());
+}
+
+#[tokio::test]
+async fn a_redis_that_was_late_is_not_logged_in_to_again() {
+    let server = Redis::start().await.unwrap();
+    let settings = RedisSettings {
+        tls: None,
+        addresses: vec![HostPort {
+            host: server.host(),
+            port: server.port(),
+        }],
+        cluster: false,
+        user: server.user().to_owned(),
+        password: Secret::new(server.password()),
+    };
+    let cache = RedisCache::start(settings, CancellationToken::new());
+    until("Redis is in use", || cache.is_connected()).await;
+    let admin = redis::Client::open(server.url()).unwrap();
+    let mut admin = admin.get_multiplexed_async_connection().await.unwrap();
+    let mut client = async |words: &[&str]| {
+        let answer = redis::cmd("CLIENT").arg(words).query_async(&mut admin).await;
+        let answer: String = answer.unwrap();
+        // Of a list, the ids.
+        Vec::from_iter(answer.lines().map(|line| line.split(' ').next().map(str::to_owned)))
+    };
+    let before = client(&["LIST"]).await;
+    client(&["PAUSE", "600000", "WRITE"]).await;
+    assert!(cache.put_newer("key", &Entry::absent(0), TIMEOUT).await.is_err());
+    client(&["UNPAUSE"]).await;
+    until("Redis is in use again", || cache.is_connected()).await;
+    assert_eq!(client(&["LIST"]).await, before);
 }
