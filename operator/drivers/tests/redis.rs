@@ -90,6 +90,33 @@ async fn forms_a_cluster_with_pairs_apart_and_then_does_nothing() {
 }
 
 #[tokio::test]
+async fn waits_without_logging_in_again_and_again() {
+    let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
+    let cluster = RedisCluster::start(6).await.unwrap();
+    let (members, auth) = (members(&cluster), auth(&cluster));
+    let view = settle(&members, &auth).await;
+    let replica = view.members.iter().find(|node| !node.primary).unwrap().pod.clone();
+    let replica = members.iter().find(|one| Some(&one.pod) == replica.as_ref()).unwrap();
+    let url = format!(
+        "redis://{}:{}@{}:{}/",
+        auth.user, auth.password, replica.ip, replica.port
+    );
+    let mut admin = redis::Client::open(url).unwrap().get_connection().unwrap();
+    let mut cut_off = redis::pipe();
+    cut_off.cmd("CONFIG").arg(&["SET", "masterauth", "wrong"]);
+    cut_off.cmd("CLIENT").arg(&["KILL", "TYPE", "master"]);
+    cut_off.exec(&mut admin).unwrap();
+    let mut logins = || {
+        let info: redis::InfoDict = redis::cmd("INFO").arg("stats").query(&mut admin).unwrap();
+        info.get::<u32>("total_connections_received").unwrap()
+    };
+    let before = logins();
+    let waiting = tokio::time::timeout(Duration::from_secs(2), ensure(&members, SHAPE, &auth)).await;
+    assert!(waiting.is_err(), "{waiting:?}");
+    assert!(logins() - before <= 1);
+}
+
+#[tokio::test]
 async fn forms_nothing_while_a_server_is_missing() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let mut cluster = RedisCluster::start(6).await.unwrap();

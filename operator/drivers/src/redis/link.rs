@@ -6,6 +6,7 @@ use futures::future::join_all;
 use redis::aio::MultiplexedConnection;
 use redis::{AsyncConnectionConfig, Client, Cmd, FromRedisValue, IntoConnectionInfo, RedisConnectionInfo};
 use shop_plan::names::host_port;
+use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -76,13 +77,31 @@ impl<'a> Link<'a> {
     }
 }
 
+/// Connections that outlast one look: a handshake for each would keep a busy server from answering.
+pub(super) type Links<'a> = BTreeMap<&'a str, Link<'a>>;
+
 /// Asks all servers at once. A refused login is an error: it is wrong everywhere and does not mend itself.
-pub(super) async fn look(servers: &[Server], auth: &Auth) -> Result<Vec<Answer>, RedisError> {
-    let asked = servers
-        .iter()
-        .map(|server| async move { Link::open(server, auth).await?.report().await });
+pub(super) async fn look<'a>(
+    servers: &'a [Server],
+    auth: &Auth,
+    links: &mut Links<'a>,
+) -> Result<Vec<Answer>, RedisError> {
+    let asked = servers.iter().map(|server| {
+        let kept = links.remove(server.pod.as_str());
+        async move {
+            let mut link = match kept {
+                Some(link) => link,
+                None => Link::open(server, auth).await?,
+            };
+            Ok((link.report().await?, link))
+        }
+    });
     let mut seen = Vec::new();
-    for (server, report) in servers.iter().zip(join_all(asked).await) {
+    for (server, answer) in servers.iter().zip(join_all(asked).await) {
+        let report = answer.map(|(report, link)| {
+            links.insert(&server.pod, link);
+            report
+        });
         match report {
             Err(refused @ RedisError::LoginRefused { .. }) => return Err(refused),
             report => seen.push(Answer {

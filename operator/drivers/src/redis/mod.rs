@@ -17,7 +17,7 @@ pub use shop_plan::component::redis::{Member, Server, Shape, View};
 
 use crate::{Error, Report, Secrets};
 use decide::Decision;
-use link::Link;
+use link::{Link, Links};
 use seen::Answer;
 use shop_kit_tls::Tls;
 use shop_plan::component::redis::{Cluster, MONITOR, MONITOR_PASSWORD, Task, USER};
@@ -28,7 +28,7 @@ use tokio::time::{Instant, sleep};
 const SETTLE: Duration = Duration::from_secs(60);
 /// What the cluster gets to fail over and to spread news by itself before it is helped.
 const TIMEOUT: Duration = Duration::from_secs(15);
-const PAUSE: Duration = Duration::from_millis(250);
+const PAUSE: Duration = Duration::from_millis(500);
 /// A step may be refused because something changed meanwhile; so often in a row it is no coincidence.
 const MAX_REFUSALS: u32 = 8;
 
@@ -90,7 +90,7 @@ pub async fn read(servers: &[Server], shape: Shape, auth: &Auth) -> Result<View,
             ping(server, auth).await.map_err(|error| error.to_string()),
         ));
     }
-    let seen = look(servers, auth).await?;
+    let seen = look(servers, auth, &mut Links::new()).await?;
     let decision = decide::decide(&seen, shape, false);
     Ok(view::cluster(&seen, decision))
 }
@@ -105,9 +105,9 @@ pub async fn ensure(servers: &[Server], shape: Shape, auth: &Auth) -> Result<Rep
     }
     let start = Instant::now();
     let mut report = Report::default();
-    let mut refusals = 0;
+    let (mut refusals, mut links) = (0, Links::new());
     loop {
-        let seen = look(servers, auth).await?;
+        let seen = look(servers, auth, &mut links).await?;
         let Decision {
             steps,
             waiting,
@@ -145,8 +145,8 @@ pub async fn failover(primary: &Server, replica: &Server, auth: &Auth) -> Result
     act::fail_over(primary, replica, auth).await
 }
 
-async fn look(servers: &[Server], auth: &Auth) -> Result<Vec<Answer>, RedisError> {
-    let seen = link::look(servers, auth).await?;
+async fn look<'a>(servers: &'a [Server], auth: &Auth, links: &mut Links<'a>) -> Result<Vec<Answer>, RedisError> {
+    let seen = link::look(servers, auth, links).await?;
     match seen.iter().all(|answer| answer.report.is_err()) {
         true => Err(RedisError::NoneAnswered {
             servers: seen.len(),

@@ -60,7 +60,8 @@ const CLUSTER_SETTINGS: &[(&str, &str)] = &[
     ("cluster-enabled", "yes"),
     // Ids and slots survive a restart; addresses do not, and are mended by the driver.
     ("cluster-config-file", "/data/nodes.conf"),
-    ("cluster-node-timeout", "2000"),
+    // After half of it servers connect to each other anew, which a busy one cannot afford. Nobody waits for a failover.
+    ("cluster-node-timeout", "5000"),
     // Without data on disk a replica is never too old to take over.
     ("cluster-replica-validity-factor", "0"),
     // Pairs are chosen by node and must stay as chosen.
