@@ -19,6 +19,7 @@ mod metrics;
 mod observe;
 pub mod offline;
 mod orphans;
+mod pace;
 mod passwords;
 mod queue;
 mod reconcile;

@@ -5,6 +5,7 @@ use crate::cache::{Entry, ObjectKey, ShopKey};
 use crate::observe::certificates;
 use crate::observe::deleted_nodes::DeletedNodes;
 use crate::observe::refusals::Refusals;
+use crate::pace::Pace;
 use crate::retry::Backoff;
 use shop_plan::Seen;
 use shop_plan::accepted::AcceptedSpec;
@@ -63,6 +64,7 @@ pub struct Shop {
     /// Key → digest and the instant before which a failed task is not tried again.
     pub held: HashMap<String, (String, Instant, Backoff)>,
     pub backoff: Backoff,
+    pub pace: Pace,
     /// Reason and note of each event → when it was told last.
     pub events: HashMap<(String, String), Instant>,
     /// `orders-0` → the pod that was its primary when one was known last.
@@ -99,6 +101,7 @@ impl Default for Shop {
             running: HashMap::new(),
             held: HashMap::new(),
             backoff: Backoff::new(FIRST_DELAY, LONGEST_DELAY),
+            pace: Pace::default(),
             events: HashMap::new(),
             primaries: BTreeMap::new(),
             pods: String::new(),

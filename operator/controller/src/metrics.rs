@@ -273,7 +273,7 @@ impl Timer<'_> {
         result
     }
 
-    fn record(&self, started: Instant) {
+    pub fn record(&self, started: Instant) {
         self.metrics
             .step_seconds
             .with_label_values(&[self.step])

@@ -12,7 +12,7 @@ use shop_api::ShopDeployment;
 use shop_plan::decide::{self, Planned, Refused};
 use shop_plan::report::{Outcome, Running};
 use shop_plan::{Observed, State};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tracing::Instrument;
 
 /// Works on a shop once; returns when to look again without an event.
@@ -25,13 +25,19 @@ pub async fn reconcile(context: &Shared, key: &ShopKey) -> Option<Duration> {
         return None;
     }
     let memory = context.memory.of(key, shop.metadata.uid.as_deref().unwrap_or_default());
+    if let Some(rest) = memory.lock().pace.rest(Instant::now()) {
+        return Some(rest);
+    }
     let work = async {
         match installation::claim(context, key, shop, &memory).await {
             Ok(shop) => pass(context, key, &shop, &memory).await,
             Err(again) => again,
         }
     };
-    work.instrument(span).await
+    let begun = Instant::now();
+    let again = work.instrument(span).await;
+    context.metrics.timer("all").record(begun);
+    again
 }
 
 async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &memory::Shared) -> Option<Duration> {
@@ -45,7 +51,9 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
         ..observe::observe(&context.cache, key, memory)
     });
     certificates::choose_tls(key, memory, &seen);
+    let begun = Instant::now();
     let (planned, refused) = decided(context, shop, &seen);
+    memory.lock().pace.decided(begun, Instant::now());
     let (mut applied, mut held, mut healthy) = (Applied::default(), None, false);
     if let Some(Planned { shop: _, plan }) = &planned {
         let applier = Applier {

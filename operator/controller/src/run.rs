@@ -140,20 +140,13 @@ async fn work(context: Shared) {
 
 /// A mistake of ours in one shop must not end the work on all others.
 async fn reconcile_catching_panic(context: &Shared, key: &ShopKey) -> Option<Duration> {
-    let started = Instant::now();
-    let again = AssertUnwindSafe(reconcile::reconcile(context, key))
+    AssertUnwindSafe(reconcile::reconcile(context, key))
         .catch_unwind()
         .await
         .unwrap_or_else(|_| {
             tracing::error!(shop = %key, "a pass failed unexpectedly (bug): please report the message above");
             Some(AFTER_PANIC)
-        });
-    context
-        .metrics
-        .step_seconds
-        .with_label_values(&["all"])
-        .observe(started.elapsed().as_secs_f64());
-    again
+        })
 }
 
 /// Until all kinds are listed; a kind that cannot be (missing rights, say) holds it up for a while and is named.

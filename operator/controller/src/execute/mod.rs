@@ -123,9 +123,10 @@ fn record(memory: &mut memory::Shop, task: &Task, outcome: Outcome, now: Instant
         // Most tasks change what the datastores say.
         if !matches!(task, Task::PlaceSyntheticOrder { .. }) {
             memory.pods_changed = true;
+            let until = now + memory.pace.stretch(PAUSE);
             memory.held.insert(
                 key.clone(),
-                (digest.clone(), now + PAUSE, Backoff::new(FIRST_HOLD, LONGEST_HOLD)),
+                (digest.clone(), until, Backoff::new(FIRST_HOLD, LONGEST_HOLD)),
             );
         }
     } else {

@@ -28,7 +28,8 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
     refusals::refresh(context, key, memory, seen);
     super::certificates::refresh_presented(context, key, memory, seen);
     super::deleted_nodes::refresh(context, key, memory, seen);
-    let interval = if healthy { HEALTHY_INTERVAL } else { UNHEALTHY_INTERVAL };
+    let unhealthy = memory.lock().pace.stretch(UNHEALTHY_INTERVAL);
+    let interval = if healthy { HEALTHY_INTERVAL } else { unhealthy };
     {
         let mut memory = memory.lock();
         if memory.reading_datastores {
@@ -69,7 +70,7 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
 /// How much longer the last answers count.
 fn still_fresh(memory: &memory::Shop, interval: Duration) -> Option<Duration> {
     let interval = if memory.pods_changed {
-        SHORTEST_INTERVAL
+        memory.pace.stretch(SHORTEST_INTERVAL)
     } else {
         interval
     };

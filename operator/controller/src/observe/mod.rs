@@ -66,12 +66,13 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
     }
 }
 
-/// What decides whether the datastores should be asked again: which pods there are, where, and whether they are ready.
+/// What decides whether the datastores should be asked again: which pods they have, where, and whether they are ready.
 fn fingerprint(pods: &Seen<Vec<Pod>>) -> String {
     let seen: BTreeMap<_, _> = pods
         .known()
         .into_iter()
         .flatten()
+        .filter(|pod| shop_plan::component::is_of_datastore(pod))
         .map(|pod| {
             let address = pod.status.as_ref().and_then(|status| status.pod_ip.clone());
             let ready = shop_plan::pod::is_ready(pod);

@@ -284,7 +284,6 @@ fn provider(uses: Uses) -> Option<(ComponentId, &'static dyn Engine)> {
 /// Whom to ask how a shop's datastores do, by StatefulSet: follows from the pods that run, whatever the spec says.
 pub fn targets(shop: &str, seen: &Observed) -> BTreeMap<String, Target> {
     let mut running: BTreeMap<String, Vec<&Pod>> = BTreeMap::new();
-    let engine_of = |pod: &Pod| engine(pod::label(pod, names::COMPONENT)?);
     let pods = seen.pods.known().into_iter().flatten();
     for pod in pods.filter(|pod| !pod::is_terminating(pod) && pod::ip(pod).is_some()) {
         if let Some(cluster) = engine_of(pod).and_then(|engine| engine.cluster_of(shop, pod)) {
@@ -296,6 +295,14 @@ pub fn targets(shop: &str, seen: &Observed) -> BTreeMap<String, Target> {
         Some((cluster, target))
     };
     running.into_iter().filter_map(target).collect()
+}
+
+pub fn is_of_datastore(pod: &Pod) -> bool {
+    engine_of(pod).is_some()
+}
+
+fn engine_of(pod: &Pod) -> Option<&'static dyn Engine> {
+    engine(pod::label(pod, names::COMPONENT)?)
 }
 
 /// What all datastores say when nothing is wrong with any of them.

@@ -1,5 +1,6 @@
-//! Probes. Ready ones are asked often and forgive little, live ones seldom and forgive much: a slow answer takes a pod
-//! out of a Service, but restarting it would only make a slow machine slower.
+//! Probes. A pod that is merely slow passes them: taking it out of its Service would burden the others, and restarting it
+//! would make a slow node slower. No failover waits for a probe.
+//! See docs/decisions/overload.md.
 
 use k8s_openapi::api::core::v1::{ExecAction, HTTPGetAction, Probe, TCPSocketAction};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
@@ -15,8 +16,8 @@ pub enum ProbeAction<'a> {
 pub fn ready(ask: &ProbeAction<'_>) -> Probe {
     Probe {
         period_seconds: Some(3),
-        timeout_seconds: Some(2),
-        failure_threshold: Some(2),
+        timeout_seconds: Some(5),
+        failure_threshold: Some(3),
         ..probe(ask)
     }
 }
@@ -24,7 +25,7 @@ pub fn ready(ask: &ProbeAction<'_>) -> Probe {
 pub fn live(ask: &ProbeAction<'_>) -> Probe {
     Probe {
         period_seconds: Some(15),
-        timeout_seconds: Some(5),
+        timeout_seconds: Some(14),
         failure_threshold: Some(4),
         ..probe(ask)
     }

@@ -13,7 +13,7 @@ use crate::component::fragment::{env, passwords, reload, security};
 use crate::component::workload::{CLAIM, Pod};
 use crate::task::SecretRef;
 use crate::topology::placement;
-use k8s_openapi::api::core::v1::{Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
+use k8s_openapi::api::core::v1::{Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec, Probe};
 use shop_contract::port::PGBOUNCER;
 
 pub const PROGRAM: &str = "/usr/bin/patroni";
@@ -90,7 +90,11 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
         ]),
         env: Some(environment(shard)),
         ports: ports(&[(POSTGRES_PORT, postgres), (PATRONI_PORT, patroni)]),
-        readiness_probe: Some(ready(&ask(&caught_up, patroni))),
+        // Each costs Patroni a thread, a handshake and a query.
+        readiness_probe: Some(Probe {
+            period_seconds: Some(5),
+            ..ready(&ask(&caught_up, patroni))
+        }),
         liveness_probe: Some(live(&ask("/liveness", patroni))),
         // A clone of a large database keeps Patroni's loop busy; it answers all the while.
         startup_probe: Some(startup(&ask("/liveness", patroni), 10)),
