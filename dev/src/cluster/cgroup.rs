@@ -104,10 +104,11 @@ impl Cgroups {
         self.set_cpu_weight(group, 200)
     }
 
-    /// Before the node's daemons. A real node has more cores for its pods, and its kubelet slows them down much less.
-    pub fn put_pods_first(&self, node: &str) -> Result<()> {
+    /// About as much for its daemons as for its pods. With less, probes time out in the kubelet on a slow machine, and it
+    /// restarts pods that are well.
+    pub fn share_with_daemons(&self, node: &str) -> Result<()> {
         self.set_cpu_weight(node, 100)?;
-        self.set_cpu_weight(&format!("{node}/host"), 20)
+        self.set_cpu_weight(&format!("{node}/host"), 50)
     }
 
     fn set_cpu_weight(&self, group: &str, percent: u32) -> Result<()> {

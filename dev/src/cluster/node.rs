@@ -44,7 +44,7 @@ impl Nodes<'_> {
     pub fn start_runtime(&self, node: Node) -> Result<()> {
         network::ensure_node(node, self.count, self.family)?;
         let join = self.cgroups.ensure(&node.handle())?;
-        self.cgroups.put_pods_first(&node.handle())?;
+        self.cgroups.share_with_daemons(&node.handle())?;
         if self.cgroups.frozen(&node.handle()) {
             self.cgroups.freeze(&node.handle(), false)?;
         }

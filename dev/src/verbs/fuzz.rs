@@ -84,14 +84,19 @@ pub fn run(place: &Place, flags: &Fuzz) -> Result<()> {
 }
 
 /// A step of `./shop test`: every service once, as the first of its roles, with few examples and always the same seed.
+/// So what a request causes fails at the second try too, and a wait in vain on a saturated machine does not.
 pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     const EXAMPLES: u32 = 5;
     const SEED: u64 = 1;
     step.say("accounts and a product");
     let mut fuzz = Session::begin(place, EXAMPLES, SEED)?;
-    let mut all = Sent::default();
+    let (mut all, mut late) = (Sent::default(), String::new());
     for (name, committed) in &documented(place)? {
-        let sent = fuzz.service(name, committed, &roles(name)[..1], step)?;
+        let mut once = || fuzz.service(name, committed, &roles(name)[..1], step);
+        let sent = once().or_else(|first| {
+            late += &format!("; at the second try, after {first}");
+            once()
+        })?;
         all.operations += sent.operations;
         all.requests += sent.requests;
     }
@@ -99,7 +104,7 @@ pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     let (operations, requests) = (all.operations, all.requests);
     Ok((
         (),
-        format!("{operations} operations, {requests} requests, all answers documented"),
+        format!("{operations} operations, {requests} requests, all answers documented{late}"),
     ))
 }
 

@@ -56,7 +56,7 @@ pub struct Soak {
     #[arg(long = "fault", value_name = "FAULT", conflicts_with_all = ["acts", "alerts"])]
     #[arg(value_parser = PossibleValuesParser::new(failover::names()))]
     pub faults: Vec<String>,
-    /// Customers a second in --what failover. With more than the machine can serve, the pause is mostly a wait for processors
+    /// Customers a second in --what failover and week. With more than the machine can serve, the pause is mostly a wait for processors
     #[arg(long, default_value_t = failover::RATE, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub rate: u16,
     /// Enforce NetworkPolicies meanwhile, as the embedded cluster does not by itself
@@ -102,7 +102,7 @@ struct Round<'a> {
     what: RoundKind,
     /// Of acts, alerts or faults, instead of those that the round chooses.
     names: &'a [String],
-    /// Of customers during a failover.
+    /// Of customers during a failover or an act.
     rate: u16,
     /// Part of `./shop test`, which has to pass on machines that are too slow to answer in time.
     is_check: bool,
@@ -157,11 +157,14 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
 /// One round as a check of `./shop test`.
 pub fn check(place: &Place, step: &Step<'_>, what: RoundKind, acts: &[&str]) -> Result<((), String)> {
     const SEED: u64 = 1;
+    /// The shop at rest leaves a slow machine room for no more.
+    const RATE: u16 = 2;
     step.say("customers order meanwhile");
     let acts: Vec<String> = acts.iter().map(ToString::to_string).collect();
     let log = place.log(&format!("test-{}", what.name()));
     let round = Round {
         is_check: true,
+        rate: RATE,
         ..Round::new(place, SEED, what, &acts, log)?
     };
     Ok(((), round.go()?))

@@ -10,7 +10,7 @@ use crate::shop::act::{self, Act, Admin};
 
 /// Customers come as long as acts take. Few are enough, because what is measured is how long they wait, and two slow cores
 /// are busy with the act.
-const LOAD: &[&str] = &["--for", "2h", "--until-eof", "--rate", "5", "--users", "20"];
+const LOAD: &[&str] = &["--for", "2h", "--until-eof", "--users", "20"];
 
 /// By this factor machines differ.
 const SLOW_MACHINE: u64 = 4;
@@ -36,7 +36,8 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
         round.note("the shop has settled")?;
         Ok(done)
     };
-    let (impact, usage) = Usage::during(|| under_load(round, LOAD, carry_out));
+    let rate = round.rate.to_string();
+    let (impact, usage) = Usage::during(|| under_load(round, &[LOAD, &["--rate", &rate]].concat(), carry_out));
     let impact = impact?;
     let busy = usage.busy_percent(impact.from, impact.pause).unwrap_or_default();
     let allowed = allowed_pause(&acts, busy, round.is_check);
