@@ -14,10 +14,12 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{ConfigMap, Pod};
 use shop_contract::shard_map::{self, ShardMap};
 use shop_plan::accepted::{self, AcceptedSpec};
+use shop_plan::component::is_of_datastore;
+use shop_plan::component::postgres::ROLE_LABEL;
 use shop_plan::digest::digest_of;
 use shop_plan::names;
 use shop_plan::observed::{Observed, Seen};
-use shop_plan::pod::refusal;
+use shop_plan::pod::{self, refusal};
 use std::collections::BTreeMap;
 
 /// Everything known about a shop at this moment.
@@ -66,23 +68,16 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
     }
 }
 
-/// What decides whether the datastores should be asked again: which pods they have, where, and whether they are ready.
+/// What decides whether the datastores should be asked again: which pods there are, and how theirs are. Not whether those of
+/// services are ready, which on a saturated node changes all the time.
 fn fingerprint(pods: &Seen<Vec<Pod>>) -> String {
-    let seen: BTreeMap<_, _> = pods
-        .known()
-        .into_iter()
-        .flatten()
-        .filter(|pod| shop_plan::component::is_of_datastore(pod))
-        .map(|pod| {
-            let address = pod.status.as_ref().and_then(|status| status.pod_ip.clone());
-            let ready = shop_plan::pod::is_ready(pod);
-            (
-                pod.metadata.name.clone().unwrap_or_default(),
-                (pod.metadata.uid.clone(), address, ready),
-            )
-        })
-        .collect();
-    digest_of(&seen)
+    let state = |pod: &Pod| {
+        let [address, role] = [pod::ip(pod), pod::label(pod, ROLE_LABEL)].map(|text| text.map(str::to_owned));
+        (address, role, pod::is_ready(pod))
+    };
+    let pods = pods.known().into_iter().flatten();
+    let seen = pods.map(|pod| (pod::uid(pod), is_of_datastore(pod).then(|| state(pod))));
+    digest_of(&BTreeMap::from_iter(seen))
 }
 
 /// One of the shop's ConfigMaps, by its name.
@@ -140,6 +135,20 @@ mod tests {
     fn maps(text: &str) -> Seen<ConfigMap> {
         let map = json!({"metadata": {"name": "demo-shard-map"}, "data": {"shard-map.json": text}});
         Seen::Known(serde_json::from_value(map).expect("a config map"))
+    }
+
+    #[test]
+    fn datastores_are_asked_again_when_their_pods_change_and_not_when_a_service_is_slow() {
+        let of = |component: &str, role: &str, ready: &str| {
+            let pod = serde_json::json!({
+                "metadata": {"uid": "one", "labels": {names::COMPONENT: component, ROLE_LABEL: role}},
+                "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": ready}]},
+            });
+            fingerprint(&Seen::Known(vec![serde_json::from_value(pod).unwrap()]))
+        };
+        assert_eq!(of("service", "", "True"), of("service", "", "False"));
+        assert_ne!(of("postgres", "replica", "True"), of("postgres", "replica", "False"));
+        assert_ne!(of("postgres", "replica", "True"), of("postgres", "primary", "True"));
     }
 
     #[test]

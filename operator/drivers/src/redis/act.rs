@@ -43,7 +43,8 @@ pub(super) async fn fail_over(primary: &Server, replica: &Server, auth: &Auth) -
     if report.own().is_some_and(holds_slots) {
         return Ok(());
     }
-    let other = Link::open(primary, auth).await?.report().await?;
+    let mut former = Link::open(primary, auth).await?;
+    let other = former.report().await?;
     if !other.own().is_some_and(holds_slots) {
         return Err(RedisError::Refused {
             pod: primary.pod.clone(),
@@ -61,10 +62,10 @@ pub(super) async fn fail_over(primary: &Server, replica: &Server, auth: &Auth) -
             asked = Some(Instant::now());
         }
         let mine = role(&mut link).await;
-        let theirs = match Link::open(primary, auth).await {
-            Ok(mut link) => role(&mut link).await,
-            Err(error) => Err(error),
-        };
+        let theirs = role(&mut former).await;
+        if theirs.is_err() {
+            former = Link::open(primary, auth).await.unwrap_or(former);
+        }
         match (&mine, &theirs) {
             (Ok(new), Ok(old)) if new == "master" && old == "slave" => return Ok(()),
             _ => {

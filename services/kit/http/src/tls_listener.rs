@@ -6,6 +6,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::io::Interest;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
@@ -40,8 +41,8 @@ impl Listener for TlsListener {
             tokio::select! {
                 (mut stream, peer) = Listener::accept(&mut self.tcp), if self.handshakes.len() < MAX_HANDSHAKES => {
                     crate::serve::send_at_once(&mut stream);
-                    let handshake = handshake(self.tls.clone(), stream);
-                    self.handshakes.spawn(async move { (handshake.await, peer) });
+                    let handshake = timeout(HANDSHAKE_TIMEOUT, handshake(self.tls.clone(), stream));
+                    self.handshakes.spawn(async move { (handshake.await.unwrap_or_else(|late| Err(late.into())), peer) });
                 }
                 Some(ended) = self.handshakes.join_next() => match ended {
                     Ok((Ok(stream), peer)) => return (stream, peer),
@@ -61,8 +62,39 @@ impl Listener for TlsListener {
 }
 
 async fn handshake(tls: Tls, stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
+    if has_left(&stream).await? {
+        return Err(io::ErrorKind::ConnectionAborted.into());
+    }
     let config = tls.server_config();
     let mut config = config.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
     config.alpn_protocols = vec![b"h2".into(), b"http/1.1".into()];
-    timeout(HANDSHAKE_TIMEOUT, TlsAcceptor::from(Arc::new(config)).accept(stream)).await?
+    TlsAcceptor::from(Arc::new(config)).accept(stream).await
+}
+
+/// The gateway gives a connection half a second, and then opens another. A busy process that answered the greetings of all
+/// those would never get to one that still waits.
+async fn has_left(stream: &TcpStream) -> io::Result<bool> {
+    Ok(stream.ready(Interest::READABLE).await?.is_read_closed())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::io::Write;
+
+    #[tokio::test]
+    async fn a_client_that_has_greeted_and_left_is_told_from_one_that_waits() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        for leaves in [true, false] {
+            let mut client = std::net::TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+            client.write_all(b"hello").unwrap();
+            if leaves {
+                client.shutdown(std::net::Shutdown::Both).unwrap();
+            }
+            // Loopback may deliver a moment later.
+            tokio::time::sleep(Duration::from_millis(100)).await;
+            let (stream, _) = listener.accept().await.unwrap();
+            assert_eq!(has_left(&stream).await.unwrap(), leaves);
+        }
+    }
 }

@@ -9,7 +9,7 @@ use redis::{AsyncConnectionConfig, ConnectionInfo, IntoConnectionInfo, RedisConn
 use shop_kit_telemetry::trace::Span;
 use shop_kit_tls::{redis_address, redis_certificates};
 use std::sync::{Arc, PoisonError, RwLock};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
@@ -20,6 +20,8 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 const CHECK_TIMEOUT: Duration = Duration::from_secs(1);
 /// Between attempts to connect.
 const PAUSE: Duration = Duration::from_secs(1);
+/// For so long a connection is used again after a failure, if it answers.
+const KEPT: Duration = Duration::from_secs(60);
 const PREFIX: &str = "shop:product:";
 /// Versions are compared as numbers, which Lua keeps exactly up to 2^53.
 const PUT_NEWER: &str = "local held = redis.call('GET', KEYS[1])
@@ -137,8 +139,7 @@ impl RedisCache {
         std::mem::replace(&mut *held.unwrap_or_else(PoisonError::into_inner), connection)
     }
 
-    /// A new connection only when the old one stays silent, because a restart may have changed every address. A busy Redis is
-    /// often late, and a handshake with each of its servers each time would keep it busy.
+    /// A new connection after a loss, because every address and the certificates may have changed.
     async fn stay_connected(&self) {
         loop {
             match self.connect().await {
@@ -149,13 +150,15 @@ impl RedisCache {
         }
     }
 
+    /// A busy Redis is often late, and a handshake with each of its servers each time would keep it busy.
     async fn keep_using(&self, mut connection: Connection) {
-        loop {
+        let connected = Instant::now();
+        while connected.elapsed() < KEPT {
             tracing::info!("redis is in use");
             self.replace(Some(connection.clone()));
             self.inner.lost.notified().await;
             tokio::time::sleep(PAUSE).await;
-            // Of a cluster, every primary has to answer.
+            // Of a cluster this asks the primaries that it is connected to.
             let answer = tokio::time::timeout(CONNECT_TIMEOUT, connection.query::<()>(&redis::cmd("PING"))).await;
             if !matches!(answer, Ok(Ok(()))) {
                 return;

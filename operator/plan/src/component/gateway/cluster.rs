@@ -86,8 +86,8 @@ fn protocol(service: &Service) -> Value {
     match service.built_in {
         Some(_) => json!({"http2_protocol_options": {
             "max_concurrent_streams": MAX_STREAMS,
-            // A process that hangs is noticed before the clients' patience ends.
-            "connection_keepalive": {"interval": "5s", "timeout": "2s"},
+            // A process that hangs is noticed before the clients' patience ends, and one that is busy keeps its connections.
+            "connection_keepalive": {"interval": "2s", "timeout": "6s"},
         }}),
         None => json!({"http_protocol_options": {}}),
     }

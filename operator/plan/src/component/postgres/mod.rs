@@ -32,7 +32,7 @@ use crate::names::pod as pod_name;
 use crate::object::{ComponentId, Waiting};
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
-pub use config::{MONITOR, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY, SUPERUSER};
+pub use config::{MONITOR, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY, ROLE_LABEL, SUPERUSER};
 pub use credentials::MONITOR as MONITOR_PASSWORD;
 pub use engine::Engine;
 use instances::instances;

@@ -90,9 +90,10 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
         ]),
         env: Some(environment(shard)),
         ports: ports(&[(POSTGRES_PORT, postgres), (PATRONI_PORT, patroni)]),
-        // Each costs Patroni a thread, a handshake and a query.
+        // Each costs Patroni a thread, a handshake and a query. The operator hears by it of a standby that has failed.
         readiness_probe: Some(Probe {
             period_seconds: Some(5),
+            failure_threshold: Some(2),
             ..ready(&ask(&caught_up, patroni))
         }),
         liveness_probe: Some(live(&ask("/liveness", patroni))),
