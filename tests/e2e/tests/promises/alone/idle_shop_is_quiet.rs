@@ -10,6 +10,9 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Duration;
 
+/// A write stays visible. Listing everything all the time would saturate a slow machine, and the status would tell of that.
+const BETWEEN_LOOKS: Duration = Duration::from_secs(5);
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn an_idle_shop_is_not_written_to_nor_touched_by_an_upgrade() {
@@ -52,6 +55,7 @@ async fn calms_down(shop: &Shop) {
     .await;
     let last = Mutex::new((Objects::of(shop).await.expect("objects"), std::time::Instant::now()));
     eventually(SOON, "ten seconds without a write", || async {
+        tokio::time::sleep(BETWEEN_LOOKS / 2).await;
         let now = Objects::of(shop).await?;
         let mut last = last.lock().expect("no panic while held");
         let changes = last.0.changes_until(&now);
@@ -72,6 +76,7 @@ async fn calms_down(shop: &Shop) {
 async fn stays_unwritten(shop: &Shop, before: &Mutex<Objects>, duration: Duration) -> u32 {
     let excused = Cell::new(0);
     throughout(duration, "no object of the shop is written", || async {
+        tokio::time::sleep(BETWEEN_LOOKS.min(duration)).await;
         let now = Objects::of(shop).await?;
         let mut before = before.lock().expect("no panic while held");
         excused.set(excused.get() + u32::from(before.excuse_budgets(&now)));
