@@ -62,9 +62,7 @@ impl Listener for TlsListener {
 }
 
 async fn handshake(tls: Tls, stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
-    if has_left(&stream).await? {
-        return Err(io::ErrorKind::ConnectionAborted.into());
-    }
+    let stream = unless_left(stream).await?;
     let config = tls.server_config();
     let mut config = config.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
     config.alpn_protocols = vec![b"h2".into(), b"http/1.1".into()];
@@ -73,8 +71,13 @@ async fn handshake(tls: Tls, stream: TcpStream) -> io::Result<TlsStream<TcpStrea
 
 /// The gateway gives a connection half a second, and then opens another. A busy process that answered the greetings of all
 /// those would never get to one that still waits.
-async fn has_left(stream: &TcpStream) -> io::Result<bool> {
-    Ok(stream.ready(Interest::READABLE).await?.is_read_closed())
+async fn unless_left(stream: TcpStream) -> io::Result<TcpStream> {
+    // Tokio takes an accepted socket for readable. Of this one it asks the kernel.
+    let stream = TcpStream::from_std(stream.into_std()?)?;
+    if stream.ready(Interest::READABLE).await?.is_read_closed() {
+        return Err(io::ErrorKind::ConnectionAborted.into());
+    }
+    Ok(stream)
 }
 
 #[cfg(test)]
@@ -94,7 +97,7 @@ mod tests {
             // Loopback may deliver a moment later.
             tokio::time::sleep(Duration::from_millis(100)).await;
             let (stream, _) = listener.accept().await.unwrap();
-            assert_eq!(has_left(&stream).await.unwrap(), leaves);
+            assert_eq!(unless_left(stream).await.is_err(), leaves);
         }
     }
 }
