@@ -15,7 +15,6 @@
 -define(SUPERVISOR, rabbit_fifo_dlx_sup).
 
 start() ->
-    spawn(fun shop_partition:watch/0),
     spawn(fun() -> watch([]) end).
 
 %% A queue that is being made or deleted has no replica for a moment, so it has to be missed twice.

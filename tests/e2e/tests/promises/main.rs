@@ -14,6 +14,7 @@ mod failover_loses_nothing;
 mod faults_leave_the_books_right;
 mod gateway_leaves_quietly;
 mod hard_days;
+mod hung_broker;
 mod interrupted_bootstrap;
 mod leaves_others_alone;
 mod lost_broker_volume;
