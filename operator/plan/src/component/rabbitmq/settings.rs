@@ -2,7 +2,7 @@
 
 use super::NAME;
 use crate::shop::{Bytes, Storage};
-use crate::topology::sizing::{GI, Tier, compute};
+use crate::topology::sizing::{Compute, GI, Tier, compute};
 use crate::validate::{self, Context, Problems};
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::Serialize;
@@ -29,6 +29,11 @@ impl Settings {
             Tier::Tiny => (compute(10, 192, 512), 1),
             Tier::Small => (compute(100, 512, 512), 1),
             Tier::Medium | Tier::Large | Tier::Huge => (compute(250 * scale, 1024 * scale, 1024 * scale), 20 * scale),
+        };
+        // Requests are also weights, and a start needs more of the processor than any other server's.
+        let compute = Compute {
+            least_cpu: compute.cpu.min(25),
+            ..compute
         };
         // The number of nodes is odd: the last claim may not have been made when the set was lost.
         let existing = context.shape.get(&set, |shape| shape.replicas).map(|nodes| nodes | 1);

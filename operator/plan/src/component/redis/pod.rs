@@ -133,8 +133,12 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
             ..startup(&caught_up, 60)
         }),
         readiness_probe: Some(ready(is_ready)),
-        // Starts a process each time, so only now and then.
-        liveness_probe: Some(live(&ping)),
+        // Starts several processes each time, which costs more than the server at rest, so only now and then.
+        liveness_probe: Some(Probe {
+            period_seconds: Some(45),
+            failure_threshold: Some(2),
+            ..live(&ping)
+        }),
         resources: Some(redis.resources.clone()),
         security_context: Some(security::container()),
         volume_mounts: Some(volumes.mounts.clone()),
