@@ -13,10 +13,11 @@ pub enum Look<T> {
     NotYet(String),
 }
 
-/// Looks every `pause` until ready; an error of `look` itself ends the wait at once.
+/// Looks every `pause` until ready, after slow looks up to four times as seldom; an error of `look` itself ends the wait at once.
 pub fn until<T>(what: &str, limit: Duration, pause: Duration, mut look: impl FnMut() -> Result<Look<T>>) -> Result<T> {
     let start = Instant::now();
     loop {
+        let begun = Instant::now();
         let state = match look()? {
             Look::Ready(answer) => return Ok(answer),
             Look::NotYet(state) => state,
@@ -26,7 +27,8 @@ pub fn until<T>(what: &str, limit: Duration, pause: Duration, mut look: impl FnM
                 .detail(format!("last seen: {state}"))
                 .into());
         }
-        std::thread::sleep(pause);
+        // A look that starts kubectl takes processors from what is waited for, the more so the fewer there are.
+        std::thread::sleep((begun.elapsed() * 4).clamp(pause, pause * 4));
     }
 }
 

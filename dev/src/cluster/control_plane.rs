@@ -19,7 +19,11 @@ fn daemon(place: &Place, tool: &list::Tool, join: &[PathBuf], args: Vec<String>)
         name: tool.name.to_string(),
         program: tools::path(place, tool)?,
         args,
-        envs: vec![("OTEL_TRACES_EXPORTER".into(), "none".into())],
+        envs: [
+            super::node::thrifty(),
+            vec![("OTEL_TRACES_EXPORTER".into(), "none".into())],
+        ]
+        .concat(),
         netns: None,
         join: join.to_vec(),
         config: String::new(),

@@ -95,7 +95,7 @@ impl Nodes<'_> {
             name: format!("{kind}-{}", setup.node.name()),
             program: tools::path(self.place, tool)?,
             args,
-            envs: Vec::new(),
+            envs: thrifty(),
             netns: Some(setup.node.handle()),
             join: join.to_vec(),
             config: String::new(),
@@ -129,6 +129,7 @@ impl Nodes<'_> {
             format!("--node-ip={}", setup.node.address_in(self.family)),
             format!("--root-dir={}", text(&setup.root.join("kubelet"))),
             format!("--cert-dir={}", text(&setup.root.join("kubelet/pki"))),
+            "--housekeeping-interval=30s".into(),
             "--v=1".into(),
         ];
         let mut daemon = self.daemon(setup, "kubelet", &list::KUBELET, join, args)?;
@@ -142,6 +143,12 @@ impl Nodes<'_> {
         daemon.config = setup.kube_proxy().to_string();
         Ok(daemon)
     }
+}
+
+/// For Go's runtime. All nodes share one machine, and with more than one processor each daemon spends much of its time on
+/// waking threads that find nothing to do.
+pub(super) fn thrifty() -> Vec<(String, String)> {
+    vec![("GOMAXPROCS".into(), "1".into()), ("GOGC".into(), "300".into())]
 }
 
 pub fn kubelet_name(node: Node) -> String {

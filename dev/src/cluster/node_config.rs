@@ -134,6 +134,7 @@ conf_dir = {cni}
             "evictionHard": {"memory.available": "200Mi", "nodefs.available": "500Mi", "imagefs.available": "500Mi"},
             // Quick answers matter more here than a quiet API server.
             "nodeStatusUpdateFrequency": "5s",
+            "containerLogMonitorInterval": "1m",
             "registryPullQPS": 0,
             "serializeImagePulls": false,
             "maxParallelImagePulls": 3,
