@@ -74,9 +74,13 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 /// More threads than promises: each waits for its stage, not for a thread.
 pub const ALL_AT_ONCE: &str = "--test-threads=64";
 
-/// Long: `./shop soak` has them.
-pub const LONG: [&str; 6] = [
+/// Long or random: `./shop soak` has them.
+pub const LONG: [&str; 10] = [
     "hard_days",
+    "hung_broker",
+    "lost_broker_volume",
+    "faults_leave_the_books_right",
+    "redis_heals",
     "databases_that_cannot_start",
     "external_mode",
     "survives_operator_kill",

@@ -124,9 +124,10 @@ fn beside_rehearsals(place: &Place, screen: &Screen<'_>) -> [Verdict; 3] {
         let drawn = screen.step("panels", |step| dashboards::pages(place, step, &Target::demo(), None));
         let rehearsed = screen.step("alerts", |step| {
             step.say("three faults, each ended by its runbook");
-            rehearsals
+            let rehearsed = rehearsals
                 .join()
-                .map_err(|_| anyhow::anyhow!("the rehearsals panicked"))?
+                .map_err(|_| anyhow::anyhow!("the rehearsals panicked"))?;
+            rehearsed.map_err(|error| wreck::explain(place, &error))
         });
         [
             ("fuzz", fuzzed.is_ok()),

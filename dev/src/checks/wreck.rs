@@ -28,9 +28,14 @@ pub fn rule_out(place: &Place, failure: Failure) -> Result<()> {
     settled.map_err(|why| describe(place, failure).detail(format!("{why:#}")).into())
 }
 
+/// The error, with what is wrong in the cluster.
+pub fn explain(place: &Place, error: &anyhow::Error) -> anyhow::Error {
+    describe(place, Failure::of(error)).into()
+}
+
 /// Adds what is wrong in the cluster.
 pub fn describe(place: &Place, failure: Failure) -> Failure {
-    let kinds = [nodes, pods, warnings, operator, machine].map(|lines| {
+    let kinds = [nodes, pods, last_words, warnings, operator, machine].map(|lines| {
         let lines = Cluster::kube(place).and_then(|kube| lines(&kube));
         lines.unwrap_or_else(|why| vec![why.to_string()])
     });
@@ -54,6 +59,17 @@ fn pods(kube: &Kube) -> Result<Vec<String>> {
         format!("not ready: {name} on {node} {phase} {state}")
     });
     Ok(lines.collect())
+}
+
+/// Of the first pod that is not ready.
+fn last_words(kube: &Kube) -> Result<Vec<String>> {
+    let pods = kube.items(&["get", "pods", "--all-namespaces"])?;
+    let Some(pod) = pods.iter().find(|pod| !kube::is_true(pod, "Ready")) else {
+        return Ok(Vec::new());
+    };
+    let [namespace, name] = ["namespace", "name"].map(|field| pod["metadata"][field].as_str().unwrap_or_default());
+    let log = kube.run(&["logs", "--namespace", namespace, name, "--timestamps", "--tail=20"])?;
+    Ok(log.lines().map(|line| format!("{name}: {line}")).collect())
 }
 
 fn warnings(kube: &Kube) -> Result<Vec<String>> {

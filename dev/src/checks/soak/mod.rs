@@ -20,7 +20,7 @@ use anyhow::{Context, Result, bail};
 use clap::ValueEnum;
 use clap::builder::PossibleValuesParser;
 
-use super::{cargo, outcome};
+use super::{cargo, outcome, wreck};
 use crate::cluster::Cluster;
 use crate::command;
 use crate::failure::Failure;
@@ -89,7 +89,7 @@ pub enum RoundKind {
 }
 
 /// Promises that choose moments or victims at random, beside those that are too long for each run.
-const RANDOM: &[&str] = &["repairs_children", "redis_heals"];
+const RANDOM: &[&str] = &["repairs_children"];
 
 /// Kills of the operator during one bring-up.
 const KILLS: &str = "10";
@@ -167,7 +167,7 @@ pub fn check(place: &Place, step: &Step<'_>, what: RoundKind, acts: &[&str]) -> 
         rate: RATE,
         ..Round::new(place, SEED, what, &acts, log)?
     };
-    Ok(((), round.go()?))
+    Ok(((), round.go().map_err(|error| wreck::explain(place, &error))?))
 }
 
 impl<'a> Round<'a> {
