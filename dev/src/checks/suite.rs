@@ -23,15 +23,12 @@ pub struct Test {
     pub take_over: bool,
 }
 
-/// Of the acts of a week, the one that needs every engine's part.
-const WEEK: &[&str] = &["drain"];
-
 /// What became of one step.
 type Verdict = (&'static str, bool);
 
 /// `ci`: nobody is watching, so another checkout's cluster is stopped and ours is not kept.
 pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
-    let screen = Screen::new(if flags.fast { 5 } else { 16 });
+    let screen = Screen::new(if flags.fast { 5 } else { 15 });
     let mut verdicts: Vec<Verdict> = vec![
         ("format", screen.step("format", |_| cargo::format(place)).is_ok()),
         (
@@ -105,8 +102,6 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
         let fault = &[soak::failover::IN_EVERY_TEST];
         let fenced = screen.step("failover", |step| soak::check(place, step, RoundKind::Failover, fault));
         verdicts.push(("failover", fenced.is_ok()));
-        let ordinary = screen.step("week", |step| soak::check(place, step, RoundKind::Week, WEEK));
-        verdicts.push(("week", ordinary.is_ok()));
         let back = screen.step("power cut", |step| soak::check(place, step, RoundKind::Power, &[]));
         verdicts.push(("power cut", back.is_ok()));
     }

@@ -12,8 +12,6 @@ use crate::shop::act::{self, Act, Admin};
 /// are busy with the act.
 const LOAD: &[&str] = &["--for", "2h", "--until-eof", "--users", "20"];
 
-/// By this factor machines differ.
-const SLOW_MACHINE: u64 = 4;
 /// Seconds that a planned act may cost, unless the machine is so many percent busy meanwhile.
 const PLANNED_PAUSE: u64 = 1;
 const SATURATED: u64 = 80;
@@ -40,7 +38,7 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
     let (impact, usage) = Usage::during(|| under_load(round, &[LOAD, &["--rate", &rate]].concat(), carry_out));
     let impact = impact?;
     let busy = usage.busy_percent(impact.from, impact.pause).unwrap_or_default();
-    let allowed = allowed_pause(&acts, busy, round.is_check);
+    let allowed = allowed_pause(&acts, busy);
     ensure!(
         impact.pause <= allowed as f64,
         "customers of a shard could not buy for {:.1} s, from {:.1}, during {}, with processors {busy} % busy; {allowed} s are allowed",
@@ -48,21 +46,19 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
         impact.from,
         impact.what
     );
-    let may_fail = round.is_check || acts.iter().any(|act| !act.is_planned);
+    let may_fail = acts.iter().any(|act| !act.is_planned);
     ensure!(impact.failed == 0 || may_fail, "no request may fail: {}", impact.line());
     Ok(format!("{}, processors {busy} % busy in that pause", impact.line()))
 }
 
 /// In seconds.
-fn allowed_pause(acts: &[&Act], busy_percent: u64, is_check: bool) -> u64 {
+fn allowed_pause(acts: &[&Act], busy_percent: u64) -> u64 {
     let longest = acts
         .iter()
         .map(|act| act.longest_pause.as_secs())
         .max()
         .unwrap_or_default();
-    if is_check {
-        longest * SLOW_MACHINE
-    } else if busy_percent < SATURATED && acts.iter().all(|act| act.is_planned) {
+    if busy_percent < SATURATED && acts.iter().all(|act| act.is_planned) {
         PLANNED_PAUSE
     } else {
         longest
@@ -93,8 +89,7 @@ mod tests {
 
     #[test]
     fn only_a_saturated_machine_excuses_more_than_a_second_of_a_planned_act() {
-        let allowed =
-            |name: &str, busy| allowed_pause(&[act::ALL.iter().find(|act| act.name == name).unwrap()], busy, false);
+        let allowed = |name: &str, busy| allowed_pause(&[act::ALL.iter().find(|act| act.name == name).unwrap()], busy);
         assert_eq!([allowed("drain", 50), allowed("drain", 100)], [1, 5]);
         assert_eq!([allowed("switchover", 100), allowed("reboot", 50)], [1, 25]);
     }
