@@ -20,7 +20,7 @@ fn daemon(place: &Place, tool: &list::Tool, join: &[PathBuf], args: Vec<String>)
         program: tools::path(place, tool)?,
         args,
         envs: [
-            super::node::thrifty(),
+            super::node::go_runtime_env(),
             vec![("OTEL_TRACES_EXPORTER".into(), "none".into())],
         ]
         .concat(),

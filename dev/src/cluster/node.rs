@@ -95,7 +95,7 @@ impl Nodes<'_> {
             name: format!("{kind}-{}", setup.node.name()),
             program: tools::path(self.place, tool)?,
             args,
-            envs: thrifty(),
+            envs: go_runtime_env(),
             netns: Some(setup.node.handle()),
             join: join.to_vec(),
             config: String::new(),
@@ -145,9 +145,8 @@ impl Nodes<'_> {
     }
 }
 
-/// For Go's runtime. All nodes share one machine, and with more than one processor each daemon spends much of its time on
-/// waking threads that find nothing to do.
-pub(super) fn thrifty() -> Vec<(String, String)> {
+/// All daemons share one machine with the shop, so each gets one processor and collects garbage less often.
+pub(super) fn go_runtime_env() -> Vec<(String, String)> {
     vec![("GOMAXPROCS".into(), "1".into()), ("GOGC".into(), "300".into())]
 }
 
