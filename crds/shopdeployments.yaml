@@ -5170,6 +5170,110 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              drills:
+                description: Its FailoverDrills, each with its last result. Their runner writes this.
+                items:
+                  description: What a shop's status says of one of its drills.
+                  properties:
+                    dueAt:
+                      description: The first time of its schedule since a run last passed or failed.
+                      type: string
+                    lastRun:
+                      description: The last one that passed or failed, without its timeline.
+                      properties:
+                        fault:
+                          description: Such as `nodeCut of node2, with demo-orders-1-0`.
+                          type: string
+                        measured:
+                          properties:
+                            acknowledgedOrders:
+                              default: 0
+                              minimum: 0.0
+                              type: integer
+                            books:
+                              description: Absent when the orders could not be read afterwards.
+                              properties:
+                                doubledOrders:
+                                  default: 0
+                                  description: There, beyond one for each checkout.
+                                  minimum: 0.0
+                                  type: integer
+                                lostOrders:
+                                  default: 0
+                                  description: Acknowledged, and not there.
+                                  minimum: 0.0
+                                  type: integer
+                                unpaidOrders:
+                                  default: 0
+                                  description: Not confirmed, or without exactly one captured payment of their amount.
+                                  minimum: 0.0
+                                  type: integer
+                              type: object
+                            boundMilliseconds:
+                              default: 0
+                              description: "`hypothesis.recoveryTime` as it was."
+                              minimum: 0.0
+                              type: integer
+                            failedCheckouts:
+                              default: 0
+                              description: >-
+                                Answered with an error, or not at all. Each is repeated under its key in the
+                                end.
+                              minimum: 0.0
+                              type: integer
+                            recoveryMilliseconds:
+                              default: 0
+                              minimum: 0.0
+                              type: integer
+                            writesOfSecondPrimary:
+                              description: >-
+                                Writes that a member acknowledged although they began after its successor's
+                                first; absent unless a database was hit.
+                              minimum: 0.0
+                              type: integer
+                          type: object
+                        message:
+                          default: ""
+                          type: string
+                        number:
+                          default: 0
+                          description: From 1.
+                          minimum: 0.0
+                          type: integer
+                        report:
+                          description: The ConfigMap that has all this, and the acknowledged orders.
+                          type: string
+                        startedAt:
+                          default: ""
+                          type: string
+                        timeline:
+                          items:
+                            properties:
+                              milliseconds:
+                                default: 0
+                                description: Since the run began.
+                                minimum: 0.0
+                                type: integer
+                              text:
+                                default: ""
+                                type: string
+                            type: object
+                          type: array
+                        verdict:
+                          enum:
+                          - Passed
+                          - Failed
+                          - Refused
+                          - Aborted
+                          - Error
+                          - null
+                          type: string
+                      type: object
+                    name:
+                      default: ""
+                      type: string
+                  type: object
+                type: array
               endpoint:
                 description: Where the gateway answers inside the cluster.
                 type: string

@@ -8,6 +8,7 @@ imagePullSecrets: []
 
 # Images of what a shop consists of; a ShopDeployment may replace each. All are required:
 #   postgres, redis, rabbitmq, storage, observability, gateway, server (every built-in service)
+# Drills need one more: drill.
 images: {}
 
 # Processes of the operator: one leads, the others stand by.
@@ -47,6 +48,14 @@ dashboards:
   enabled: false
   labels: {grafana_dashboard: "1"}
   annotations: {}
+
+# FailoverDrills (docs/drills.md). Their runner is installed once a shop is named.
+drills:
+  # Those that may be drilled, such as [shops/acme]. Each namespace must exist.
+  shops: []
+  # Any of the others takes privileged pods in this namespace: processHang, diskHang, slowNetwork, dependencyDown, nodeCut,
+  # nodeKill. The last two hit all that runs on a node, whoever it belongs to.
+  actions: [podKill, switchover]
 
 # Refuse the deletion of a ShopDeployment whose spec.deletionProtection is true.
 deletionProtection: true

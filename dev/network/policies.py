@@ -150,13 +150,14 @@ def connect(targets):
 
 
 def parts():
-    """The pods of the shop by their name, those of the operator, and a stranger's."""
+    """The pods of the shop by their name, those of the operator and of drills, and a stranger's."""
     found = {}
     for pod in json.loads(subprocess.check_output(["kubectl", "get", "pods", "-A", "-o", "json"]))["items"]:
         meta = pod["metadata"]
         labels = meta.get("labels", {})
         is_ours = (meta["namespace"], labels.get("app.kubernetes.io/instance")) == (os.environ["NAMESPACE"], os.environ["SHOP"])
         other = {"shop-system": "operator", "kube-system": "stranger"}.get(meta["namespace"])
+        other = "drills" if labels.get(NAME) == "shop-drill" else other
         if (is_ours or other) and address(pod) and "deletionTimestamp" not in meta:
             found.setdefault(other or labels[NAME], []).append(pod)
     return found
@@ -191,7 +192,7 @@ def probe():
     wrong = set(refused(pods))
     lines = Path(__file__).with_name("allowed.txt").read_text().splitlines()
     allowed = [re.compile(" ".join(f"(?:{word})" for word in line.split())) for line in lines if line and line[0] != "#"]
-    callees = {name: of[-1] for name, of in pods.items() if name not in ("operator", "stranger")}
+    callees = {name: of[-1] for name, of in pods.items() if name not in ("operator", "drills", "stranger")}
     ports = MORE_PORTS.union(*map(port_names, callees.values()))
     targets = json.dumps([[address(pod), port] for pod in callees.values() for port in ports])
     enter = lambda pod: ["prlimit", "--nofile=4096", "nsenter", f"--net={network_namespace(pod)}", sys.executable, "-B", __file__]

@@ -484,6 +484,27 @@ groups:
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPrimaryFlapping.md
 
+      - alert: ShopDrillFailed
+        expr: max by (namespace, shop, drill) (shop_drill_passed) == 0
+        labels: {severity: warning}
+        annotations:
+          summary: Drill {{ $labels.drill }} of {{ $labels.namespace }}/{{ $labels.shop }} has failed
+          description: A real failure of its kind would cost customers more than is planned for.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-drills?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDrillFailed.md
+
+      # A run waits for its guards for half an hour, and ends within a quarter.
+      - alert: ShopDrillOverdue
+        expr: time() - max by (namespace, shop, drill) (shop_drill_due_timestamp_seconds) > 45 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: Drill {{ $labels.drill }} of {{ $labels.namespace }}/{{ $labels.shop }} has not run
+          description: Customers notice nothing, but nobody knows what a failure would cost by now.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-drills?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDrillOverdue.md
+
       # A takeover needs the standby's own sentinel, and the vote of a pooler's.
       - alert: ShopSentinelsMissing
         expr: |

@@ -53,7 +53,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             # With the operator's own: shops take a release over one after another, and this is what makes it another one.
             - name: SHOP_OPERATOR_IMAGES
-              value: {{ merge (dict "shop-operator" (include "shop-operator.image" .)) .Values.images | toJson | quote }}
+              value: {{ merge (dict "shop-operator" (include "shop-operator.image" .)) (omit .Values.images "drill") | toJson | quote }}
             {{- with .Values.imagePullSecrets }}
             - name: SHOP_OPERATOR_IMAGE_PULL_SECRETS
               value: "{{ range $at, $secret := . }}{{ if $at }},{{ end }}{{ $secret.name }}{{ end }}"

@@ -75,7 +75,8 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 pub const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 10] = [
+pub const LONG: [&str; 11] = [
+    "fenced_member",
     "hard_days",
     "hung_broker",
     "lost_broker_volume",

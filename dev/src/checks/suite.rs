@@ -28,7 +28,7 @@ type Verdict = (&'static str, bool);
 
 /// `ci`: nobody is watching, so another checkout's cluster is stopped and ours is not kept.
 pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
-    let screen = Screen::new(if flags.fast { 5 } else { 15 });
+    let screen = Screen::new(if flags.fast { 5 } else { 16 });
     let mut verdicts: Vec<Verdict> = vec![
         ("format", screen.step("format", |_| cargo::format(place)).is_ok()),
         (
@@ -98,6 +98,9 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
         has_shop = kept.is_ok() || wreck::is_settled(place);
     }
     if has_shop {
+        let drills = &soak::drills::IN_EVERY_TEST;
+        let drilled = screen.step("drills", |step| soak::check(place, step, RoundKind::Drills, drills));
+        verdicts.push(("drills", drilled.is_ok()));
         verdicts.extend(beside_rehearsals(place, screen));
         let fault = &[soak::failover::IN_EVERY_TEST];
         let fenced = screen.step("failover", |step| soak::check(place, step, RoundKind::Failover, fault));

@@ -74,6 +74,8 @@ pub fn api_server(place: &Place, join: &[PathBuf], family: Family) -> Result<Dae
         ("service-account-signing-key-file", &file("service-account.key")),
         ("authorization-mode", "Node,RBAC"),
         ("enable-admission-plugins", "NodeRestriction"),
+        // For the injectors of drills.
+        ("allow-privileged", "true"),
         ("kubelet-certificate-authority", &file("ca.crt")),
         ("kubelet-client-certificate", &file("kubelet-client.crt")),
         ("kubelet-client-key", &file("kubelet-client.key")),

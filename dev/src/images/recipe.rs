@@ -72,6 +72,10 @@ const SENTINEL: Program = Program {
     package: "shop-sentinel",
     binary: "shop-sentinel",
 };
+const DRILL: Program = Program {
+    package: "shop-drills",
+    binary: "shop-drill",
+};
 const SERVER: Program = Program {
     package: "shop-server",
     binary: "shop-server",
@@ -86,6 +90,7 @@ pub const ALL: &[Recipe] = &[
     module("observability", VICTORIA),
     program("postgres", "postgres", SENTINEL),
     program("shop-operator", "operator", OPERATOR),
+    program("drill", "drill", DRILL),
     program("server", "server", SERVER),
 ];
 

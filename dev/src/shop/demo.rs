@@ -1,4 +1,5 @@
-//! The demo shop: an example file with a name and a port to reach it by. In: a size. Out: an applied ShopDeployment.
+//! The demo shop: an example file with a name and a port to reach it by. In: a size. Out: an applied ShopDeployment,
+//! and its nightly drill, which is suspended.
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
@@ -26,13 +27,21 @@ pub fn apply(place: &Place, kube: &Kube, size: Size, node_port: bool) -> Result<
         Size::Small => "small",
         Size::Medium => "medium",
     };
+    let mut drill = example(place, "drill")?;
+    drill["metadata"]["namespace"] = json!(NAMESPACE);
+    // With so few customers one failed checkout spends it.
+    drill["spec"]["guards"]["errorBudgetLeft"] = json!(0);
+    // Two processors have little to spare.
+    drill["spec"]["ordersPerSecond"] = json!(1);
+    kube.apply(&[as_demo(example(place, name)?, node_port), drill])
+}
+
+fn example(place: &Place, name: &str) -> Result<Value> {
     let file = place.checkout.join("examples").join(format!("{name}.yaml"));
     let text = std::fs::read_to_string(&file).with_context(|| format!("cannot read {}", file.display()))?;
-    let shop = kube::parse_documents(&text)?
-        .into_iter()
-        .find(|document| document["kind"] == "ShopDeployment")
-        .with_context(|| format!("{} holds no ShopDeployment", file.display()))?;
-    kube.apply(&[as_demo(shop, node_port)])
+    kube::parse_documents(&text)?
+        .pop()
+        .with_context(|| format!("{} is empty", file.display()))
 }
 
 /// Name and address are the demo's own, it watches itself, and it requests little of a machine that has other work;

@@ -9,6 +9,7 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use serde_json::Value;
 
+use super::demo;
 use crate::command;
 use crate::failure::{self, Failure};
 use crate::kube::{self, Kube};
@@ -19,6 +20,7 @@ use crate::wait::{self, Look};
 pub const NAMESPACE: &str = "shop-system";
 pub const RELEASE: &str = "shop-operator";
 const CRDS: &str = "shop-operator-crds";
+const ALL_ACTIONS: &str = "{podKill,switchover,processHang,diskHang,slowNetwork,dependencyDown,nodeCut,nodeKill}";
 
 /// Returns what to show: chart and version.
 pub fn ensure(place: &Place, kube: &Kube, images: &BTreeMap<String, String>) -> Result<String> {
@@ -30,7 +32,15 @@ pub fn ensure(place: &Place, kube: &Kube, images: &BTreeMap<String, String>) -> 
         let log = place.log("operator");
         command::logged(&mut upgrade(kube, CRDS, &charts, &[]), &log)?;
         let values = format!("images={}", serde_json::to_string(images)?);
-        command::logged(&mut upgrade(kube, RELEASE, &charts, &["--set-json", &values]), &log)?;
+        let mut drills = format!("drills.shops={{{}/{}}}", demo::NAMESPACE, demo::NAME);
+        // The nodes of somebody else's cluster are left alone.
+        if kube.context.is_none() {
+            drills += &format!(",drills.actions={ALL_ACTIONS}");
+        }
+        command::logged(
+            &mut upgrade(kube, RELEASE, &charts, &["--set-json", &values, "--set", &drills]),
+            &log,
+        )?;
         wait_until_available(kube)?;
         user::make_folder(&place.state())?;
         std::fs::write(&marker, digest)?;

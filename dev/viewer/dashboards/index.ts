@@ -2,6 +2,7 @@
 
 import capacity from "./capacity";
 import checkout from "./checkout";
+import drills from "./drills";
 import gateway from "./gateway";
 import messages from "./messages";
 import operator from "./operator";
@@ -21,5 +22,6 @@ export const DASHBOARDS = [
   redis,
   messages,
   capacity,
+  drills,
   operator,
 ];

@@ -1,7 +1,16 @@
 // What the checks may not expect of a metric, and why.
 
+const OF_DRILLS = [
+  "shop_drill_passed",
+  "shop_drill_recovery_seconds",
+  "shop_drill_recovery_bound_seconds",
+  "shop_drill_lost_orders",
+  "shop_drill_timestamp_seconds",
+  "shop_drill_due_timestamp_seconds",
+];
+
 /** These have no series until the first event. */
-export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total"];
+export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total", ...OF_DRILLS];
 
 /** An event may show as a new series of these, rather than as a changed value. */
 export const APPEARING = [...ABSENT_AT_FIRST, "shop_drift_total", "shop_synthetic_order_failure"];
@@ -17,4 +26,5 @@ export const CONSTANT: Record<string, string> = {
   shop_container_memory_limit_bytes: "a limit",
   shop_volume_size_bytes: "a limit",
   envoy_server_live: "always 1: its series come and go",
+  ...Object.fromEntries(OF_DRILLS.map((metric) => [metric, "only a drill changes it"])),
 };

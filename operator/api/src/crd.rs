@@ -1,14 +1,24 @@
-//! The CustomResourceDefinition as it is installed: the derived one, cleaned of what the API server or kubectl stumbles
+//! The CustomResourceDefinitions as they are installed: the derived ones, cleaned of what the API server or kubectl stumbles
 //! over, and kept by Helm when the chart goes.
 
 use crate::ShopDeployment;
+use crate::drill::{FailoverDrill, UNSEEN};
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::CustomResourceExt;
-use serde_json::Value;
+use serde_json::{Value, json};
 
-/// What `shop-operator crd` prints and the chart installs.
 pub fn crd() -> CustomResourceDefinition {
-    let mut value = serde_json::to_value(ShopDeployment::crd()).expect("a definition is plain data");
+    installed(json!(ShopDeployment::crd()))
+}
+
+pub fn drill_crd() -> CustomResourceDefinition {
+    let mut value = json!(FailoverDrill::crd());
+    let status = &mut value["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["status"];
+    status["default"] = json!({"message": UNSEEN});
+    installed(value)
+}
+
+fn installed(mut value: Value) -> CustomResourceDefinition {
     clean(&mut value["spec"]);
     let mut crd: CustomResourceDefinition = serde_json::from_value(value).expect("cleaning keeps the layout");
     crd.metadata.annotations = Some([("helm.sh/resource-policy".to_owned(), "keep".to_owned())].into());

@@ -1,9 +1,10 @@
-//! What a user writes and reads: the `ShopDeployment` resource, group `shop-operator.io`, version `v1alpha1`.
+//! What a user writes and reads: the resources `ShopDeployment` and `FailoverDrill`, group `shop-operator.io`, version `v1alpha1`.
 //! Types and their schema only; no client, no decision. Field docs are the manual `kubectl explain` prints.
 
 pub mod component;
 pub mod condition;
 mod crd;
+pub mod drill;
 pub mod maintenance;
 pub mod network;
 pub mod policy;
@@ -12,6 +13,6 @@ pub mod rule;
 pub mod spec;
 pub mod status;
 
-pub use crd::crd;
+pub use crd::{crd, drill_crd};
 pub use spec::{ShopDeployment, ShopDeploymentSpec};
 pub use status::ShopDeploymentStatus;

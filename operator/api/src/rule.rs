@@ -277,6 +277,87 @@ pub fn short_name() -> Rule {
     )
 }
 
+/// At the root: its reports have its name and a number, and it is the value of a label.
+pub fn drill_name() -> Rule {
+    rule(
+        "self.metadata.name.size() <= 63",
+        "metadata.name must have at most 63 characters",
+    )
+}
+
+pub fn only_a_database_has_a_primary() -> Rule {
+    let databases = shop_contract::database::ALL;
+    let rule = rule(
+        format!(
+            "self.spec.target.component in {databases:?} \
+             || !(has(self.spec.target.shard) || self.spec.target.action in ['switchover', 'diskHang'])"
+        ),
+        format!(
+            "must be one of {} for a shard, switchover or diskHang",
+            databases.join(", ")
+        ),
+    );
+    rule.field_path(".spec.target.component")
+}
+
+pub fn only_dependencies_go_down() -> Rule {
+    let rule = rule(
+        "self.spec.target.action != 'dependencyDown' || self.spec.target.component in ['redis', 'rabbitmq']",
+        "must be redis or rabbitmq for dependencyDown",
+    );
+    rule.field_path(".spec.target.component")
+}
+
+pub fn recovery_before_the_fault_ends() -> Rule {
+    let why = "a run would pass merely because the fault ends";
+    let mut rule = shorter("hypothesis.recoveryTime", "target.duration", why);
+    rule.rule += " || self.spec.target.action in ['podKill', 'switchover']";
+    rule
+}
+
+pub fn recovery_before_the_stop() -> Rule {
+    shorter(
+        "hypothesis.recoveryTime",
+        "stop.outage",
+        "a run that could pass would be stopped",
+    )
+}
+
+pub fn fault_before_the_end() -> Rule {
+    shorter(
+        "target.duration",
+        "stop.maxDuration",
+        "the shop would have no time to recover",
+    )
+}
+
+fn shorter(field: &str, other: &str, otherwise: &str) -> Rule {
+    let rule = rule(
+        format!("duration(self.spec.{field}) < duration(self.spec.{other})"),
+        format!("must be shorter than spec.{other}: {otherwise}"),
+    );
+    rule.field_path(format!(".spec.{field}"))
+}
+
+pub fn same_shop() -> Rule {
+    rule("self == oldSelf", "cannot be changed: its runs are those of that shop")
+}
+
+pub fn five_fields() -> Rule {
+    rule(
+        "self.matches('^[^ ]+( +[^ ]+){4}$')",
+        "must have five fields: minute, hour, day of the month, month, day of the week",
+    )
+}
+
+/// A duration within bounds, both included.
+pub fn lasts(least: &str, most: &str) -> Rule {
+    rule(
+        format!("duration(self) >= duration('{least}') && duration(self) <= duration('{most}')"),
+        format!("must be between {least} and {most}"),
+    )
+}
+
 fn rule(rule: impl Into<String>, message: impl Into<String>) -> Rule {
     Rule::new(rule).message(message.into().as_str())
 }

@@ -1,6 +1,7 @@
 //! What the operator answers. Slow facts only: an idle shop's status does not change (lag and latency are metrics).
 
 use crate::condition::{CHECKOUT_FAILS, Condition, READY};
+use crate::drill::DrillSummary;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -45,6 +46,9 @@ pub struct ShopDeploymentStatus {
     /// The installation of the operator that manages this shop.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub managed_by: Option<String>,
+    /// Its FailoverDrills, each with its last result. Their runner writes this.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub drills: Vec<DrillSummary>,
 }
 
 impl ShopDeploymentStatus {

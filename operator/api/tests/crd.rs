@@ -2,26 +2,25 @@
 
 use std::path::PathBuf;
 
-const FILES: [&str; 2] = [
-    "crds/shopdeployments.yaml",
-    "charts/shop-operator-crds/templates/shopdeployments.yaml",
-];
+const FOLDERS: [&str; 2] = ["crds", "charts/shop-operator-crds/templates"];
 
 #[test]
 fn committed_definitions_match_the_code() {
-    let wanted = serde_saphyr::to_string(&shop_api::crd()).unwrap();
-    assert!(!wanted.contains("{{"), "the chart would read this as a template");
-    for file in FILES {
-        let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../..").join(file);
-        if std::env::var_os("UPDATE").is_some() {
-            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-            std::fs::write(&path, &wanted).unwrap();
+    for crd in [shop_api::crd(), shop_api::drill_crd()] {
+        let wanted = serde_saphyr::to_string(&crd).unwrap();
+        assert!(!wanted.contains("{{"), "the chart would read this as a template");
+        for folder in FOLDERS {
+            let file = format!("{folder}/{}.yaml", crd.spec.names.plural);
+            let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../..").join(&file);
+            if std::env::var_os("UPDATE").is_some() {
+                std::fs::write(&path, &wanted).unwrap();
+            }
+            let found = std::fs::read_to_string(&path).unwrap_or_default();
+            assert!(
+                found == wanted,
+                "{file} differs from operator/api: run UPDATE=1 cargo test -p shop-api"
+            );
         }
-        let found = std::fs::read_to_string(&path).unwrap_or_default();
-        assert!(
-            found == wanted,
-            "{file} differs from operator/api: run UPDATE=1 cargo test -p shop-api"
-        );
     }
 }
 

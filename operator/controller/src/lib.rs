@@ -50,7 +50,7 @@ struct Arguments {
 enum Command {
     /// Run the operator: watch ShopDeployments and make them so.
     Run(RunArguments),
-    /// Print the CustomResourceDefinition as YAML.
+    /// Print the CustomResourceDefinitions as YAML.
     Crd,
     /// Say what a spec would create or change, without touching anything.
     Plan {

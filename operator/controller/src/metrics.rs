@@ -3,6 +3,7 @@
 use prometheus::core::{Collector, MetricVec, MetricVecBuilder};
 use prometheus::{CounterVec, Encoder, GaugeVec, HistogramOpts, HistogramVec, IntGauge, Opts, Registry, TextEncoder};
 use shop_api::ShopDeploymentStatus;
+use shop_api::drill::{DrillSummary, Measured, Verdict};
 use shop_api::status::ComponentStatus;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::Instant;
@@ -28,6 +29,49 @@ pub struct Metrics {
     pub synthetic_orders: CounterVec,
     pub synthetic_order_seconds: GaugeVec,
     replication_lag_bytes: GaugeVec,
+    /// In the order of [`DRILL_FIGURES`].
+    drills: Vec<GaugeVec>,
+}
+
+/// Name, help and value. The operator exports them, so that a drill is overdue also when its runner is gone.
+type DrillFigure = (&'static str, &'static str, fn(&DrillSummary) -> Option<f64>);
+const DRILL_FIGURES: [DrillFigure; 6] = [
+    (
+        "shop_drill_passed",
+        "1 when the last result of a drill is Passed, 0 when it is Failed.",
+        |drill| Some((drill.last_run.as_ref()?.verdict? == Verdict::Passed).into()),
+    ),
+    (
+        "shop_drill_recovery_seconds",
+        "The recovery time of that run.",
+        |drill| Some(measured(drill)?.recovery_milliseconds as f64 / 1000.0),
+    ),
+    (
+        "shop_drill_recovery_bound_seconds",
+        "What its hypothesis allowed.",
+        |drill| Some(measured(drill)?.bound_milliseconds as f64 / 1000.0),
+    ),
+    (
+        "shop_drill_lost_orders",
+        "Acknowledged orders that were missing after it.",
+        |drill| Some(measured(drill)?.books?.lost_orders.into()),
+    ),
+    ("shop_drill_timestamp_seconds", "When it began.", |drill| {
+        seconds(&drill.last_run.as_ref()?.started_at)
+    }),
+    (
+        "shop_drill_due_timestamp_seconds",
+        "The first time of a drill's schedule since its last result.",
+        |drill| seconds(drill.due_at.as_ref()?),
+    ),
+];
+
+fn measured(drill: &DrillSummary) -> Option<&Measured> {
+    drill.last_run.as_ref()?.measured.as_ref()
+}
+
+fn seconds(time: &str) -> Option<f64> {
+    Some(time.parse::<jiff::Timestamp>().ok()?.as_second() as f64)
 }
 
 const STEP_BUCKETS: [f64; 10] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.25, 1.0, 5.0];
@@ -127,6 +171,10 @@ impl Metrics {
                 "How far a standby is behind its primary; absent while that is unknown.",
                 &["namespace", "shop", "member"],
             )?,
+            drills: DRILL_FIGURES
+                .iter()
+                .map(|(name, help, _)| gauges(name, help, &["namespace", "shop", "drill"]))
+                .collect::<Result<_, _>>()?,
             registry,
         })
     }
@@ -165,10 +213,21 @@ impl Metrics {
                 .is_none_or(|condition| known(condition).is_none())
         });
         let ready = status.condition(shop_api::condition::READY);
-        if let Some(since) = ready.and_then(|ready| ready.last_transition_time.parse::<jiff::Timestamp>().ok()) {
-            self.ready_since
-                .with_label_values(&[namespace, shop])
-                .set(since.as_second() as f64);
+        if let Some(since) = ready.and_then(|ready| seconds(&ready.last_transition_time)) {
+            self.ready_since.with_label_values(&[namespace, shop]).set(since);
+        }
+        for (gauge, (_, _, value)) in self.drills.iter().zip(DRILL_FIGURES) {
+            let known = status
+                .drills
+                .iter()
+                .filter_map(|drill| Some((drill.name.as_str(), value(drill)?)));
+            let known = BTreeMap::from_iter(known);
+            for (drill, value) in &known {
+                gauge.with_label_values(&[namespace, shop, drill]).set(*value);
+            }
+            remove(gauge, namespace, shop, |labels| {
+                labels.get("drill").is_none_or(|drill| !known.contains_key(drill))
+            });
         }
         let states: BTreeSet<_> = status.components.iter().map(state_labels).collect();
         for (component, part, state) in &states {
@@ -215,7 +274,7 @@ impl Metrics {
             &self.synthetic_order_seconds,
             &self.replication_lag_bytes,
         ];
-        for gauge in gauges {
+        for gauge in gauges.into_iter().chain(&self.drills) {
             remove(gauge, namespace, shop, |_| true);
         }
         for counter in [&self.synthetic_orders, &self.primary_changes, &self.drift, &self.tasks] {

@@ -102,14 +102,15 @@ pub async fn patch_status(context: &Context, shop: &ShopDeployment, patch: &Valu
     }
 }
 
-/// The new status as a merge patch over the old one, without the manager: another installation may have taken the shop
-/// over during this pass.
+/// The new status as a merge patch over the old one, without what others may have written during this pass: the manager,
+/// and the results of drills.
 fn status_patch(before: Option<&ShopDeploymentStatus>, status: &ShopDeploymentStatus) -> Value {
     let mut patch = serde_json::to_value(status).unwrap_or_default();
     let before = serde_json::to_value(before).unwrap_or_default();
     name_what_is_gone(&mut patch, &before);
     if let (Some(patch), true) = (patch.as_object_mut(), before.is_object()) {
         patch.remove("managedBy");
+        patch.remove("drills");
     }
     patch
 }
@@ -276,12 +277,13 @@ mod tests {
     }
 
     #[test]
-    fn a_report_never_says_who_manages_the_shop() {
+    fn a_report_leaves_out_what_others_write() {
         let status = ShopDeploymentStatus {
             managed_by: Some("shop-system/shop-operator".into()),
+            drills: vec![Default::default()],
             ..Default::default()
         };
         let patch = status_patch(Some(&status), &status);
-        assert!(!patch.as_object().expect("a status").contains_key("managedBy"));
+        assert_eq!((patch.get("managedBy"), patch.get("drills")), (None, None));
     }
 }

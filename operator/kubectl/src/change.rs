@@ -290,7 +290,7 @@ async fn patch(shop: &Shop, mut change: Value, dry_run: bool) -> Result<()> {
     .map(drop)
 }
 
-fn options(dry_run: bool) -> PatchParams {
+pub fn options(dry_run: bool) -> PatchParams {
     PatchParams {
         dry_run,
         field_manager: Some(MANAGER.into()),
@@ -306,7 +306,7 @@ fn told(dry_run: bool, what: &str) -> String {
 }
 
 /// `missing` says what is, until nothing is. A request that fails is repeated.
-async fn wait(limit: SignedDuration, missing: impl AsyncFn() -> Result<Option<String>>) -> Result<()> {
+pub async fn wait(limit: SignedDuration, missing: impl AsyncFn() -> Result<Option<String>>) -> Result<()> {
     let (begun, mut before) = (Instant::now(), String::new());
     loop {
         let now = match missing().await {

@@ -17,8 +17,7 @@ pub fn complete(mut root: Command, typed: &[String]) -> String {
         .map_or(("", &[][..]), |(word, before)| (word, before));
     let command = before
         .iter()
-        .find_map(|word| root.find_subcommand(word))
-        .unwrap_or(&root);
+        .fold(&root, |command, word| command.find_subcommand(word).unwrap_or(command));
     let long = |flag: &Arg| flag.get_long().map(|name| format!("--{name}"));
     let short = |flag: &Arg| flag.get_short().map(|name| format!("-{name}"));
     let values = |of: &Arg| Vec::from_iter(of.get_possible_values().iter().map(|it| it.get_name().to_owned()));

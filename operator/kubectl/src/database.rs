@@ -1,18 +1,22 @@
-//! `kubectl shop psql` and `switchover`. Both run a program in a member's pod, where it needs no password.
+//! `kubectl shop psql`, `switchover` and `fence`. Each runs a program in a member's pod, where it needs no password.
 
-use crate::cluster::refuse;
+use crate::change::wait;
+use crate::cluster::{TIMEOUT, refuse};
 use crate::shards::{self, Member, Role, Shard};
 use crate::shop::Shop;
-use crate::terminal::note;
+use crate::terminal::{confirm, note};
 use anyhow::{Context as _, Result, ensure};
+use jiff::SignedDuration;
 use shop_operator::kubeconfig::Kubeconfig;
-use shop_plan::component::postgres::{CONTAINER, READ_ONLY};
+use shop_plan::component::postgres::records::FENCED;
+use shop_plan::component::postgres::{CONTAINER, DATA, FOLDER, READ_ONLY, START_SCRIPT};
 use std::ffi::OsString;
 use std::io::IsTerminal;
 use std::os::unix::process::CommandExt;
 use std::time::{Duration, Instant};
 
 const SWITCHOVER: Duration = Duration::from_secs(60);
+const FENCED_WITHIN: SignedDuration = SignedDuration::from_mins(3);
 /// Patroni answers when it is done, or has given up. It may have been done just then.
 const AFTER_ANSWER: Duration = Duration::from_secs(15);
 
@@ -38,6 +42,21 @@ pub struct Switchover {
     /// The next primary; nothing is done if it is the primary already [default: the synchronous standby]
     #[arg(long, value_name = "POD")]
     to: Option<String>,
+    /// Only say what would be done
+    #[arg(long)]
+    dry_run: bool,
+}
+
+#[derive(clap::Args)]
+pub struct Fence {
+    /// Such as `demo-orders-0-1`
+    pod: String,
+    /// Let it start again
+    #[arg(long)]
+    lift: bool,
+    /// Do not ask, although it is the primary or the only standby
+    #[arg(short, long)]
+    yes: bool,
     /// Only say what would be done
     #[arg(long)]
     dry_run: bool,
@@ -110,6 +129,74 @@ pub async fn switchover(shop: &Shop, wanted: &Switchover) -> Result<String> {
     let failed = format!("{to} is not the primary; kubectl shop switchover {name} --to {to} can be repeated safely");
     let told = told.with_context(|| failed.clone())?;
     Err(refuse(format!("{failed}. Patroni says:\n{}", told.trim())))
+}
+
+/// A file in the member's volume keeps Patroni from starting (`start.py`).
+pub async fn fence(
+    shop: &Shop,
+    Fence {
+        pod,
+        lift,
+        yes,
+        dry_run,
+    }: &Fence,
+) -> Result<String> {
+    let find = async || {
+        let all = shards::all(shop).await?;
+        let found = all
+            .iter()
+            .find_map(|shard| Some((shard, shard.members.iter().find(|it| it.pod == *pod)?)));
+        let (shard, member) =
+            found.ok_or_else(|| refuse(format!("{pod} is no member of a database: see kubectl shop shards")))?;
+        anyhow::Ok((shard.clone(), member.clone()))
+    };
+    let ((shard, member), file) = (find().await?, format!("{DATA}/.fenced"));
+    if member.state == FENCED && !lift {
+        return Ok(format!("{pod} is fenced already\n"));
+    }
+    let consequence = fencing(&shard, &member).filter(|_| !lift);
+    if *dry_run {
+        let what = if *lift { "started" } else { "fenced" };
+        return Ok(format!(
+            "{pod} would be {what}{}\n",
+            consequence.map(|it| format!(": {it}")).unwrap_or_default()
+        ));
+    }
+    if let Some(consequence) = consequence.filter(|_| !yes) {
+        confirm(&consequence, pod)?;
+    }
+    let run = async |script: &str| shop.cluster.exec(pod, CONTAINER, &["sh", "-ec", script], TIMEOUT).await;
+    if *lift {
+        run(&format!("rm -f {file}; sync {DATA}")).await?;
+        return Ok(format!("{pod} may start; kubectl shop shards follows it\n"));
+    }
+    // Else the file would lie in wait for the next release.
+    let known = run(&format!("grep -c FENCED {FOLDER}/{START_SCRIPT} || true")).await?;
+    ensure!(
+        known.trim() != "0",
+        refuse(format!("{pod} is of a release that knows no fence"))
+    );
+    // The end of the container may take this command with it.
+    if let Err(error) = run(&format!("touch {file}; sync {DATA}; kill -TERM 1")).await {
+        note(format!("warning: {error:#}"));
+    }
+    wait(FENCED_WITHIN, async || {
+        Ok((find().await?.1.state != FENCED).then(|| format!("{pod} is stopping")))
+    })
+    .await?;
+    Ok(format!(
+        "{pod} is fenced: its container runs, PostgreSQL does not; kubectl shop fence --lift {pod} starts it\n"
+    ))
+}
+
+/// What customers would notice, or could.
+fn fencing(shard: &Shard, member: &Member) -> Option<String> {
+    let (name, has_other) = (&shard.name, shard.standbys().any(|other| other.pod != member.pod));
+    match (member.role, successor(shard, None).is_ok()) {
+        (Role::Primary, true) => Some(format!("{name} fails over, and its customers wait for some seconds")),
+        (Role::Primary, false) => Some(format!("{name} has no primary until the fence is lifted")),
+        _ => (!has_other && member.ready).then(|| format!("{name} has no standby until the fence is lifted")),
+    }
 }
 
 /// The primary, and who may take over from it without a loss.

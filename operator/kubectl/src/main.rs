@@ -5,6 +5,7 @@ mod check;
 mod cluster;
 mod completion;
 mod database;
+mod drill;
 mod logs;
 mod order;
 mod report;
@@ -83,6 +84,11 @@ enum Command {
     Psql(database::Psql),
     /// Make a standby the primary of its database
     Switchover(database::Switchover),
+    /// Stop a member of a database and keep it stopped, with its data as they are
+    Fence(database::Fence),
+    /// Inject a fault on purpose, and measure what it costs
+    #[command(subcommand)]
+    Drill(drill::Command),
     /// Replace the pods of a part, one at a time
     Restart(change::Restart),
     /// Replace certificates, passwords or the key of access tokens
@@ -183,6 +189,8 @@ async fn run(
         Command::Report(it) => report::write(&find(&it.named.name).await?, &it).await?.into(),
         Command::Psql(it) => database::psql(&find(&None).await?, &it, &kubeconfig).await?.into(),
         Command::Switchover(it) => database::switchover(&find(&None).await?, &it).await?.into(),
+        Command::Fence(it) => database::fence(&find(&None).await?, &it).await?.into(),
+        Command::Drill(it) => drill::carry_out(&find(&None).await?, it).await?,
         Command::Restart(it) => change::restart(&find(&None).await?, &it).await?.into(),
         Command::Rotate(it) => change::rotate(&find(&None).await?, &it).await?.into(),
         Command::Suspend(it) => change::suspend(&find(&it.named.name).await?, &it).await?.into(),

@@ -1,20 +1,17 @@
-//! The databases as their Patronis have recorded them, so also while the operator is away; and `kubectl shop shards`.
+//! The databases by Patroni's records, and `kubectl shop shards`.
 
 use crate::Named;
 use crate::cluster::{ask, refuse};
 use crate::shop::Shop;
 use crate::terminal::Format;
 use anyhow::{Context as _, Result};
-use k8s_openapi::api::core::v1::{ConfigMap, Endpoints, Pod};
-use kube::ResourceExt;
-use serde::Serialize;
-use serde_json::Value;
+use k8s_openapi::api::core::v1::ConfigMap;
 use shop_contract::bucket::bucket_of;
 use shop_contract::database::ORDERS;
 use shop_contract::shard_map::{self, ShardMap};
+use shop_plan::component::postgres::records::read;
+pub use shop_plan::component::postgres::records::{Member, Role, Shard};
 use shop_plan::component::postgres::{ShardId, names};
-use shop_plan::pod;
-use std::collections::BTreeSet;
 use uuid::Uuid;
 
 #[derive(clap::Args)]
@@ -28,64 +25,10 @@ pub struct Arguments {
     format: Format,
 }
 
-#[derive(Debug, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Shard {
-    /// `orders-0`
-    pub name: String,
-    pub database: String,
-    #[serde(skip)]
-    pub scope: String,
-    /// Commits wait for a standby.
-    pub synchronous: bool,
-    /// Patroni leaves failover to people.
-    pub paused: bool,
-    pub members: Vec<Member>,
-}
-
-#[derive(Debug, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Member {
-    pub pod: String,
-    pub role: Role,
-    /// A standby is ready while it follows closely.
-    pub ready: bool,
-    state: String,
-    node: Option<String>,
-    /// As of the last reports of both, which are seconds apart.
-    lag_bytes: Option<u64>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Role {
-    /// It has the leader lock.
-    Primary,
-    /// It has every commit.
-    Synchronous,
-    Standby,
-}
-
-impl Shard {
-    pub fn primary(&self) -> Option<&Member> {
-        self.members.iter().find(|member| member.role == Role::Primary)
-    }
-
-    /// That are ready, the synchronous one first.
-    pub fn standbys(&self) -> impl Iterator<Item = &Member> {
-        let with = |role| {
-            self.members
-                .iter()
-                .filter(move |member| member.ready && member.role == role)
-        };
-        with(Role::Synchronous).chain(with(Role::Standby))
-    }
-}
-
 pub async fn all(shop: &Shop) -> Result<Vec<Shard>> {
     let selector = names::selector(&shop.name);
     let (pods, records) = tokio::try_join!(shop.cluster.list(&selector), shop.cluster.list(&selector))?;
-    Ok(read(shop, &pods, &records))
+    Ok(read(&shop.name, &shop.status, &pods, &records))
 }
 
 /// `orders-0`, `orders/0`, or `catalog` for the only shard of a database.
@@ -95,84 +38,6 @@ pub async fn named(shop: &Shop, name: &str) -> Result<Shard> {
     all.retain(|shard| shard.name == name.replace('/', "-") || shard.database == name);
     let only = all.pop().filter(|_| all.is_empty());
     only.ok_or_else(|| refuse(format!("{name} is no shard of {}, which has {names}", shop.name)))
-}
-
-/// A shard that has lost all its pods is among them too.
-fn read(shop: &Shop, pods: &[Pod], records: &[Endpoints]) -> Vec<Shard> {
-    let id = |database: &str, index| ShardId {
-        database: database.into(),
-        index,
-    };
-    let of_pods = pods.iter().filter_map(|pod| {
-        let (database, index) = pod::label(pod, shop_plan::names::NAME)?.rsplit_once('-')?;
-        Some(id(database, index.parse().ok()?))
-    });
-    let of_status = shop.status.components.iter().flat_map(|component| {
-        let database = component.name.strip_prefix("postgres/");
-        component
-            .shards
-            .iter()
-            .filter_map(move |shard| Some(id(database?, shard.index)))
-    });
-    let ids = BTreeSet::from_iter(of_pods.chain(of_status));
-    ids.iter().map(|id| shard(&shop.name, id, pods, records)).collect()
-}
-
-fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard {
-    let (scope, [config, sync, _]) = (names::scope(shop, id), names::state(shop, id));
-    let recorded = |name: &str, key: &str| {
-        let record = records
-            .iter()
-            .find(|record| record.metadata.name.as_deref() == Some(name));
-        record
-            .and_then(|record| record.annotations().get(key))
-            .map_or("", String::as_str)
-    };
-    let json = |text: &str| serde_json::from_str::<Value>(text).unwrap_or_default();
-    let told = |pod: &Pod| json(pod.annotations().get("status").map_or("", String::as_str));
-    let (config, leader) = (json(recorded(&config, "config")), recorded(&scope, "leader"));
-    let pods = Vec::from_iter(
-        pods.iter()
-            .filter(|pod| pod::label(pod, names::SCOPE_LABEL) == Some(&scope)),
-    );
-    let position = |pod: &Pod| told(pod)["xlog_location"].as_u64();
-    let ahead = pods
-        .iter()
-        .find(|pod| pod::name(pod) == leader)
-        .and_then(|pod| position(pod));
-    let member = |pod: &Pod| {
-        let (name, told) = (pod::name(pod), told(pod));
-        let role = match name {
-            _ if name == leader => Role::Primary,
-            _ if recorded(&sync, "sync_standby").split(',').any(|it| it == name) => Role::Synchronous,
-            _ => Role::Standby,
-        };
-        // The last word of its Patroni stays, whatever happens to the pod.
-        let state = match told["replication_state"].as_str().or(told["state"].as_str()) {
-            _ if pod::silent_node(pod).is_some() => "node lost",
-            _ if pod::is_terminating(pod) => "stopping",
-            None => "pending",
-            Some("running" | "streaming") if !pod::is_ready(pod) => "not ready",
-            Some(state) => state,
-        };
-        let lag = ahead.zip(position(pod)).map(|(ahead, own)| ahead.saturating_sub(own));
-        Member {
-            pod: name.into(),
-            role,
-            ready: pod::is_ready(pod),
-            state: state.into(),
-            node: pod::node(pod).map(str::to_owned),
-            lag_bytes: lag.filter(|_| role != Role::Primary),
-        }
-    };
-    Shard {
-        name: names::label(id),
-        database: id.database.clone(),
-        synchronous: config["synchronous_mode"] == true,
-        paused: config["pause"] == true,
-        members: pods.iter().map(|pod| member(pod)).collect(),
-        scope,
-    }
 }
 
 pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
@@ -237,13 +102,13 @@ async fn of_customer(shop: &Shop, customer: Uuid) -> Result<String> {
 #[cfg(test)]
 pub mod tests {
     use super::*;
-    use serde_json::{from_value, json};
+    use serde_json::{Value, from_value, json};
 
     /// `demo-orders-0`, whose members are ready or not; `leader` and `standby` are ordinals.
     pub fn orders(ready: &[bool], leader: &str, standby: &str, config: &Value) -> Shard {
         let pods = ready.iter().enumerate().map(|(ordinal, ready)| {
             let metadata = json!({"name": format!("demo-orders-0-{ordinal}"),
-                "labels": {names::SCOPE_LABEL: "demo-orders-0", "role": "primary"},
+                "labels": {names::SCOPE_LABEL: "demo-orders-0", shop_plan::names::NAME: "orders-0", "role": "primary"},
                 "annotations": {"status": json!({"state": "running", "xlog_location": 100 - ordinal}).to_string()}});
             let ready = json!({"type": "Ready", "status": if *ready { "True" } else { "False" }});
             from_value(json!({"metadata": metadata, "status": {"conditions": [ready]}})).unwrap()
@@ -256,7 +121,7 @@ pub mod tests {
         let records = records.map(|(part, values)| {
             from_value(json!({"metadata": {"name": format!("demo-orders-0{part}"), "annotations": values}})).unwrap()
         });
-        shard("demo", &ShardId::only(ORDERS), &Vec::from_iter(pods), &records)
+        read("demo", &Default::default(), &Vec::from_iter(pods), &records).remove(0)
     }
 
     #[test]
@@ -270,7 +135,12 @@ pub mod tests {
     #[tokio::test]
     async fn a_shard_without_pods_is_still_there() {
         let components = json!([{"name": "postgres/orders", "shards": [{"index": 10}, {"index": 2}]}]);
-        let shards = read(&crate::shop::tests::shop(&json!({}), &[], &components), &[], &[]);
+        let shards = read(
+            "demo",
+            &crate::shop::tests::shop(&json!({}), &[], &components).status,
+            &[],
+            &[],
+        );
         assert_eq!(
             Vec::from_iter(shards.iter().map(|shard| &shard.name)),
             ["orders-2", "orders-10"]

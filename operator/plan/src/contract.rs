@@ -145,6 +145,8 @@ pub enum Caller {
     /// Anybody, or `spec.networkPolicy.gatewayNamespaces`.
     Customers,
     Operator,
+    /// The runner of drills, beside the operator.
+    Drills,
     Gateway,
     Collector,
     /// The shop's store of metrics, and `spec.networkPolicy.monitoringNamespaces`.

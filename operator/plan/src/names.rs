@@ -12,6 +12,8 @@ pub const INSTANCE: &str = "app.kubernetes.io/instance";
 pub const COMPONENT: &str = "app.kubernetes.io/component";
 pub const NAME: &str = "app.kubernetes.io/name";
 pub const OPERATOR: &str = "shop-operator";
+/// The label `name` of the runner of drills.
+pub const DRILL_RUNNER: &str = "shop-drill";
 /// Selects every object the operator made.
 pub const MANAGED_SELECTOR: &str = "app.kubernetes.io/managed-by=shop-operator";
 /// Selects the operator's own Deployment and pods, by the label that the chart gives them.
@@ -47,6 +49,8 @@ pub const TLS_LABEL: &str = "shop-operator.io/tls";
 pub const CERTIFICATE_ANNOTATION: &str = "shop-operator.io/certificate";
 /// Annotation on a pod that reads the Secret in use: the key of the step that it was made for, or `files`.
 pub const PASSWORDS_ANNOTATION: &str = "shop-operator.io/passwords";
+/// Annotation on the pod of a member of a database, while a person keeps it from starting.
+pub const FENCED_ANNOTATION: &str = "shop-operator.io/fenced";
 /// Annotation on a shop, by which a person asks for new certificates or passwords.
 pub const ROTATE_ANNOTATION: &str = "shop-operator.io/rotate";
 

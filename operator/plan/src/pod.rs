@@ -98,6 +98,11 @@ pub fn grace_ends_at(pod: &Pod) -> Option<jiff::Timestamp> {
     Some(pod.metadata.deletion_timestamp.as_ref()?.0)
 }
 
+pub fn is_fenced(pod: &Pod) -> bool {
+    let annotations = pod.metadata.annotations.as_ref();
+    annotations.is_some_and(|all| all.contains_key(names::FENCED_ANNOTATION))
+}
+
 /// It has ended and another was made in its place: Kubernetes leaves an evicted pod of a Deployment lying about. A pod of a
 /// StatefulSet keeps its name, so it has no successor while it is there.
 pub fn is_replaced(pod: &Pod) -> bool {
@@ -207,6 +212,11 @@ pub fn problem_of(pod: &Pod) -> Option<String> {
             .and_then(last_line)
             .or_else(|| status.message.as_deref().or(status.reason.as_deref()).map(short));
         return Some(format!("pod {name} failed: {}", why.as_deref().unwrap_or("it ended")));
+    }
+    if is_fenced(pod) {
+        return Some(format!(
+            "pod {name} is fenced; kubectl shop fence --lift {name} starts it"
+        ));
     }
     let problem = containers(status).find_map(container_problem)?;
     Some(format!("pod {name}: {problem}"))

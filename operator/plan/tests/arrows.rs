@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// What a crate may depend on, besides crates of others.
-const ALLOWED: [(&str, &[&str]); 9] = [
+const ALLOWED: [(&str, &[&str]); 10] = [
     ("shop-contract", &[]),
     ("shop-sentinel", &[]),
     ("shop-client", &["shop-contract"]),
@@ -35,6 +35,10 @@ const ALLOWED: [(&str, &[&str]); 9] = [
             "shop-kit-tls",
             "shop-plan",
         ],
+    ),
+    (
+        "shop-drills",
+        &["shop-api", "shop-client", "shop-contract", "shop-kit-tls", "shop-plan"],
     ),
     (
         "shop-kubectl",

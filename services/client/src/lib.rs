@@ -6,8 +6,10 @@ mod account;
 mod catalogue;
 mod error;
 mod order;
+pub mod synthetic;
 
 pub use error::Error;
+pub use order::one_piece;
 pub use reqwest::StatusCode;
 
 use reqwest::{Method, RequestBuilder, Response};
@@ -77,6 +79,14 @@ impl Client {
     pub fn at(&self, base: &str) -> Self {
         Self {
             base: base.into(),
+            ..self.clone()
+        }
+    }
+
+    /// The same caller by other connections.
+    pub fn through(&self, http: &reqwest::Client) -> Self {
+        Self {
+            http: http.clone(),
             ..self.clone()
         }
     }

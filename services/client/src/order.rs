@@ -80,7 +80,7 @@ impl Client {
     }
 }
 
-fn one_piece(product: Uuid, payment_token: &str) -> PlaceOrder {
+pub fn one_piece(product: Uuid, payment_token: &str) -> PlaceOrder {
     let line = OrderLine {
         product_id: product,
         quantity: 1,

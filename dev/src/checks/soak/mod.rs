@@ -5,6 +5,7 @@
 mod accidents;
 pub mod alerts;
 mod customers;
+pub mod drills;
 pub mod failover;
 mod isolation;
 mod panels;
@@ -56,7 +57,11 @@ pub struct Soak {
     #[arg(long = "fault", value_name = "FAULT", conflicts_with_all = ["acts", "alerts"])]
     #[arg(value_parser = PossibleValuesParser::new(failover::names()))]
     pub faults: Vec<String>,
-    /// Customers a second in --what failover and week. With more than the machine can serve, the pause is mostly a wait for processors
+    /// A drill for --what drills instead of all; may be repeated
+    #[arg(long = "drill", value_name = "DRILL", conflicts_with_all = ["acts", "alerts", "faults"])]
+    #[arg(value_parser = PossibleValuesParser::new(drills::names()))]
+    pub drills: Vec<String>,
+    /// Customers a second in --what failover, drills and week. With more than the machine can serve, the pause is mostly a wait for processors
     #[arg(long, default_value_t = failover::RATE, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub rate: u16,
     /// Enforce NetworkPolicies meanwhile, as the embedded cluster does not by itself
@@ -74,6 +79,8 @@ pub enum RoundKind {
     Power,
     /// Load, one fault, audit and history; each kind ten times, with a table; goes on where the last run stopped
     Failover,
+    /// A FailoverDrill, checked against the databases; each action ten times, with a table; goes on where the last run stopped
+    Drills,
     /// Load, two acts of ordinary administration, audit
     Week,
     /// The random promises of the end-to-end tests
@@ -113,6 +120,7 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
     owner::running(place)?;
     let (what, names) = match (&flags.acts[..], &flags.alerts[..]) {
         _ if !flags.faults.is_empty() => (RoundKind::Failover, &flags.faults[..]),
+        _ if !flags.drills.is_empty() => (RoundKind::Drills, &flags.drills[..]),
         ([], []) => (flags.what, &[][..]),
         ([], alerts) => (RoundKind::Alerts, alerts),
         (acts, _) => (RoundKind::Week, acts),
@@ -122,14 +130,20 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
             what,
             RoundKind::Alerts | RoundKind::Stores | RoundKind::Panels | RoundKind::Isolation
         );
-    let rounds = flags.rounds.or(once.then_some(flags.faults.len().max(1) as u64));
+    let rounds = flags
+        .rounds
+        .or(once.then_some((flags.faults.len() + flags.drills.len()).max(1) as u64));
     let begun = Instant::now();
     let first = flags.seed.unwrap_or_else(|| u64::from(std::process::id()));
     let mut seed = first;
     let more = |seed: u64| begun.elapsed() < flags.time && rounds.is_none_or(|rounds| seed - first < rounds);
-    let is_failover = what == RoundKind::Failover;
+    let is_complete = || match what {
+        RoundKind::Failover => failover::is_complete(place, flags.rate),
+        RoundKind::Drills => drills::is_complete(place),
+        _ => Ok(false),
+    };
     while seed == first || more(seed) {
-        if is_failover && names.is_empty() && failover::is_complete(place, flags.rate)? {
+        if names.is_empty() && is_complete()? {
             break;
         }
         screen_text!(" seed {seed:<10} ");
@@ -147,10 +161,10 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
         seed += 1;
     }
     screen_line!("{} rounds in {}", seed - first, screen::human(begun.elapsed()));
-    if is_failover {
-        failover::print(place, flags.rate)
-    } else {
-        Ok(())
+    match what {
+        RoundKind::Failover => failover::print(place, flags.rate),
+        RoundKind::Drills => drills::print(place),
+        _ => Ok(()),
     }
 }
 
@@ -193,6 +207,7 @@ impl<'a> Round<'a> {
             RoundKind::Faults => accidents::faults(self),
             RoundKind::Power => accidents::power(self),
             RoundKind::Failover => failover::round(self),
+            RoundKind::Drills => drills::round(self),
             RoundKind::Week => week::round(self),
             RoundKind::Promises => promises(self),
             RoundKind::Alerts => alerts::table(self),
@@ -207,6 +222,7 @@ impl<'a> Round<'a> {
         let flag = match self.what {
             RoundKind::Alerts => "alert",
             RoundKind::Failover => "fault",
+            RoundKind::Drills => "drill",
             _ => "act",
         };
         let names: String = self.names.iter().map(|name| format!(" --{flag} {name}")).collect();

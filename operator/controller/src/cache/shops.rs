@@ -21,6 +21,12 @@ impl Cache {
             return None;
         }
         let manager = |shop: &ShopDeployment| shop.status.as_ref().and_then(|status| status.managed_by.clone());
+        let drills = |shop: &ShopDeployment| {
+            shop.status
+                .as_ref()
+                .map(|status| status.drills.clone())
+                .unwrap_or_default()
+        };
         let before = inner.shops.insert(key.clone(), Arc::new(shop));
         let now = inner.shops.get(&key)?;
         let matters = before.is_none_or(|before| {
@@ -29,6 +35,7 @@ impl Cache {
                 || before.metadata.annotations != now.metadata.annotations
                 || before.metadata.deletion_timestamp != now.metadata.deletion_timestamp
                 || manager(&before) != manager(now)
+                || drills(&before) != drills(now)
         });
         matters.then_some(key)
     }

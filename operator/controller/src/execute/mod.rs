@@ -4,7 +4,6 @@
 
 mod drive;
 mod stalled;
-mod synthetic_customer;
 mod synthetic_order;
 
 use crate::cache::ShopKey;

@@ -3,14 +3,14 @@
 //! itself and decides nothing: what came of it is remembered for the plan. A failure names the tier at fault.
 
 use super::stalled::why_stalled;
-use super::synthetic_customer::{SyntheticCustomer, customer_of};
 use crate::cache::ShopKey;
 use crate::context::Context;
 use crate::memory::Shared;
 use futures::{StreamExt, TryStreamExt, stream};
 use shop_client::payment_token::PAYS;
-use shop_client::{Client, Error, StatusCode};
-use shop_contract::api::{OrderStatus, RegisterUser};
+use shop_client::synthetic::customer_of;
+use shop_client::{Client, Error};
+use shop_contract::api::OrderStatus;
 use shop_contract::probe::SYNTHETIC_PRODUCT;
 use shop_contract::service::{self, BuiltIn};
 use shop_contract::shard_map::ShardMap;
@@ -105,7 +105,7 @@ async fn order_in(shop: &Client, map: &ShardMap, key: &str, shard: u16) -> Resul
     };
     let customer = customer_of(map, shard, key);
     let customer = customer.ok_or_else(|| in_shard("the shard map gives it no bucket".to_owned()))?;
-    let shop = log_in(shop, &customer).await?;
+    let shop = shop.as_synthetic(&customer).await?;
     let started = Instant::now();
     let order = shop.buy(SYNTHETIC_PRODUCT, PAYS).await?;
     if order.shard != shard {
@@ -119,26 +119,6 @@ async fn order_in(shop: &Client, map: &ShardMap, key: &str, shard: u16) -> Resul
         "order {} in shard {shard}: placed in {placed} ms, confirmed after {confirmed} ms",
         order.id
     ))
-}
-
-/// Registers the customer when nobody can log in; one that is registered already is no mistake.
-async fn log_in(shop: &Client, customer: &SyntheticCustomer) -> Result<Client, Failure> {
-    let session = match shop.log_in(&customer.email, &customer.password).await {
-        Err(error) if error.status == Some(StatusCode::UNAUTHORIZED) => {
-            let account = RegisterUser {
-                email: customer.email.clone(),
-                password: customer.password.clone(),
-                name: "Synthetic customer".to_owned(),
-                id: Some(customer.id),
-            };
-            match shop.register(&account, Uuid::new_v4()).await {
-                Err(error) if error.status != Some(StatusCode::CONFLICT) => return Err(error.into()),
-                _ => shop.log_in(&customer.email, &customer.password).await?,
-            }
-        }
-        answer => answer?,
-    };
-    Ok(shop.with_token(&session.access_token))
 }
 
 async fn confirmed(shop: &Client, order: Uuid) -> Result<(), Failure> {
@@ -168,6 +148,7 @@ impl From<Error> for Failure {
 mod tests {
     use super::*;
     use axum::Router;
+    use shop_client::StatusCode;
 
     async fn failure(body: &'static str) -> Failure {
         let router = Router::new().fallback(move || async move { (StatusCode::SERVICE_UNAVAILABLE, body) });

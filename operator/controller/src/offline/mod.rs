@@ -65,8 +65,9 @@ enum Output {
 }
 
 pub(crate) fn print_crd() -> ExitCode {
-    match serde_saphyr::to_string(&shop_api::crd()) {
-        Ok(yaml) => said(&yaml),
+    let each = [shop_api::crd(), shop_api::drill_crd()].map(|crd| serde_saphyr::to_string(&crd));
+    match each.into_iter().collect::<Result<Vec<_>, _>>() {
+        Ok(yaml) => said(&yaml.join("---\n")),
         Err(error) => failed(&anyhow::Error::from(error)),
     }
 }

@@ -1,7 +1,7 @@
 //! `kubectl shop status`: one screen that says whether customers can buy, why not, and what to do.
 
 mod metrics;
-mod print;
+pub mod print;
 #[cfg(test)]
 mod tests;
 

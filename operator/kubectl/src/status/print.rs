@@ -52,6 +52,12 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
             .map(|(name, left)| format!("{name} {left} left"));
         screen.entry("error budget", &Vec::from_iter(each).join(", "));
     }
+    let results = status.drills.iter().filter_map(|drill| {
+        let run = drill.last_run.as_ref()?;
+        let (verdict, age) = (run.verdict?, age(run.started_at.parse().ok()?, now));
+        Some(format!("{} {verdict:?} {age} ago: {}", drill.name, run.message))
+    });
+    list(screen, None, "drills", results);
     if !status.version.is_empty() {
         let upgrade = status.upgrading_to.as_ref().map(|to| format!(", upgrading to {to}"));
         screen.entry("release", &format!("{}{}", status.version, upgrade.unwrap_or_default()));
@@ -138,7 +144,7 @@ fn list(screen: &mut Screen, colour: Option<Color>, label: &str, texts: impl Int
     }
 }
 
-fn age(since: Timestamp, now: Timestamp) -> String {
+pub fn age(since: Timestamp, now: Timestamp) -> String {
     match now.duration_since(since).as_secs().max(0) {
         seconds @ ..120 => format!("{seconds}s"),
         seconds @ ..7200 => format!("{}m", seconds / 60),

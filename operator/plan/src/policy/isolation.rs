@@ -59,6 +59,11 @@ fn policy(shop: &ValidatedShop, workload: &Object, listeners: &[Listener]) -> Op
 fn peers(shop: &ValidatedShop, own: &str, caller: &Caller) -> Vec<Value> {
     let pods = |component, name| json!({"podSelector": {"matchLabels": names::selector(&shop.name, component, name)}});
     let namespace = |name: &str| json!({"namespaceSelector": {"matchLabels": {NAMESPACE_LABEL: name}}});
+    let installed = |name: &str| {
+        let mut peer = namespace(shop.installation.split('/').next().unwrap_or_default());
+        peer["podSelector"] = json!({"matchLabels": {names::NAME: name}});
+        peer
+    };
     let all_services = json!({names::INSTANCE: shop.name, names::COMPONENT: service::NAME});
     let services = |operator: &str, programs: Vec<String>| {
         let named = json!({"key": names::NAME, "operator": operator, "values": programs});
@@ -69,11 +74,8 @@ fn peers(shop: &ValidatedShop, own: &str, caller: &Caller) -> Vec<Value> {
             let theirs = shop.spec.network_policy.gateway_namespaces.iter();
             theirs.map(|name| namespace(name)).collect()
         }
-        Caller::Operator => {
-            let mut peer = namespace(shop.installation.split('/').next().unwrap_or_default());
-            peer["podSelector"] = json!({"matchLabels": {names::NAME: names::OPERATOR}});
-            vec![peer]
-        }
+        Caller::Operator => vec![installed(names::OPERATOR)],
+        Caller::Drills => vec![installed(names::DRILL_RUNNER)],
         Caller::Gateway => vec![pods(gateway::NAME, gateway::NAME)],
         Caller::Collector => vec![pods(observability::NAME, COLLECTOR)],
         Caller::Monitoring => {

@@ -11,10 +11,11 @@ const LONGEST: SignedDuration = SignedDuration::from_hours(24);
 /// From yesterday, whose window may still be open, to the same day of next week.
 const DAYS: usize = 9;
 
-pub fn check(windows: &[MaintenanceWindow], problems: &mut Problems) {
+/// `path` is that of the list.
+pub fn check(path: &str, windows: &[MaintenanceWindow], problems: &mut Problems) {
     for (index, window) in windows.iter().enumerate() {
         let mut add = |field: &str, value: &str, rule: &str| {
-            problems.add(format!("spec.maintenanceWindows[{index}].{field}"), value, rule);
+            problems.add(format!("{path}[{index}].{field}"), value, rule);
         };
         if start(window).is_none() {
             add("start", &window.start, "must be a time of the day, such as 02:00");
@@ -129,7 +130,11 @@ mod tests {
     fn what_cannot_be_is_told_by_field() {
         let spec = "maintenanceWindows: [{start: '25:00', duration: 30h, timeZone: Europe/Berln}]";
         let mut problems = Problems::default();
-        check(&deployment(spec).spec.maintenance_windows, &mut problems);
+        check(
+            "spec.maintenanceWindows",
+            &deployment(spec).spec.maintenance_windows,
+            &mut problems,
+        );
         let fields: Vec<&str> = problems.0.iter().map(|problem| problem.field.as_str()).collect();
         let wanted = ["start", "duration", "timeZone"].map(|field| format!("spec.maintenanceWindows[0].{field}"));
         assert_eq!(fields, wanted);

@@ -126,7 +126,13 @@ impl<'a> PlannedSet<'a> {
         let settled = u32::try_from(self.pods.len()) == Ok(self.replicas) && !self.pods.iter().any(comes);
         let spare = |pod: &Pod| ready + 1 == self.replicas && self.role(pod) == Role::Replica;
         let idle = |pod: &&Pod| !pod::is_terminating(pod) && !pod::is_ready(pod) && self.outdated(pod);
-        let mut idle = self.pods.iter().copied().filter(idle);
+        // Somebody is looking at the data of one that is fenced.
+        let mut idle = self
+            .pods
+            .iter()
+            .copied()
+            .filter(idle)
+            .filter(|pod| !pod::is_fenced(pod));
         idle.find(|pod| cannot_run(pod) || (settled && (ready == 0 || spare(pod))))
     }
 
@@ -166,5 +172,5 @@ impl<'a> PlannedSet<'a> {
 
 /// Not even by waiting.
 fn cannot_run(pod: &Pod) -> bool {
-    !pod::is_terminating(pod) && !pod::is_ready(pod) && pod::problem_of(pod).is_some()
+    !pod::is_terminating(pod) && !pod::is_ready(pod) && !pod::is_fenced(pod) && pod::problem_of(pod).is_some()
 }

@@ -17,9 +17,15 @@ use uuid::Uuid;
 const PORTS: [&str; 3] = ["admin", "patroni", "metrics"];
 /// What the kubelet exports, not the shop.
 const KUBELET: &str = "kubelet_volume_stats_";
-/// The scraper makes the first. The others appear with what they count: the demo is not managed elsewhere, and
-/// `observability` has a client leave.
-const NOT_ALWAYS_EXPORTED: [&str; 3] = ["up", "shop_managed_elsewhere", "envoy_journey_abandoned"];
+/// The scraper makes the first. The others appear with what they count: the demo is not managed elsewhere, its drill
+/// is suspended, and `observability` has a client leave.
+const NOT_ALWAYS_EXPORTED: [&str; 5] = [
+    "up",
+    "shop_drill_passed",
+    "shop_drill_due_timestamp_seconds",
+    "shop_managed_elsewhere",
+    "envoy_journey_abandoned",
+];
 
 fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -242,7 +248,7 @@ async fn every_metric_that_an_alert_names_is_exported() {
 }
 
 /// Of our own metrics: their values are fixed words, or grow with the spec alone. Whoever adds one has checked that.
-const BOUNDED_LABELS: &str = "age answer cache component condition container currency database destination from \
+const BOUNDED_LABELS: &str = "age answer cache component condition container currency database destination drill from \
     http_request_method http_response_status_code http_route invariant kind le member method namespace operation \
     outbox outcome part persistentvolumeclaim pod queue reason service shard shop signal state status step task tier";
 

@@ -91,6 +91,26 @@ async fn the_plugin_works_with_the_rights_of_its_page() {
         assert!(unasked.code == 1 && unasked.complaint.contains("--yes"), "{unasked:?}");
         assert!(said("resume", &[]).await.contains("nothing to do"));
 
+        assert!(
+            said("fence", &["demo-orders-0-0", "--dry-run"])
+                .await
+                .contains("would be fenced")
+        );
+        assert!(said("drill list", &[]).await.contains("suspended"));
+        assert!(said("drill abort", &[]).await.contains("no run"));
+        for (arguments, why) in [
+            ("nightly", "--yes"),
+            ("daily --yes", "has no drill daily"),
+            ("nodeCut --yes --for 5s", "merely because the fault ends"),
+            ("diskHang --yes --on redis", "must be one of"),
+            ("podKill --yes --on orders-7", "has no shard 7"),
+        ] {
+            let refused = run("drill run", "drill run", &Vec::from_iter(arguments.split(' '))).await;
+            assert!(refused.code == 1 && format!("{refused:?}").contains(why), "{refused:?}");
+        }
+        let shown = run("drill show", "drill show", &["demo-podkill-orders-7", "-o", "json"]).await;
+        assert_eq!(parsed(&shown.text)["verdict"], "Refused");
+
         let member = async |role: &str| {
             let shards = parsed(&said("shards --customer", &[&customer.id.to_string(), "-o", "json"]).await);
             assert_eq!(shards[0]["name"], shard);
@@ -157,7 +177,7 @@ async fn grant(demo: &Shop) {
 }
 
 fn user(row: &str) -> String {
-    format!("e2e-{}", row.replace(" --", "-"))
+    format!("e2e-{}", row.replace(" --", "-").replace(' ', "-"))
 }
 
 /// With the rights of this row.

@@ -77,6 +77,10 @@ pub const GROUPS: &[&[Rehearsal]] = &[
     // It keeps the shop from settling for longer than another would wait.
     &[loaded("ShopReconciliationViolation").about("invariant", "order_settled")],
     &[idle("ShopManagedElsewhere")],
+    &[
+        idle("ShopDrillFailed").about("drill", "strict"),
+        idle("ShopDrillOverdue").about("drill", "hopeless"),
+    ],
     &[idle("ShopPrimaryFlapping").about("database", "orders-1")],
     &[idle("ShopSentinelsMissing").about("part", "payments-0")],
     &[

@@ -55,7 +55,12 @@ impl Component for Gateway {
     }
 
     fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
-        let callers = [Caller::Customers, Caller::Operator, Caller::CustomServices];
+        let callers = [
+            Caller::Customers,
+            Caller::Operator,
+            Caller::Drills,
+            Caller::CustomServices,
+        ];
         let ports = [GATEWAY].into_iter().chain(shop.is_encrypted.then_some(GATEWAY_TLS));
         let public = ports.map(|port| Listener::new(NAME, port, callers.clone()));
         public

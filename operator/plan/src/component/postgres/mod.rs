@@ -15,6 +15,7 @@ mod parameters;
 mod pg_settings;
 mod pod;
 mod pooler;
+pub mod records;
 mod rollout;
 mod sentinel;
 mod settings;
@@ -32,8 +33,11 @@ use crate::names::pod as pod_name;
 use crate::object::{ComponentId, Waiting};
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
-pub use config::{MONITOR, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY, ROLE_LABEL, SUPERUSER};
-pub use credentials::MONITOR as MONITOR_PASSWORD;
+pub use config::{
+    DATA, FOLDER, MONITOR, PATRONI_PORT, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY, ROLE_LABEL, START_SCRIPT,
+    SUPERUSER,
+};
+pub use credentials::{MONITOR as MONITOR_PASSWORD, PATRONI as PATRONI_PASSWORD};
 pub use engine::Engine;
 use instances::instances;
 pub use pod::CONTAINER;
@@ -209,10 +213,14 @@ impl Shard<'_> {
         clients.extend([members.clone(), Caller::Collector, Caller::Operator]);
         // Also a pooler that the spec no longer has: it may still run.
         let poolers = [Upstream::Primary, Upstream::Standbys].map(|upstream| upstream.label(self));
-        let direct = poolers.iter().cloned().map(Caller::Own);
+        let direct = poolers.iter().cloned().map(Caller::Own).chain([Caller::Drills]);
         let mut listeners = vec![
             Listener::new(&label, ports.postgres, clients.iter().cloned().chain(direct)),
-            Listener::new(&label, ports.patroni, [members, Caller::Operator, Caller::Monitoring]),
+            Listener::new(
+                &label,
+                ports.patroni,
+                [members, Caller::Operator, Caller::Drills, Caller::Monitoring],
+            ),
         ];
         listeners.extend(poolers.map(|pooler| Listener::new(&pooler, PGBOUNCER, clients.clone())));
         listeners

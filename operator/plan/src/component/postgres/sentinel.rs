@@ -4,20 +4,20 @@
 use super::Database;
 use crate::validate::Problems;
 use jiff::SignedDuration;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use shop_api::rule::{AT_MOST_AN_HOUR, DETECTION_TOO_LONG, DETECTION_TOO_SHORT};
 use shop_api::spec::Failover;
 
 const FIELD: &str = "spec.policies.failover";
 
 /// Among Patroni's settings, which reach every member at once and outlast the operator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Policy {
     /// The poolers, and a member.
     voters: u16,
     detection_milliseconds: i64,
-    cool_down_seconds: i64,
-    max_per_hour: u16,
+    pub cool_down_seconds: i64,
+    pub max_per_hour: u16,
 }
 
 /// Gives each database that can have it the policy.

@@ -3,13 +3,17 @@ once it holds the volume. Without those arguments it only records that this memb
 `--grace-period` it only prints that of its deleted pod, with `--password` it gives Patroni's file the present one, and
 with `--missing-wal` it prints what a rewound database lacks."""
 
+import http.server
 import json
 import os
 import shutil
+import signal
+import socket
 import ssl
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import urllib.error
 import urllib.request
@@ -20,6 +24,8 @@ DATA = "/data/postgres"
 INCOMPLETE = "/data/postgres.incomplete"
 # There from before a database is created or cloned in an empty volume until it has started (Patroni's `on_start`).
 UNFINISHED = "/data/.unfinished"
+# `kubectl shop fence`. In the volume, so that it outlasts the pod.
+FENCED = "/data/.fenced"
 # Patroni's file as this pod runs with it.
 OWN_FILE = "/tmp/patroni.yml"
 # What Patroni runs as pg_rewind.
@@ -289,6 +295,46 @@ def with_password(config):
     return OWN_FILE
 
 
+class Probes(http.server.BaseHTTPRequestHandler):
+    """Alive, and good for nothing else."""
+
+    timeout = 10
+
+    def do_GET(self):
+        self.send_response(200 if self.path == "/liveness" else 503)
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+def wait_while_fenced():
+    """The container runs, so that a person can look at the data, and nothing touches them."""
+
+    def tell(value):
+        api("pods/" + os.environ["PATRONI_NAME"], {"metadata": {"annotations": value}})
+
+    is_fenced = os.path.exists(FENCED)
+    if is_fenced:
+        print("this member is fenced: it starts after kubectl shop fence --lift", flush=True)
+        # Without its status it is no member for the others.
+        tell({"shop-operator.io/fenced": "true", "status": None})
+        http.server.ThreadingHTTPServer.address_family = socket.AF_INET6 if ":" in os.environ["POD_IP"] else socket.AF_INET
+        with http.server.ThreadingHTTPServer(("", int(os.environ["REST_PORT"])), Probes) as server:
+            if folder := os.environ.get("SHOP_TLS"):
+                tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+                tls.load_cert_chain(folder + "/tls.crt", folder + "/tls.key")
+                server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+            server.handle_error = lambda *_: None
+            threading.Thread(target=server.serve_forever, daemon=True).start()
+            while os.path.exists(FENCED):
+                time.sleep(1)
+            server.shutdown()
+    # Also after a restart between the lift and this.
+    if is_fenced or "shop-operator.io/fenced" in annotations(api("pods/" + os.environ["PATRONI_NAME"])):
+        tell({"shop-operator.io/fenced": None})
+
+
 def wait_for_its_turn():
     began, waited = time.monotonic(), 0
     while True:
@@ -315,6 +361,9 @@ if sys.argv[1:] == ["--password"]:
     sys.exit()
 if not sys.argv[2:]:
     sys.exit(record_primary())
+# The first process of a container ignores a signal for which it has no handler.
+signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+wait_while_fenced()
 forget_old_address()
 try:
     wait_for_its_turn()

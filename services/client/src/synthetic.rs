@@ -1,7 +1,9 @@
 //! The synthetic customers, one per shard of `orders`. They follow from the shop's synthetic key alone, so that any process
-//! of the operator finds those registered before, and a new key has customers of its own. Pure.
+//! of the operator finds those registered before, and a new key has customers of its own.
 
+use crate::{Client, Error, StatusCode};
 use sha2::{Digest, Sha256};
+use shop_contract::api::RegisterUser;
 use shop_contract::bucket::bucket_of;
 use shop_contract::probe::SYNTHETIC_EMAIL_DOMAIN;
 use shop_contract::shard_map::ShardMap;
@@ -28,6 +30,28 @@ pub fn customer_of(map: &ShardMap, shard: u16, synthetic_key: &str) -> Option<Sy
         email: format!("{}@{SYNTHETIC_EMAIL_DOMAIN}", hex(&first_half(hash("email", 0)))),
         password: hex(&hash("password", 0)),
     })
+}
+
+impl Client {
+    /// The same shop for this customer, who is registered when nobody can log in. It needs the synthetic key.
+    pub async fn as_synthetic(&self, customer: &SyntheticCustomer) -> Result<Self, Error> {
+        let session = match self.log_in(&customer.email, &customer.password).await {
+            Err(error) if error.status == Some(StatusCode::UNAUTHORIZED) => {
+                let account = RegisterUser {
+                    email: customer.email.clone(),
+                    password: customer.password.clone(),
+                    name: "Synthetic customer".to_owned(),
+                    id: Some(customer.id),
+                };
+                match self.register(&account, Uuid::new_v4()).await {
+                    Err(error) if error.status != Some(StatusCode::CONFLICT) => return Err(error),
+                    _ => self.log_in(&customer.email, &customer.password).await?,
+                }
+            }
+            answer => answer?,
+        };
+        Ok(self.with_token(&session.access_token))
+    }
 }
 
 fn hash(parts: &[&str]) -> [u8; 32] {

@@ -1,0 +1,119 @@
+{{- /* `helm upgrade --reuse-values` of an earlier release brings no defaults. */ -}}
+{{- $drills := .Values.drills | default dict }}
+{{- if $drills.shops }}
+{{- $name := printf "%s-drills" (include "shop-operator.name" .) }}
+{{- $image := required "drills need images.drill" .Values.images.drill }}
+{{- $actions := $drills.actions | default (list "podKill" "switchover") }}
+{{- $injects := without $actions "podKill" "switchover" }}
+{{- $hitsNodes := or (has "nodeCut" $actions) (has "nodeKill" $actions) }}
+{{- $selector := dict "app.kubernetes.io/name" "shop-drill" "app.kubernetes.io/instance" .Release.Name }}
+{{- $labels := merge (dict) $selector (include "shop-operator.labels" . | fromYaml) | toJson }}
+{{- $subjects := list (dict "kind" "ServiceAccount" "name" $name "namespace" .Release.Namespace) | toJson }}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: {{ $name }}, namespace: {{ .Release.Namespace }}, labels: {{ $labels }}}
+imagePullSecrets: {{ .Values.imagePullSecrets | toJson }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: {{ $name }}, namespace: {{ .Release.Namespace }}, labels: {{ $labels }}}
+spec:
+  # One of them is not on the node that is cut off.
+  replicas: {{ $hitsNodes | ternary 2 1 }}
+  revisionHistoryLimit: 3
+  strategy: {type: Recreate}
+  selector:
+    matchLabels: {{ toJson $selector }}
+  template:
+    metadata:
+      labels: {{ merge (dict) $selector .Values.podLabels | toJson }}
+    spec:
+      serviceAccountName: {{ $name }}
+      enableServiceLinks: false
+      securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
+      containers:
+        - name: runner
+          image: {{ $image }}
+          imagePullPolicy: {{ .Values.imagePullPolicy }}
+          args:
+            - run
+            - --name={{ $name }}
+            - --image={{ $image }}
+            - --shops={{ join "," $drills.shops }}
+            - --actions={{ join "," $actions }}
+          env:
+            - name: NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+          resources:
+            requests: {cpu: 50m, memory: 32Mi}
+            limits: {memory: 512Mi}
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {{ toJson $selector }}}}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: {{ $name }}, namespace: {{ .Release.Namespace }}, labels: {{ $labels }}}
+rules:
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
+  - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [{{ $name }}], verbs: [get, update]}
+  {{- if $injects }}
+  # Injectors. They are privileged, so this is all power over the nodes.
+  - {apiGroups: [""], resources: [pods], verbs: [get, create, deletecollection]}
+  {{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: {{ $name }}, namespace: {{ .Release.Namespace }}, labels: {{ $labels }}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
+subjects: {{ $subjects }}
+{{- if $hitsNodes }}
+{{- $wide := printf "%s.%s" $name .Release.Namespace }}
+---
+# To spare the control plane.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: {{ $wide }}, labels: {{ $labels }}}
+rules:
+  - {apiGroups: [""], resources: [nodes], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: {{ $wide }}, labels: {{ $labels }}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $wide }}}
+subjects: {{ $subjects }}
+{{- end }}
+{{- range $drills.shops }}
+{{- $namespace := dir . | quote }}
+{{- $shop := base . }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: {{ $name }}-{{ $shop }}, namespace: {{ $namespace }}, labels: {{ $labels }}}
+rules:
+  - {apiGroups: [shop-operator.io], resources: [failoverdrills], verbs: [get, list, watch]}
+  - {apiGroups: [shop-operator.io], resources: [failoverdrills/status], verbs: [patch]}
+  - {apiGroups: [shop-operator.io], resources: [shopdeployments], resourceNames: [{{ quote $shop }}], verbs: [get]}
+  - {apiGroups: [shop-operator.io], resources: [shopdeployments/status], resourceNames: [{{ quote $shop }}], verbs: [patch]}
+  - {apiGroups: [""], resources: [pods, endpoints], verbs: [list]}
+  {{- if has "podKill" $actions }}
+  - {apiGroups: [""], resources: [pods], verbs: [delete]}
+  {{- end }}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $shop }}-secrets-in-use, {{ $shop }}-client-certificate], verbs: [get]}
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ $shop }}-shard-map], verbs: [get]}
+  # Reports.
+  - {apiGroups: [""], resources: [configmaps], verbs: [create, delete]}
+  - {apiGroups: [events.k8s.io], resources: [events], verbs: [create]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: {{ $name }}-{{ $shop }}, namespace: {{ $namespace }}, labels: {{ $labels }}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-{{ $shop }}}
+subjects: {{ $subjects }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,240 @@
+//! What a run hits, and the guards that refuse it. Pure.
+
+use crate::world::World;
+use anyhow::{Context as _, Result, ensure};
+use jiff::{SignedDuration, Timestamp};
+use k8s_openapi::api::core::v1::Pod;
+use shop_api::condition::{DEGRADED, READY, RECONCILING, REDUNDANT, STALLED};
+use shop_api::drill::{Action, FailoverDrillSpec, Target};
+use shop_contract::database::ORDERS;
+use shop_plan::component::postgres::records::{Role, Shard};
+use shop_plan::policy::maintenance;
+use shop_plan::{names, pod};
+
+/// Over all shards. Each is kept in memory, and read again in the end.
+const MOST_ORDERS_PER_SECOND: usize = 512;
+
+const CALM_FOR: SignedDuration = SignedDuration::from_mins(10);
+
+pub struct Aim {
+    pub action: Action,
+    /// The one that is meant comes first.
+    pub pods: Vec<Pod>,
+    /// Whose primary that is.
+    pub shard: Option<Shard>,
+}
+
+impl Aim {
+    /// Each run has the next shard or pod.
+    pub fn of(target: &Target, run: u32, world: &World) -> Result<Self> {
+        let Target {
+            action,
+            component,
+            shard,
+            ..
+        } = target;
+        let turn = |among: usize| (run as usize).saturating_sub(1) % among.max(1);
+        let shards = Vec::from_iter(world.shards.iter().filter(|one| one.database == *component));
+        let shard = match shard {
+            None => shards.get(turn(shards.len())),
+            Some(index) => Some(shards.get(usize::from(*index)).with_context(|| {
+                format!(
+                    "{component} has no shard {index}: it has {}, counted from 0",
+                    shards.len()
+                )
+            })?),
+        };
+        let meant = match shard {
+            Some(shard) => {
+                let primary = shard
+                    .primary()
+                    .with_context(|| format!("{} has no primary", shard.name))?;
+                world.pods.iter().find(|pod| pod::name(pod) == primary.pod)
+            }
+            None => {
+                let staying = Vec::from_iter(world.part(component).filter(|pod| !pod::is_terminating(pod)));
+                staying.get(turn(staying.len())).copied()
+            }
+        };
+        let is_database = |part: &&str| world.shards.iter().any(|shard| shard.name == *part);
+        let meant = meant.filter(|_| !is_database(&component.as_str())).with_context(|| {
+            let mut parts = Vec::from_iter(world.shards.iter().map(|shard| shard.database.as_str()));
+            parts.dedup();
+            parts.extend(world.ready_by_part().into_keys().filter(|part| !is_database(part)));
+            format!(
+                "{component} is no component of {}, which has {}",
+                world.name,
+                parts.join(", ")
+            )
+        })?;
+        let goes_too = |pod: &&Pod| match action {
+            Action::NodeCut | Action::NodeKill => pod::node(pod) == pod::node(meant),
+            Action::DependencyDown => pod::label(pod, names::NAME) == Some(component),
+            Action::PodKill | Action::Switchover | Action::ProcessHang | Action::DiskHang | Action::SlowNetwork => {
+                false
+            }
+        };
+        let others = world.pods.iter().filter(|pod| pod::name(pod) != pod::name(meant));
+        Ok(Self {
+            action: *action,
+            pods: [meant].into_iter().chain(others.filter(goes_too)).cloned().collect(),
+            shard: shard.copied().cloned(),
+        })
+    }
+
+    /// Which goes away as a whole.
+    pub fn node(&self) -> Option<&str> {
+        pod::node(&self.pods[0]).filter(|_| self.action.hits_node())
+    }
+
+    pub fn words(&self) -> String {
+        let (action, meant, others) = (self.action, pod::name(&self.pods[0]), self.pods.len() - 1);
+        match (self.node(), others) {
+            (Some(node), _) => format!("{action} of {node}, with {meant} and {others} more pods of the shop"),
+            (None, 0) => format!("{action} of {meant}"),
+            (None, _) => format!("{action} of {meant} and {others} more"),
+        }
+    }
+
+    pub fn uids(&self) -> Vec<&str> {
+        self.pods.iter().map(pod::uid).collect()
+    }
+
+    fn hits(&self, name: &str) -> bool {
+        self.pods.iter().any(|pod| pod::name(pod) == name)
+    }
+}
+
+/// What was found to be so; the error is the reason for a refusal.
+pub fn guards(spec: &FailoverDrillSpec, aim: &Aim, world: &World, now: Timestamp) -> Result<String> {
+    if let Some(next) = maintenance::next_opening(&spec.guards.windows, now) {
+        anyhow::bail!("it is outside of spec.guards.windows; the next opens {next}");
+    }
+    is_well(world)?;
+    let shards = world.shards.iter().filter(|shard| shard.database == ORDERS).count();
+    ensure!(
+        shards * usize::from(spec.orders_per_second) <= MOST_ORDERS_PER_SECOND,
+        "spec.ordersPerSecond times {shards} shards must be at most {MOST_ORDERS_PER_SECOND}"
+    );
+    let mut passed = vec!["the shop is well".to_owned()];
+    if spec.guards.redundancy {
+        is_redundant(aim, world, now).map_err(|why| anyhow::anyhow!("{why} (spec.guards.redundancy)"))?;
+        passed.push("redundant".into());
+    }
+    let (least, stores) = (spec.guards.error_budget_left, &world.spec["observability"]);
+    let is_watched =
+        stores["mode"] == "embedded" || (stores["mode"] == "external" && stores["prometheusUrl"].is_string());
+    let left = world.status.error_budget_left.get("checkouts");
+    match left.and_then(|left| left.trim_end_matches(['%', ' ']).parse::<u8>().ok()) {
+        Some(left) => {
+            ensure!(
+                left >= least,
+                "{left} % of the error budget are left, and spec.guards.errorBudgetLeft is {least}"
+            );
+            passed.push(format!("error budget {left} %"));
+        }
+        None if is_watched => ensure!(least == 0, "the error budget of checkouts is not known"),
+        None => passed.push("no error budget is kept".into()),
+    }
+    Ok(passed.join(", ") + ", no other drill")
+}
+
+/// Nobody wants a fault in the moment in which a real one is over.
+pub fn is_calm(world: &World, now: Timestamp) -> Result<()> {
+    let conditions = [READY, DEGRADED]
+        .into_iter()
+        .filter_map(|kind| world.status.condition(kind));
+    let since = conditions.filter_map(|it| it.last_transition_time.parse().ok()).max();
+    ensure!(
+        since.is_some_and(|since| now.duration_since(since) >= CALM_FOR),
+        "{} has been well for less than {CALM_FOR:#}",
+        world.name
+    );
+    Ok(())
+}
+
+fn is_well(world: &World) -> Result<()> {
+    let (name, status) = (&world.name, &world.status);
+    ensure!(
+        status.observed_generation == world.generation,
+        "the operator has not seen the last edit of {name} yet"
+    );
+    for (kind, wanted) in [
+        (READY, "True"),
+        (DEGRADED, "False"),
+        (STALLED, "False"),
+        (RECONCILING, "False"),
+    ] {
+        let found = status
+            .condition(kind)
+            .with_context(|| format!("{name} has no condition {kind} yet"))?;
+        ensure!(
+            found.status == wanted,
+            "{name} is not well: {kind} is {}: {}",
+            found.status,
+            found.message
+        );
+    }
+    let mut pods = world
+        .pods
+        .iter()
+        .filter(|pod| !pod::is_terminating(pod) || !pod::is_of_deployment(pod));
+    if let Some(pod) = pods.find(|pod| !pod::is_ready(pod)) {
+        anyhow::bail!("{name} is not well: pod {} is not ready", pod::name(pod));
+    }
+    Ok(())
+}
+
+fn is_redundant(aim: &Aim, world: &World, now: Timestamp) -> Result<()> {
+    let is_hit = |shard: &&Shard| shard.primary().is_some_and(|primary| aim.hits(&primary.pod));
+    for shard @ Shard { name, .. } in world.shards.iter().filter(is_hit) {
+        let has_successor = shard
+            .standbys()
+            .any(|it| it.role == Role::Synchronous && !aim.hits(&it.pod));
+        ensure!(
+            shard.synchronous && has_successor,
+            "{name} has no synchronous standby to take over"
+        );
+        // Only a silent primary counts against the policy's limits. Beyond them the outage is Patroni's 25 s.
+        let Some(policy) = shard.policy.filter(|_| aim.action.is_lasting()) else {
+            continue;
+        };
+        let within = |seconds| {
+            shard
+                .failovers
+                .iter()
+                .filter(|at| now.duration_since(**at).as_secs() < seconds)
+                .count()
+        };
+        ensure!(
+            within(policy.cool_down_seconds) == 0,
+            "{name} has failed over within the shop's spec.policies.failover.coolDown"
+        );
+        ensure!(
+            within(3600) + 1 < policy.max_per_hour.into(),
+            "{name} would have no failover left for a real failure, by the shop's spec.policies.failover.maxPerHour"
+        );
+    }
+    let redundant = world
+        .status
+        .condition(REDUNDANT)
+        .context("it is not known whether the shop is redundant")?;
+    ensure!(
+        redundant.status == "True",
+        "{} is not redundant: {}",
+        world.name,
+        redundant.message
+    );
+    let part = pod::label(&aim.pods[0], names::NAME).unwrap_or_default();
+    let has_other = world
+        .part(part)
+        .any(|pod| pod::is_ready(pod) && !aim.hits(pod::name(pod)));
+    ensure!(
+        has_other || aim.action == Action::DependencyDown,
+        "{part} has no other pod"
+    );
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,183 @@
+use super::*;
+use crate::schedule::tests::drill;
+use serde_json::{Value, from_value, json};
+use shop_plan::component::postgres::names::SCOPE_LABEL;
+use shop_plan::component::postgres::records;
+
+const NOW: &str = "2026-01-02T12:00:00Z";
+
+/// Two shards, two gateways and a worker. The first pod of each is on node0, and is the primary.
+fn world(change: impl Fn(&mut Value)) -> World {
+    let mut all = json!({"pods": [], "records": [], "status": {"observedGeneration": 1}});
+    for (part, ordinal) in [
+        ("gateway", 0..2),
+        ("orders-0", 0..2),
+        ("orders-1", 0..2),
+        ("user-work", 0..1),
+    ] {
+        let (scope, is_database) = (format!("demo-{part}"), part.starts_with("orders"));
+        for ordinal in ordinal {
+            let (name, labels) = (
+                format!("{scope}-{ordinal}"),
+                json!({names::NAME: part, SCOPE_LABEL: scope}),
+            );
+            let pod = json!({"metadata": {"name": name, "uid": name, "labels": labels},
+                    "spec": {"nodeName": format!("node{ordinal}"), "containers": []},
+                    "status": {"conditions": [{"type": "Ready", "status": "True"}]}});
+            all["pods"].as_array_mut().unwrap().push(pod);
+        }
+        let policy = json!({"voters": 3, "detection_milliseconds": 2000, "cool_down_seconds": 60, "max_per_hour": 3});
+        let records = [
+            ("", json!({"leader": format!("{scope}-0")})),
+            ("-sync", json!({"sync_standby": format!("{scope}-1")})),
+            (
+                "-config",
+                json!({"config": json!({"synchronous_mode": true, "sentinel": policy}).to_string()}),
+            ),
+        ];
+        for (suffix, values) in records.into_iter().filter(|_| is_database) {
+            let record = json!({"metadata": {"name": format!("{scope}{suffix}"), "annotations": values}});
+            all["records"].as_array_mut().unwrap().push(record);
+        }
+    }
+    let conditions = [
+        (READY, "True"),
+        (REDUNDANT, "True"),
+        (DEGRADED, "False"),
+        (STALLED, "False"),
+        (RECONCILING, "False"),
+    ];
+    all["status"]["conditions"] = json!(conditions.map(|(kind, status)| {
+        json!({"type": kind, "status": status, "reason": "", "message": "", "lastTransitionTime": NOW})
+    }));
+    change(&mut all);
+    let (status, pods): (_, Vec<Pod>) = (
+        from_value(all["status"].take()).unwrap(),
+        from_value(all["pods"].take()).unwrap(),
+    );
+    let records: Vec<_> = from_value(all["records"].take()).unwrap();
+    World {
+        namespace: "shops".into(),
+        name: "demo".into(),
+        generation: Some(1),
+        spec: all["spec"].take(),
+        shards: records::read("demo", &status, &pods, &records),
+        status,
+        pods,
+    }
+}
+
+fn decided(spec: &Value, run: u32, change: impl Fn(&mut Value)) -> String {
+    let (spec, world) = (drill(spec.clone()).spec, world(change));
+    let aim = Aim::of(&spec.target, run, &world);
+    let decided = aim.and_then(|aim| guards(&spec, &aim, &world, NOW.parse()?).map(|_| aim.words()));
+    decided.unwrap_or_else(|why| why.to_string())
+}
+
+#[test]
+fn each_run_hits_the_next_of_what_there_is() {
+    for (target, run, told) in [
+        (json!({"action": "podKill"}), 1, "podKill of demo-orders-0-0"),
+        (json!({"action": "podKill"}), 4, "podKill of demo-orders-1-0"),
+        (
+            json!({"action": "podKill", "component": "gateway"}),
+            2,
+            "podKill of demo-gateway-1",
+        ),
+        (
+            json!({"action": "nodeCut", "shard": 1}),
+            1,
+            "nodeCut of node0, with demo-orders-1-0 and 3 more",
+        ),
+        (json!({"action": "podKill", "shard": 2}), 1, "orders has no shard 2"),
+        (
+            json!({"action": "podKill", "component": "orders-0"}),
+            1,
+            "which has orders, gateway, user-work",
+        ),
+        (
+            json!({"action": "podKill", "component": "user-work"}),
+            1,
+            "user-work has no other pod",
+        ),
+    ] {
+        let found = decided(&json!({"target": target}), run, |_| ());
+        assert!(found.contains(told), "{found}, not {told}");
+    }
+}
+
+#[test]
+fn each_guard_refuses_with_its_reason() {
+    let cut = json!({"target": {"action": "nodeCut", "shard": 0}});
+    let failovers = |times: &str| json!({"leader": "demo-orders-1-0", "shop-operator.io/failovers": times});
+    for (place, value, told) in [
+        ("/status/conditions/2/status", json!("True"), "Degraded is True"),
+        ("/status/conditions/1/status", json!("False"), "is not redundant"),
+        ("/status/observedGeneration", json!(0), "the last edit"),
+        (
+            "/pods/1/status/conditions/0/status",
+            json!("False"),
+            "demo-gateway-1 is not ready",
+        ),
+        (
+            "/pods/3/spec/nodeName",
+            json!("node0"),
+            "orders-0 has no synchronous standby",
+        ),
+        // Another shard, whose primary is on the same node.
+        (
+            "/records/4/metadata/annotations",
+            json!({}),
+            "orders-1 has no synchronous standby",
+        ),
+        (
+            "/records/3/metadata/annotations",
+            failovers("2026-01-02T11:59:30Z"),
+            "coolDown",
+        ),
+        (
+            "/records/3/metadata/annotations",
+            failovers("2026-01-02T11:10:00Z 2026-01-02T11:50:00Z"),
+            "maxPerHour",
+        ),
+        (
+            "/records/3/metadata/annotations",
+            failovers("2026-01-02T10:10:00Z 2026-01-02T11:50:00Z"),
+            "nodeCut of",
+        ),
+    ] {
+        let found = decided(&cut, 1, |all| *all.pointer_mut(place).unwrap() = value.clone());
+        assert!(found.contains(told), "{found}, not {told}");
+    }
+    let with_budget = |spec, left: &str| {
+        decided(&spec, 1, |all| {
+            all["status"]["errorBudgetLeft"] = json!({"checkouts": left})
+        })
+    };
+    assert!(with_budget(json!({}), "19%").starts_with("19 % of the error budget"));
+    assert!(with_budget(json!({"guards": {"errorBudgetLeft": 0}}), "0%").starts_with("podKill"));
+    let is_watched = |all: &mut Value| all["spec"] = json!({"observability": {"mode": "embedded"}});
+    assert!(decided(&json!({}), 1, is_watched).ends_with("is not known"));
+    let is_calm_at = |time: &str| is_calm(&world(|_| ()), time.parse().unwrap()).is_ok();
+    assert_eq!(
+        ["2026-01-02T12:09:00Z", "2026-01-02T12:10:00Z"].map(is_calm_at),
+        [false, true]
+    );
+    let at_night = json!({"guards": {"windows": [{"start": "02:00", "duration": "2h"}]}});
+    assert!(with_budget(at_night, "90%").ends_with("Sat 2026-01-03 02:00 UTC"));
+}
+
+#[test]
+fn a_shop_is_whole_when_it_has_again_what_it_had() {
+    let lack = |killed: &[&str], change: fn(&mut Value)| world(change).lack(&world(|_| ()), killed).unwrap_or_default();
+    assert_eq!(lack(&[], |_| ()), "");
+    assert_eq!(lack(&["demo-gateway-0"], |_| ()), "demo-gateway-0 has not started anew");
+    assert_eq!(
+        lack(&[], |all| all["records"][1] = json!({"metadata": {}})),
+        "orders-0 has no synchronous standby"
+    );
+    assert_eq!(
+        lack(&[], |all| all["pods"][0] = json!({"metadata": {}})),
+        "1 of 2 pods of gateway are ready"
+    );
+}

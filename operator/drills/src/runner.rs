@@ -1,0 +1,189 @@
+//! Looks at all drills when one changes, and every few seconds. Several processes may: whoever gets the lock has the run.
+
+use crate::aim::{self, Aim};
+use crate::lock::Lock;
+use crate::world::World;
+use crate::{Context, ask, fault, record, run, schedule};
+use anyhow::{Result, bail, ensure};
+use futures::StreamExt;
+use jiff::Timestamp;
+use k8s_openapi::api::core::v1::Node;
+use kube::api::ListParams;
+use kube::core::DeserializeGuard;
+use kube::runtime::{WatchStreamExt, watcher};
+use kube::{Api, ResourceExt};
+use shop_api::drill::{FailoverDrill, Run, Verdict, WAITING};
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::Notify;
+use tokio::time::{sleep, timeout};
+use tokio_util::task::TaskTracker;
+
+const LOOK_EVERY: Duration = Duration::from_secs(10);
+const REST: Duration = Duration::from_millis(300);
+/// For a process on another node to take a run that would cut this one off.
+const OTHERS_GET: Duration = Duration::from_secs(15);
+/// To take a fault back and say so. The pod's grace period is longer.
+const GRACE: Duration = Duration::from_secs(20);
+const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
+
+/// One of a later version must not hide the others.
+type Listed = DeserializeGuard<FailoverDrill>;
+
+struct Runner {
+    context: Arc<Context>,
+    lock: Lock,
+    runs: TaskTracker,
+    /// Since when, by the drill's UID and the number of the run.
+    left_to_others: HashMap<(Option<String>, u32), Instant>,
+}
+
+pub async fn serve(context: Arc<Context>) {
+    let namespaces = BTreeSet::from_iter(context.settings.shops.iter().map(|(namespace, _)| namespace));
+    let changed = Arc::new(Notify::new());
+    for namespace in &namespaces {
+        let (api, changed) = (
+            Api::<Listed>::namespaced(context.kube.clone(), namespace),
+            changed.clone(),
+        );
+        let events = watcher(api, watcher::Config::default()).default_backoff();
+        tokio::spawn(events.for_each(move |_| {
+            changed.notify_one();
+            std::future::ready(())
+        }));
+    }
+    let mut runner = Runner {
+        lock: Lock::new(&context),
+        context: context.clone(),
+        runs: TaskTracker::new(),
+        left_to_others: HashMap::new(),
+    };
+    while !context.stop.is_cancelled() {
+        for namespace in &namespaces {
+            if let Err(error) = runner.look(namespace).await {
+                tracing::warn!(namespace, "its drills were not looked at: {error:#}");
+            }
+        }
+        sleep(REST).await;
+        context
+            .stop
+            .run_until_cancelled(timeout(LOOK_EVERY, changed.notified()))
+            .await;
+    }
+    runner.runs.close();
+    let _ = timeout(GRACE, runner.runs.wait()).await;
+}
+
+impl Runner {
+    async fn look(&mut self, namespace: &str) -> Result<()> {
+        let context = self.context.clone();
+        let listed =
+            ask(Api::<Listed>::namespaced(context.kube.clone(), namespace).list(&ListParams::default())).await?;
+        let drills = Vec::from_iter(listed.into_iter().filter_map(|drill| drill.0.ok()));
+        for (_, shop) in context.settings.shops.iter().filter(|(its, _)| its == namespace) {
+            let own = Vec::from_iter(drills.iter().filter(|drill| drill.spec.shop == *shop));
+            for drill in own.iter().filter(|drill| drill.metadata.deletion_timestamp.is_none()) {
+                // Mostly because another process was first.
+                if let Err(error) = self.look_at(drill, &own).await {
+                    tracing::info!(drill = record::id(drill), "left for the next look: {error:#}");
+                }
+            }
+            record::in_shop(&context, namespace, shop, &own).await?;
+        }
+        Ok(())
+    }
+
+    async fn look_at(&mut self, drill: &FailoverDrill, of_shop: &[&FailoverDrill]) -> Result<()> {
+        let (context, now) = (self.context.clone(), Timestamp::now());
+        let mut status = schedule::status(drill, now);
+        let mut due = schedule::due(drill, &status, now);
+        if let Some(due) = due.as_mut().filter(|due| due.is_scheduled && due.refusal.is_none()) {
+            due.refusal = schedule::bad_omen(of_shop, now);
+        }
+        if due.is_none() && status.under_way().is_none() {
+            return record::status(&context, drill, &status).await;
+        }
+        // Read after the drill, and freed after the verdict is written.
+        let holder = self.lock.holder().await?;
+        if holder == Some(record::id(drill)) {
+            return Ok(());
+        }
+        if let Some(mut run) = status.under_way().cloned() {
+            run.verdict = Some(Verdict::Aborted);
+            run.message = "its runner has ended; a fault ends by itself some seconds after that".into();
+            record::run(&context, drill, status, &run).await?;
+            return fault::remove_injectors(&context, true).await;
+        }
+        let (Some(due), mut run) = (due, schedule::new_run(&status, now)) else {
+            return Ok(());
+        };
+        let admitted = match (&due.refusal, holder) {
+            (Some(why), _) => Err(why.clone()),
+            (None, Some(other)) => Err(format!("drill {other} is under way")),
+            (None, None) => self.admit(drill, &run, &due).await.map_err(|why| format!("{why:#}")),
+        };
+        match admitted {
+            Ok(None) => Ok(()),
+            Err(why) if due.is_scheduled && due.refusal.is_none() => {
+                (status.state, status.message) = (WAITING.into(), why);
+                record::status(&context, drill, &status).await
+            }
+            Err(why) => {
+                (run.verdict, run.message) = (Some(Verdict::Refused), why);
+                schedule::take_up(drill, &mut status, &due, now);
+                record::run(&context, drill, status, &run).await
+            }
+            Ok(Some((world, aim))) => {
+                self.lock.take(&record::id(drill)).await?;
+                run.fault = aim.words();
+                schedule::take_up(drill, &mut status, &due, now);
+                if let Err(error) = record::run(&context, drill, status, &run).await {
+                    self.lock.keep(None).await?;
+                    return Err(error);
+                }
+                self.runs.spawn(run::carry_out(
+                    context,
+                    self.lock.clone(),
+                    drill.clone(),
+                    run,
+                    world,
+                    aim,
+                ));
+                Ok(())
+            }
+        }
+    }
+
+    /// `None`: it is left to another process. An error is the reason for a refusal.
+    async fn admit(&mut self, drill: &FailoverDrill, run: &Run, due: &schedule::Due) -> Result<Option<(World, Aim)>> {
+        let (context, spec) = (&self.context, &drill.spec);
+        let action = spec.target.action;
+        ensure!(
+            context.settings.actions.contains(&action),
+            "{action} is not among drills.actions of the operator's chart"
+        );
+        let world = World::read(context, record::namespace(drill), &spec.shop).await?;
+        let aim = Aim::of(&spec.target, run.number, &world)?;
+        aim::guards(spec, &aim, &world, Timestamp::now())?;
+        if due.is_scheduled {
+            aim::is_calm(&world, Timestamp::now())?;
+        }
+        if let Some(name) = aim.node() {
+            let node = ask(Api::<Node>::all(context.kube.clone()).get_metadata(name)).await?;
+            ensure!(
+                !node.labels().contains_key(CONTROL_PLANE),
+                "{name} belongs to the control plane"
+            );
+            if name == context.settings.node {
+                self.left_to_others.retain(|_, since| since.elapsed() < 10 * OTHERS_GET);
+                let since = self.left_to_others.entry((drill.uid(), run.number));
+                if since.or_insert_with(Instant::now).elapsed() < OTHERS_GET {
+                    return Ok(None);
+                }
+                bail!("no runner on another node than {name} has taken it");
+            }
+        }
+        Ok(Some((world, aim)))
+    }
+}

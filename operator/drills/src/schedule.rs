@@ -1,0 +1,250 @@
+//! When a drill runs, and its status from one run to the next. Pure.
+
+use cronexpr::Crontab;
+use jiff::{SignedDuration, Timestamp};
+use kube::ResourceExt;
+use shop_api::drill::{
+    ABORT_ANNOTATION, FailoverDrill, FailoverDrillSpec, FailoverDrillStatus, RUN_ANNOTATION, Run, Verdict, WAITING,
+};
+use shop_plan::policy::maintenance;
+use shop_plan::validate::Problems;
+
+/// After its time. Later nobody expects the fault any more.
+const STARTING_DEADLINE: SignedDuration = SignedDuration::from_mins(30);
+
+/// A run that should begin.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Due {
+    /// Nobody waits for an answer, so it waits for the guards.
+    pub is_scheduled: bool,
+    /// Why it is refused whatever the shop is like.
+    pub refusal: Option<String>,
+}
+
+/// `Err` has all that the API server cannot check.
+fn crontab(spec: &FailoverDrillSpec) -> Result<Option<Crontab>, String> {
+    let mut problems = Problems::default();
+    maintenance::check("spec.guards.windows", &spec.guards.windows, &mut problems);
+    let mut zone = spec.time_zone.as_deref().unwrap_or("UTC");
+    if jiff::tz::TimeZone::get(zone).is_err() {
+        problems.add("spec.timeZone", zone, "must be a name of the IANA time zone database");
+        zone = "UTC";
+    }
+    let crontab = spec.schedule.as_ref().and_then(|fields| {
+        let parsed = cronexpr::parse_crontab(&format!("{fields} {zone}")).ok();
+        let parsed = parsed.filter(|crontab| crontab.find_next(Timestamp::UNIX_EPOCH).is_ok());
+        if parsed.is_none() {
+            problems.add(
+                "spec.schedule",
+                fields,
+                "must be a time that comes, as in 30 3 * * Mon-Fri",
+            );
+        }
+        parsed
+    });
+    match problems.0.is_empty() {
+        true => Ok(crontab),
+        false => Err(Vec::from_iter(problems.0.iter().map(ToString::to_string)).join("; ")),
+    }
+}
+
+fn next(spec: &FailoverDrillSpec, now: Timestamp) -> Option<String> {
+    let crontab = crontab(spec).ok()?.filter(|_| !spec.suspend)?;
+    Some(crontab.find_next(now).ok()?.timestamp().to_string())
+}
+
+/// Its status, by the present spec. An edit begins the schedule anew, so that none sets off a run.
+pub fn status(drill: &FailoverDrill, now: Timestamp) -> FailoverDrillStatus {
+    let (spec, mut status) = (&drill.spec, drill.status.clone().unwrap_or_default());
+    let generation = drill.metadata.generation.unwrap_or_default();
+    if status.observed_generation != generation {
+        status.observed_generation = generation;
+        status.next_run_at = next(spec, now);
+        let is_wanted = spec.schedule.is_some() && !spec.suspend;
+        status.due_at = is_wanted.then(|| status.next_run_at.clone().unwrap_or(format!("{now:.0}")));
+        describe(spec, &mut status);
+    }
+    status
+}
+
+fn describe(spec: &FailoverDrillSpec, status: &mut FailoverDrillStatus) {
+    (status.state, status.message) = match (status.runs.first(), crontab(spec)) {
+        (Some(run @ Run { verdict: None, .. }), _) => ("Running".into(), run.fault.clone()),
+        (_, Err(problems)) => ("Invalid".into(), problems),
+        (
+            Some(Run {
+                verdict: Some(verdict),
+                message,
+                ..
+            }),
+            _,
+        ) => (format!("{verdict:?}"), message.clone()),
+        (None, _) => ("Idle".into(), "it has not run yet".into()),
+    };
+}
+
+pub fn due(drill: &FailoverDrill, status: &FailoverDrillStatus, now: Timestamp) -> Option<Due> {
+    let (spec, request) = (&drill.spec, drill.annotations().get(RUN_ANNOTATION));
+    let scheduled = status.next_run_at.as_ref().and_then(|time| time.parse().ok());
+    let (since, is_scheduled) = match request {
+        Some(request) if status.request.as_ref() != Some(request) => (request.parse().ok(), false),
+        _ => (Some(scheduled.filter(|time| *time <= now)?), true),
+    };
+    let late = match since {
+        None => Some(format!(
+            "the annotation {RUN_ANNOTATION} must be the present time, such as {now:.0}"
+        )),
+        Some(since) if now.duration_since(since).abs() <= STARTING_DEADLINE => None,
+        Some(_) if status.state == WAITING && is_scheduled => Some(status.message.clone()),
+        Some(since) => Some(format!("it was to begin at {since:.0}, and it is {now:.0}")),
+    };
+    let is_aborted = drill.annotations().get(ABORT_ANNOTATION) == Some(&new_run(status, now).number.to_string());
+    Some(Due {
+        is_scheduled,
+        refusal: crontab(spec)
+            .err()
+            .or(late)
+            .or(is_aborted.then(|| "somebody has aborted it".into())),
+    })
+}
+
+/// Why a scheduled run does not follow these drills: whoever has just seen one go wrong does not want the next.
+pub fn bad_omen(others: &[&FailoverDrill], now: Timestamp) -> Option<String> {
+    others.iter().find_map(|other| {
+        let mut runs = other.status.as_ref()?.runs.iter();
+        let run = runs.find(|run| run.verdict != Some(Verdict::Refused))?;
+        let verdict = run.verdict.filter(|verdict| *verdict != Verdict::Passed)?;
+        let is_recent = now.duration_since(run.started_at.parse().ok()?) < 2 * STARTING_DEADLINE;
+        is_recent.then(|| {
+            format!(
+                "drill {} has ended as {verdict:?} within the last hour",
+                other.name_any()
+            )
+        })
+    })
+}
+
+/// The next one, before it has begun.
+pub fn new_run(status: &FailoverDrillStatus, now: Timestamp) -> Run {
+    Run {
+        number: status.runs.first().map_or(0, |run| run.number) + 1,
+        started_at: format!("{now:.0}"),
+        ..Run::default()
+    }
+}
+
+pub fn take_up(drill: &FailoverDrill, status: &mut FailoverDrillStatus, due: &Due, now: Timestamp) {
+    status.request = drill.annotations().get(RUN_ANNOTATION).cloned();
+    if due.is_scheduled {
+        status.next_run_at = next(&drill.spec, now);
+    }
+}
+
+/// Adds a run or brings it up to date. Returns the reports of those that are no longer kept.
+pub fn put(drill: &FailoverDrill, status: &mut FailoverDrillStatus, run: Run, now: Timestamp) -> Vec<String> {
+    if status
+        .under_way()
+        .is_some_and(|under_way| under_way.number == run.number)
+    {
+        // Whoever has asked meanwhile has this one.
+        status.request = drill.annotations().get(RUN_ANNOTATION).cloned();
+    }
+    if run.verdict.is_some_and(Verdict::is_result) {
+        status.next_run_at = next(&drill.spec, now);
+        status.due_at.clone_from(&status.next_run_at);
+    }
+    status.runs.retain(|known| known.number != run.number);
+    let place = status.runs.partition_point(|known| known.number > run.number);
+    status.runs.insert(place, run);
+    describe(&drill.spec, status);
+    let result = status.last_result().map(|run| run.number);
+    let beyond = status.runs.len().min(drill.spec.history_limit.into());
+    let dropped = status.runs.extract_if(beyond.., |run| Some(run.number) != result);
+    dropped.filter_map(|run| run.report).collect()
+}
+
+#[cfg(test)]
+pub mod tests {
+    use super::*;
+    use serde_json::{Value, from_value, json};
+
+    pub fn drill(mut spec: Value) -> FailoverDrill {
+        spec["shop"] = json!("demo");
+        if spec["target"].is_null() {
+            spec["target"] = json!({"action": "podKill"});
+        }
+        let metadata = json!({"name": "nightly", "generation": 1});
+        from_value(json!({"metadata": metadata, "spec": spec})).unwrap()
+    }
+
+    fn at(time: &str) -> Timestamp {
+        format!("2026-01-{time}:00Z").parse().unwrap()
+    }
+
+    /// Takes up what is due, and ends it so.
+    fn carry_out(drill: &FailoverDrill, status: &mut FailoverDrillStatus, verdict: Verdict, now: &str) -> Vec<String> {
+        let (now, mut run) = (at(now), new_run(status, at(now)));
+        take_up(drill, status, &due(drill, status, now).expect("it is due"), now);
+        (run.verdict, run.report) = (Some(verdict), Some(run.number.to_string()));
+        put(drill, status, run, now)
+    }
+
+    #[test]
+    fn a_schedule_is_overdue_until_a_run_has_a_result() {
+        let drill = drill(json!({"schedule": "0 3 * * Mon-Fri", "timeZone": "Europe/Berlin", "historyLimit": 1}));
+        let mut status = status(&drill, at("02T12:00"));
+        assert_eq!(due(&drill, &status, at("05T01:59")), None);
+        assert!(carry_out(&drill, &mut status, Verdict::Failed, "05T02:00").is_empty());
+        assert_eq!(due(&drill, &status, at("05T02:01")), None);
+        // The result outlasts the limit.
+        assert!(carry_out(&drill, &mut status, Verdict::Refused, "06T02:00").is_empty());
+        assert_eq!(carry_out(&drill, &mut status, Verdict::Aborted, "07T02:00"), ["2"]);
+        assert_eq!(status.due_at.as_deref(), Some("2026-01-06T02:00:00Z"));
+        assert_eq!(carry_out(&drill, &mut status, Verdict::Passed, "08T02:00"), ["3", "1"]);
+        assert_eq!(status.due_at.as_deref(), Some("2026-01-09T02:00:00Z"));
+    }
+
+    #[test]
+    fn nothing_runs_when_nobody_expects_it() {
+        let refusal =
+            |drill: &FailoverDrill, now| due(drill, &status(drill, at("02T12:00")), at(now)).map(|it| it.refusal);
+        let (mut once, nightly) = (drill(json!({})), drill(json!({"schedule": "0 3 * * *"})));
+        // Whoever creates one may be a backup, or GitOps.
+        assert_eq!(refusal(&once, "02T12:01"), None);
+        assert!(refusal(&nightly, "03T09:00").unwrap().is_some());
+        // As after a restore from a backup, which has no status.
+        for (request, is_taken) in [
+            ("2026-01-03T10:00:00Z", true),
+            ("2026-01-02T12:00:00Z", false),
+            ("now", false),
+        ] {
+            once.annotations_mut().insert(RUN_ANNOTATION.into(), request.into());
+            assert_eq!(refusal(&once, "03T10:00").unwrap().is_none(), is_taken, "{request}");
+        }
+        let mut status = status(&once, at("03T10:00"));
+        carry_out(&once, &mut status, Verdict::Refused, "03T10:00");
+        assert_eq!(due(&once, &status, at("03T10:00")), None);
+        status.runs[0].verdict = Some(Verdict::Failed);
+        once.status = Some(status);
+        assert!(bad_omen(&[&once], at("03T10:59")).is_some() && bad_omen(&[&once], at("03T11:00")).is_none());
+    }
+
+    #[test]
+    fn a_schedule_that_cannot_be_is_told_and_overdue() {
+        for (spec, field) in [
+            (json!({"schedule": "0 25 * * *"}), "spec.schedule"),
+            (json!({"schedule": "0 3 30 2 *"}), "spec.schedule"),
+            (
+                json!({"schedule": "0 3 * * *", "timeZone": "Europe/Berln"}),
+                "spec.timeZone",
+            ),
+        ] {
+            let status = status(&drill(spec), at("02T12:00"));
+            assert!(
+                status.state == "Invalid" && status.message.starts_with(field),
+                "{status:?}"
+            );
+            assert!(status.next_run_at.is_none() && status.due_at.is_some());
+        }
+    }
+}

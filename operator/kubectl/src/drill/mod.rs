@@ -1,0 +1,348 @@
+//! `kubectl shop drill`: asks for runs by an annotation, and reads what the runner writes. See docs/drills.md.
+
+mod print;
+
+use crate::change::options;
+use crate::cluster::{ask, refuse};
+use crate::shop::Shop;
+use crate::terminal::{Format, Output, confirm, note, say};
+use crate::{Answer, duration};
+use anyhow::{Result, ensure};
+use jiff::{SignedDuration, Timestamp};
+use kube::ResourceExt;
+use kube::api::Patch;
+use print::{list, result, show, timeline, verdict};
+use serde_json::{Value, json};
+use shop_api::drill::{ABORT_ANNOTATION, Action, FailoverDrill, Moment, RUN_ANNOTATION, Run, UNSEEN, Verdict, WAITING};
+use shop_contract::database::ORDERS;
+use std::time::{Duration, Instant};
+
+/// With the time in which the lock of a runner that has died expires.
+const TAKEN_UP_WITHIN: Duration = Duration::from_secs(60);
+/// No run takes as long.
+const ENDS_WITHIN: Duration = Duration::from_secs(15 * 60);
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+
+#[derive(clap::Subcommand)]
+pub enum Command {
+    /// Run a drill now
+    Run(Box<Request>),
+    /// The shop's drills, each with its last run
+    List(Format),
+    /// The runs of a drill, and the timeline of one
+    Show {
+        name: String,
+        /// Its number [default: the last]
+        #[arg(long)]
+        run: Option<u32>,
+        #[command(flatten)]
+        format: Format,
+    },
+    /// End the run under way and take its fault back; call off those that wait for their guards
+    Abort { name: Option<String> },
+}
+
+#[derive(clap::Args)]
+pub struct Request {
+    /// The name of a FailoverDrill, or an action for which one is made: podKill, switchover, processHang, diskHang,
+    /// slowNetwork, dependencyDown, nodeCut, nodeKill
+    what: String,
+    #[command(flatten)]
+    spec: Spec,
+    /// Follow it, and end with 0 only if it passes
+    #[arg(short, long)]
+    watch: bool,
+    /// Do not ask
+    #[arg(short, long)]
+    yes: bool,
+    #[command(flatten)]
+    format: Format,
+}
+
+#[derive(clap::Args, Default, PartialEq)]
+#[command(next_help_heading = "For an action")]
+struct Spec {
+    /// Such as `orders-1`, `catalog`, `redis` or `gateway` [default: the next shard of orders]
+    #[arg(long, visible_alias = "shard", value_name = "PART")]
+    on: Option<String>,
+    /// Of the recovery time [default: 10s]
+    #[arg(long, value_parser = duration)]
+    bound: Option<SignedDuration>,
+    /// How long the fault lasts [default: 10s longer than the bound]
+    #[arg(long = "for", value_parser = duration)]
+    lasts: Option<SignedDuration>,
+    /// Orders a second in every shard [default: 2]
+    #[arg(long)]
+    rate: Option<u16>,
+    /// That must be left of the error budget; 0 for any [default: 20]
+    #[arg(long, value_name = "PERCENT")]
+    error_budget: Option<u8>,
+}
+
+pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
+    let mut drills: Vec<FailoverDrill> = shop.cluster.list("").await?;
+    drills.retain(|drill| drill.spec.shop == shop.name);
+    match command {
+        Command::Run(request) => run(shop, &drills, &request).await,
+        Command::List(format) => Ok(format.print(&drills, |screen| list(screen, &drills)).into()),
+        Command::Show { name, run, format } => show(named(shop, &drills, &name)?, run, format),
+        Command::Abort { name } => {
+            let drills = match name {
+                Some(name) => std::slice::from_ref(named(shop, &drills, &name)?),
+                None => &drills,
+            };
+            abort(shop, drills).await.map(Answer::from)
+        }
+    }
+}
+
+/// Those that wait for their guards go first: they would follow the one that runs.
+async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<String> {
+    let waits = |drill: &&FailoverDrill| drill.status.as_ref().is_some_and(|status| status.state == WAITING);
+    let mut told = String::new();
+    for drill in drills.iter().filter(waits) {
+        let next = runs(drill).first().map_or(0, |run| run.number) + 1;
+        annotate(shop, &drill.name_any(), ABORT_ANNOTATION, json!(next.to_string())).await?;
+        told += &format!("run {next} of {} will not begin\n", drill.name_any());
+    }
+    let Some((name, run)) = drills
+        .iter()
+        .find_map(|drill| Some((drill.name_any(), under_way(drill)?)))
+    else {
+        return Ok(told + "no run is under way\n");
+    };
+    annotate(shop, &name, ABORT_ANNOTATION, json!(run.number.to_string())).await?;
+    let ended = follow(shop, &name, run.number, |_| ()).await?;
+    Ok(format!(
+        "{told}run {} of {name}: {}: {}\n",
+        run.number,
+        verdict(&ended).1,
+        ended.message
+    ))
+}
+
+fn named<'a>(shop: &Shop, drills: &'a [FailoverDrill], name: &str) -> Result<&'a FailoverDrill> {
+    let found = drills.iter().find(|drill| drill.name_any() == name);
+    found.ok_or_else(|| {
+        refuse(format!(
+            "{} has no drill {name}: see kubectl shop drill list",
+            shop.name
+        ))
+    })
+}
+
+fn runs(drill: &FailoverDrill) -> &[Run] {
+    drill.status.as_ref().map_or(&[], |status| &status.runs)
+}
+
+fn under_way(drill: &FailoverDrill) -> Option<&Run> {
+    drill.status.as_ref()?.under_way()
+}
+
+async fn annotate(shop: &Shop, name: &str, key: &str, value: Value) -> Result<()> {
+    let (api, patch) = (
+        shop.cluster.api::<FailoverDrill>(),
+        json!({"metadata": {"annotations": {key: value}}}),
+    );
+    ask(
+        format!("change drill {name}"),
+        api.patch(name, &options(false), &Patch::Merge(patch)),
+    )
+    .await
+    .map(drop)
+}
+
+async fn read(shop: &Shop, name: &str) -> Result<Option<FailoverDrill>> {
+    ask(
+        format!("read drill {name}"),
+        shop.cluster.api::<FailoverDrill>().get_opt(name),
+    )
+    .await
+}
+
+async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result<Answer> {
+    let Request { what, spec, format, .. } = request;
+    let (name, action, made) = match Action::named(what) {
+        Some(action) => {
+            let made = spec.drill(&shop.name, action);
+            (
+                made["metadata"]["name"].as_str().unwrap_or_default().to_owned(),
+                action,
+                Some(made),
+            )
+        }
+        None => {
+            let actions = Action::ALL.map(|action| action.to_string()).join(", ");
+            let drill = named(shop, drills, what).map_err(|why| refuse(format!("{why}; the actions are {actions}")))?;
+            ensure!(
+                *spec == Spec::default(),
+                "{what} has a spec of its own: kubectl edit drill {what}"
+            );
+            (what.clone(), drill.spec.target.action, None)
+        }
+    };
+    if let Some(other) = drills.iter().find(|drill| under_way(drill).is_some()) {
+        return Err(refuse(format!("drill {} is under way", other.name_any())));
+    }
+    if !request.yes {
+        let others = if action.hits_node() {
+            ", and so do all pods of a node"
+        } else {
+            ""
+        };
+        confirm(
+            &format!("the real customers of {} get this {action} too{others}", shop.name),
+            &shop.name,
+        )?;
+    }
+    if let Some(made) = made {
+        let (api, apply) = (shop.cluster.api::<FailoverDrill>(), options(false).force());
+        let applied = async {
+            match api.patch(&name, &apply, &Patch::Apply(made)).await {
+                Err(kube::Error::Api(status)) if status.code == 422 => Ok(Some(status.message)),
+                applied => applied.map(|_| None),
+            }
+        };
+        ask(format!("make drill {name}"), applied)
+            .await?
+            .map_or(Ok(()), |why| Err(refuse(why)))?;
+    }
+    let mut run = begin(shop, &name).await?;
+    if run.verdict.is_none() && request.watch {
+        note(format!(
+            "run {} of {name}; it goes on without this command, until kubectl shop drill abort",
+            run.number
+        ));
+        let print = |moment: &Moment| {
+            if format.output == Output::Text {
+                say(&format.print(moment, |screen| timeline(screen, moment)));
+            }
+        };
+        run = follow(shop, &name, run.number, print).await?;
+    }
+    let text = format.print(&run, |screen| match run.verdict {
+        None => screen.entry(
+            "RUNNING",
+            &format!("{}; kubectl shop drill show {name} tells more", run.fault),
+        ),
+        Some(_) => result(screen, &run),
+    });
+    Ok(Answer {
+        text,
+        is_yes: run.verdict.is_none_or(|verdict| verdict == Verdict::Passed),
+    })
+}
+
+impl Spec {
+    /// The same action on the same part is the same drill, so that its runs can be compared.
+    fn drill(&self, shop: &str, action: Action) -> Value {
+        let part = self.on.as_deref().unwrap_or(ORDERS).replace('/', "-");
+        let of_shard = part
+            .rsplit_once('-')
+            .and_then(|(database, index)| Some((database, index.parse::<u16>().ok()?)));
+        let (component, shard) = of_shard.map_or((part.as_str(), None), |(database, index)| (database, Some(index)));
+        let (seconds, bound) = (
+            SignedDuration::from_secs,
+            self.bound.unwrap_or(SignedDuration::from_secs(10)),
+        );
+        let text = |time: SignedDuration| match time.subsec_millis() {
+            0 => format!("{}s", time.as_secs()),
+            rest => format!("{}s{rest}ms", time.as_secs()),
+        };
+        let lasts = self
+            .lasts
+            .unwrap_or(seconds(10) + if action.is_lasting() { bound } else { seconds(0) });
+        let mut spec = json!({
+            "shop": shop,
+            "target": {"action": action, "component": component, "duration": text(lasts)},
+            "hypothesis": {"recoveryTime": text(bound)},
+            "stop": {"outage": text(seconds(15).max(bound + seconds(5)))},
+        });
+        if let Some(shard) = shard {
+            spec["target"]["shard"] = json!(shard);
+        }
+        if let Some(rate) = self.rate {
+            spec["ordersPerSecond"] = json!(rate);
+        }
+        if let Some(percent) = self.error_budget {
+            spec["guards"]["errorBudgetLeft"] = json!(percent);
+        }
+        let name = format!("{shop}-{}-{part}", action.to_string().to_lowercase());
+        json!({"apiVersion": "shop-operator.io/v1alpha1", "kind": "FailoverDrill", "metadata": {"name": name}, "spec": spec})
+    }
+}
+
+/// The run that the runner has made of the request. One that nobody takes up is withdrawn.
+async fn begin(shop: &Shop, name: &str) -> Result<Run> {
+    let (request, begun) = (format!("{:.3}", Timestamp::now()), Instant::now());
+    annotate(shop, name, RUN_ANNOTATION, json!(request)).await?;
+    let mut is_seen = false;
+    while begun.elapsed() < if is_seen { TAKEN_UP_WITHIN } else { TAKEN_UP_WITHIN / 2 } {
+        tokio::time::sleep(LOOK_EVERY).await;
+        let Some(status) = read(shop, name).await.ok().flatten().and_then(|drill| drill.status) else {
+            continue;
+        };
+        is_seen = status.message != UNSEEN;
+        if let Some(run) = status
+            .runs
+            .first()
+            .filter(|_| status.request.as_ref() == Some(&request))
+        {
+            return Ok(run.clone());
+        }
+    }
+    annotate(shop, name, RUN_ANNOTATION, Value::Null).await?;
+    let why = if is_seen {
+        "no runner has taken it up: see the pods of shop-drill beside the operator"
+    } else {
+        UNSEEN
+    };
+    Err(refuse(format!("drill {name} does not run: {why}")))
+}
+
+/// Until it has a verdict. An API server that is away does not end it.
+async fn follow(shop: &Shop, name: &str, number: u32, tell: impl Fn(&Moment)) -> Result<Run> {
+    let (begun, mut told) = (Instant::now(), Vec::new());
+    while begun.elapsed() < ENDS_WITHIN {
+        if let Ok(drill) = read(shop, name).await {
+            let run = drill
+                .as_ref()
+                .and_then(|drill| runs(drill).iter().find(|run| run.number == number));
+            let run = run.ok_or_else(|| refuse(format!("drill {name} was deleted, which takes its fault back")))?;
+            run.timeline
+                .iter()
+                .filter(|moment| !told.contains(*moment))
+                .for_each(&tell);
+            told.clone_from(&run.timeline);
+            if run.verdict.is_some() {
+                return Ok(run.clone());
+            }
+        }
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+    anyhow::bail!("run {number} of {name} has no verdict: does its runner run?")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shard_is_named_as_everywhere_else() {
+        for (on, component, shard) in [
+            ("orders/1", "orders", Some(1)),
+            ("catalog", "catalog", None),
+            ("orders-0-pooler", "orders-0-pooler", None),
+        ] {
+            let spec = Spec {
+                on: Some(on.into()),
+                bound: "20s500ms".parse().ok(),
+                ..Spec::default()
+            };
+            let drill: FailoverDrill = serde_json::from_value(spec.drill("demo", Action::NodeCut)).unwrap();
+            let (target, stop) = (drill.spec.target, drill.spec.stop);
+            assert_eq!((&*target.component, target.shard), (component, shard));
+            assert_eq!([target.duration, stop.outage], ["30s500ms", "25s500ms"]);
+        }
+    }
+}

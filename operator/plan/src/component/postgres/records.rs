@@ -1,0 +1,170 @@
+//! The databases as their Patronis have recorded them in pods and Endpoints, so also while the operator is away.
+
+use super::sentinel::Policy;
+use super::{ShardId, names};
+use crate::pod;
+use crate::policy::template::annotation;
+use jiff::Timestamp;
+use k8s_openapi::api::core::v1::{Endpoints, Pod};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use shop_api::ShopDeploymentStatus;
+use std::collections::BTreeSet;
+
+/// The state of a member that a person keeps from starting.
+pub const FENCED: &str = "fenced";
+/// What sentinels write on the leader lock.
+const FAILOVERS: &str = "shop-operator.io/failovers";
+const TAKEOVER: &str = "shop-operator.io/takeover";
+
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Shard {
+    /// `orders-0`
+    pub name: String,
+    pub database: String,
+    #[serde(skip)]
+    pub scope: String,
+    /// Commits wait for a standby.
+    pub synchronous: bool,
+    /// Patroni leaves failover to people.
+    pub paused: bool,
+    pub members: Vec<Member>,
+    /// Of its sentinels.
+    #[serde(skip)]
+    pub policy: Option<Policy>,
+    /// When they replaced a silent primary, in the hour up to the last time.
+    #[serde(skip)]
+    pub failovers: Vec<Timestamp>,
+    /// Why one of them gave the primary its lock.
+    #[serde(skip)]
+    pub takeover: Option<String>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Member {
+    pub pod: String,
+    pub role: Role,
+    /// A standby is ready while it follows closely.
+    pub ready: bool,
+    pub state: String,
+    pub node: Option<String>,
+    /// As of the last reports of both, which are seconds apart.
+    pub lag_bytes: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Role {
+    /// It has the leader lock.
+    Primary,
+    /// It has every commit.
+    Synchronous,
+    Standby,
+}
+
+impl Shard {
+    pub fn primary(&self) -> Option<&Member> {
+        self.members.iter().find(|member| member.role == Role::Primary)
+    }
+
+    /// That are ready, the synchronous one first.
+    pub fn standbys(&self) -> impl Iterator<Item = &Member> {
+        let with = |role| {
+            self.members
+                .iter()
+                .filter(move |member| member.ready && member.role == role)
+        };
+        with(Role::Synchronous).chain(with(Role::Standby))
+    }
+}
+
+/// A shard that has lost all its pods is among them too.
+pub fn read(shop: &str, status: &ShopDeploymentStatus, pods: &[Pod], records: &[Endpoints]) -> Vec<Shard> {
+    let id = |database: &str, index| ShardId {
+        database: database.into(),
+        index,
+    };
+    let members = pods.iter().filter(|pod| pod::label(pod, names::SCOPE_LABEL).is_some());
+    let of_pods = members.filter_map(|pod| {
+        let (database, index) = pod::label(pod, crate::names::NAME)?.rsplit_once('-')?;
+        Some(id(database, index.parse().ok()?))
+    });
+    let of_status = status.components.iter().flat_map(|component| {
+        let database = component.name.strip_prefix("postgres/");
+        component
+            .shards
+            .iter()
+            .filter_map(move |shard| Some(id(database?, shard.index)))
+    });
+    let ids = BTreeSet::from_iter(of_pods.chain(of_status));
+    ids.iter().map(|id| shard(shop, id, pods, records)).collect()
+}
+
+fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard {
+    let (scope, [config, sync, _]) = (names::scope(shop, id), names::state(shop, id));
+    let recorded = |name: &str, key: &str| {
+        let record = records
+            .iter()
+            .find(|record| record.metadata.name.as_deref() == Some(name));
+        record
+            .and_then(|record| record.metadata.annotations.as_ref()?.get(key))
+            .map_or("", String::as_str)
+    };
+    let json = |text: &str| serde_json::from_str::<Value>(text).unwrap_or_default();
+    let told = |pod: &Pod| json(annotation(&pod.metadata, "status").unwrap_or_default());
+    let (config, leader) = (json(recorded(&config, "config")), recorded(&scope, "leader"));
+    let pods = Vec::from_iter(
+        pods.iter()
+            .filter(|pod| pod::label(pod, names::SCOPE_LABEL) == Some(&scope)),
+    );
+    let position = |pod: &Pod| told(pod)["xlog_location"].as_u64();
+    let ahead = pods
+        .iter()
+        .find(|pod| pod::name(pod) == leader)
+        .and_then(|pod| position(pod));
+    let member = |pod: &Pod| {
+        let (name, told) = (pod::name(pod), told(pod));
+        let role = match name {
+            _ if name == leader => Role::Primary,
+            _ if recorded(&sync, "sync_standby").split(',').any(|it| it == name) => Role::Synchronous,
+            _ => Role::Standby,
+        };
+        // The last word of its Patroni stays, whatever happens to the pod.
+        let state = match told["replication_state"].as_str().or(told["state"].as_str()) {
+            _ if pod::silent_node(pod).is_some() => "node lost",
+            _ if pod::is_terminating(pod) => "stopping",
+            _ if pod::is_fenced(pod) => FENCED,
+            None => "pending",
+            Some("running" | "streaming") if !pod::is_ready(pod) => "not ready",
+            Some(state) => state,
+        };
+        let lag = ahead.zip(position(pod)).map(|(ahead, own)| ahead.saturating_sub(own));
+        Member {
+            pod: name.into(),
+            role,
+            ready: pod::is_ready(pod),
+            state: state.into(),
+            node: pod::node(pod).map(str::to_owned),
+            lag_bytes: lag.filter(|_| role != Role::Primary),
+        }
+    };
+    let takeover = recorded(&scope, TAKEOVER).split_once(' ');
+    let takeover = takeover.filter(|(time, _)| *time == recorded(&scope, "acquireTime"));
+    Shard {
+        policy: Policy::deserialize(&config["sentinel"]).ok(),
+        failovers: Vec::from_iter(
+            recorded(&scope, FAILOVERS)
+                .split(' ')
+                .filter_map(|time| time.parse().ok()),
+        ),
+        takeover: takeover.map(|(_, reason)| reason.to_owned()),
+        name: names::label(id),
+        database: id.database.clone(),
+        synchronous: config["synchronous_mode"] == true,
+        paused: config["pause"] == true,
+        members: pods.iter().map(|pod| member(pod)).collect(),
+        scope,
+    }
+}
