@@ -16,6 +16,7 @@ use shop_contract::api::{ORDERS, Order, OrderStatus, PAYMENTS, Page};
 use shop_contract::port::{GATEWAY, GATEWAY_TLS};
 use shop_contract::probe::SYNTHETIC_PRODUCT;
 use shop_kit_tls::{Tls, http_client, scheme};
+use shop_plan::component::gateway;
 use shop_plan::{names, pod};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::{IpAddr, SocketAddr};
@@ -24,7 +25,6 @@ use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 use uuid::Uuid;
 
-pub const GATEWAY_PART: &str = shop_plan::component::gateway::NAME;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 const LEFT_OUT_FOR: Duration = Duration::from_secs(5);
@@ -39,6 +39,9 @@ pub struct Customers {
     /// Orders of earlier runs.
     earlier: HashSet<Uuid>,
 }
+
+/// To one pod of the gateway.
+type Way = (IpAddr, reqwest::Client);
 
 struct Gateway {
     http: reqwest::Client,
@@ -71,7 +74,7 @@ impl Customers {
             let customer = customer_of(&access.shard_map, shard, &format!("{key}/drill"));
             let customer = customer.with_context(|| format!("shard {shard} has no customers"))?;
             all.each
-                .insert(shard, all.routed(&shop, 0).as_synthetic(&customer).await?);
+                .insert(shard, shop.through(&all.way(0).1).as_synthetic(&customer).await?);
             let earlier: Vec<Order> = all.read(shard, ORDERS).await?;
             all.earlier.extend(earlier.iter().map(|order| order.id));
             journal.history().successes.insert(words(shard), Vec::new());
@@ -80,7 +83,7 @@ impl Customers {
     }
 
     pub fn find_gateways(&self, world: &World) -> Result<()> {
-        let ready = world.part(GATEWAY_PART).filter(|pod| pod::is_ready(pod));
+        let ready = world.part(gateway::NAME).filter(|pod| pod::is_ready(pod));
         let addresses = Vec::from_iter(ready.filter_map(|pod| pod::ip(pod)?.parse::<IpAddr>().ok()));
         let mut gateways = self.gateways.lock().unwrap_or_else(PoisonError::into_inner);
         gateways.retain(|address, _| addresses.is_empty() || addresses.contains(address));
@@ -94,7 +97,7 @@ impl Customers {
         Ok(())
     }
 
-    fn gateway(&self, turn: usize) -> Option<(IpAddr, reqwest::Client)> {
+    fn gateway(&self, turn: usize) -> Option<Way> {
         let gateways = self.gateways.lock().unwrap_or_else(PoisonError::into_inner);
         let answers = |gateway: &Gateway| gateway.silent_at.is_none_or(|at| at.elapsed() > LEFT_OUT_FOR);
         let has_choice = gateways.values().any(answers);
@@ -103,18 +106,15 @@ impl Customers {
         Some((**address, gateway.http.clone()))
     }
 
-    fn routed(&self, client: &Client, turn: usize) -> Client {
+    fn way(&self, turn: usize) -> Way {
         self.gateway(turn)
-            .map_or_else(|| client.clone(), |(_, http)| client.through(&http))
+            .expect("the last gateways stay until there are others")
     }
 
-    async fn call<T, F>(&self, shard: u16, turn: usize, request: impl FnOnce(Client) -> F) -> Result<T, Error>
+    async fn call<T, F>(&self, shard: u16, (address, http): Way, request: impl FnOnce(Client) -> F) -> Result<T, Error>
     where
         F: Future<Output = Result<T, Error>>,
     {
-        let (address, http) = self
-            .gateway(turn)
-            .expect("the last gateways stay until there are others");
         let answer = request(self.each[&shard].through(&http)).await;
         if answer.as_ref().is_err_and(|error| error.status.is_none()) {
             let mut gateways = self.gateways.lock().unwrap_or_else(PoisonError::into_inner);
@@ -125,9 +125,9 @@ impl Customers {
         answer
     }
 
-    async fn place(&self, Checkout { shard, key, .. }: Checkout, turn: usize) -> Result<Uuid, Error> {
+    async fn place(&self, Checkout { shard, key, .. }: Checkout, way: Way) -> Result<Uuid, Error> {
         let order = one_piece(SYNTHETIC_PRODUCT, PAYS);
-        let placed = self.call(shard, turn, |shop| async move { shop.place_order(&order, key).await });
+        let placed = self.call(shard, way, |shop| async move { shop.place_order(&order, key).await });
         Ok(placed.await?.id)
     }
 
@@ -148,9 +148,9 @@ impl Customers {
                 failure: None,
             };
             self.journal.history().checkouts.push(checkout.clone());
-            let (all, turn) = (self.clone(), number / shards.len());
+            let (all, way) = (self.clone(), self.way(number / shards.len()));
             under_way.spawn(async move {
-                let placed = all.place(checkout, turn).await;
+                let (gateway, placed) = (way.0, all.place(checkout, way).await);
                 let (mut history, now) = (all.journal.history(), all.journal.now());
                 let checkout = &mut history.checkouts[number];
                 match placed {
@@ -160,7 +160,7 @@ impl Customers {
                     }
                     Err(error) => {
                         checkout.failure = Some(match error.status {
-                            None => Failure::NoAnswer,
+                            None => Failure::NoAnswer(gateway),
                             Some(_) if error.may_have_succeeded() => Failure::Unavailable,
                             Some(_) => Failure::Declined,
                         });
@@ -179,7 +179,7 @@ impl Customers {
             .enumerate()
             .filter(|(_, it)| it.order.is_none() && it.failure != Some(Failure::Declined));
         let repeated = stream::iter(open).map(|(number, checkout)| async move {
-            let order = self.place(checkout, number).await?;
+            let order = self.place(checkout, self.way(number)).await?;
             self.journal.history().checkouts[number].order = Some(order);
             anyhow::Ok(())
         });
@@ -198,7 +198,9 @@ impl Customers {
         let (mut all, mut cursor) = (Vec::new(), String::new());
         loop {
             let path = format!("{path}?limit=100{cursor}");
-            let page: Page<T> = self.call(shard, 0, |shop| async move { shop.get(path).await }).await?;
+            let page: Page<T> = self
+                .call(shard, self.way(0), |shop| async move { shop.get(path).await })
+                .await?;
             all.extend(page.items);
             let Some(next) = page.next_cursor else { return Ok(all) };
             cursor = format!("&cursor={next}");

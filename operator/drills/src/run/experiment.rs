@@ -1,6 +1,6 @@
 //! The steps of a run: steady state, fault, restore, recovery, audit.
 
-use super::customers::{Audit, Customers, GATEWAY_PART};
+use super::customers::{Audit, Customers};
 use super::history::Failure;
 use super::journal::Journal;
 use super::verdict::Findings;
@@ -12,7 +12,7 @@ use crate::{Context, duration, seconds};
 use anyhow::{Context as _, Result, anyhow, ensure};
 use jiff::Timestamp;
 use shop_api::drill::{Action, FailoverDrillSpec, Measured};
-use shop_plan::{names, pod};
+use shop_plan::pod;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -21,6 +21,7 @@ use tokio_util::task::AbortOnDropHandle;
 use uuid::Uuid;
 
 const TICK: Duration = Duration::from_millis(100);
+const STALLED_AFTER: Duration = Duration::from_secs(3);
 /// Orders in each shard before the fault: the first ones open connections.
 const WARM_UP: usize = 4;
 const STEADY_WITHIN: Duration = Duration::from_secs(30);
@@ -44,6 +45,7 @@ pub struct Experiment<'a> {
     /// Who has had no success, as the timeline says, since when.
     silent: BTreeMap<String, Duration>,
     promotions: usize,
+    has_struck: bool,
     pub findings: Findings,
     pub lost: Vec<Uuid>,
 }
@@ -100,6 +102,7 @@ impl<'a> Experiment<'a> {
             witnesses,
             silent,
             promotions,
+            has_struck: false,
             findings,
             lost,
         };
@@ -112,6 +115,7 @@ impl<'a> Experiment<'a> {
         let begun = Instant::now();
         let struck = fault.strike(self.context, self.aim, &self.before, &self.access).await;
         struck.context("the fault was not injected")?;
+        self.has_struck = true;
         let lasts = duration(&self.spec.target.duration);
         while self.aim.action.is_lasting() && begun.elapsed() < lasts && self.ordering.is_some() {
             ensure!(!fault.has_ended(), "the fault has ended before its time");
@@ -133,7 +137,7 @@ impl<'a> Experiment<'a> {
             self.aim
                 .uids()
                 .into_iter()
-                .filter(|_| self.aim.action == Action::NodeKill),
+                .filter(|_| self.aim.action == Action::NodeKill && self.has_struck),
         );
         let mut is_whole = false;
         loop {
@@ -183,9 +187,14 @@ impl<'a> Experiment<'a> {
 
     /// A shop that is in trouble is spared the drill's customers too.
     async fn tick(&mut self) {
+        let begun = Instant::now();
         sleep(TICK).await;
         if self.ordering.is_none() {
             return;
+        }
+        // Its silence would be taken for the shop's.
+        if begun.elapsed() > STALLED_AFTER {
+            self.journal.interrupt("its runner has stood still");
         }
         self.observe().await;
         let (outage, stop) = (&self.findings.outage, duration(&self.spec.stop.outage));
@@ -235,23 +244,27 @@ impl<'a> Experiment<'a> {
 
     /// Workers may need a while for what has queued up.
     pub async fn audit(&mut self) {
-        let (begun, mut found) = (Instant::now(), Err(anyhow!("no answer")));
+        let (begun, mut problem) = (Instant::now(), anyhow!("no answer"));
         while let Some(left) = BOOKS_WITHIN.checked_sub(begun.elapsed()) {
             sleep(Duration::from_secs(2)).await;
             match timeout(left, self.customers.audit()).await {
-                Ok(now) if now.is_ok() || found.is_err() => found = now,
-                _ => {}
+                Ok(Ok(Audit { books, lost })) => (self.findings.measured.books, self.lost) = (Some(books), lost),
+                Ok(Err(error)) => problem = error,
+                Err(_) => {}
             }
-            if found.as_ref().is_ok_and(|audit| audit.books.unpaid_orders == 0) {
+            if self
+                .findings
+                .measured
+                .books
+                .is_some_and(|books| books.unpaid_orders == 0)
+            {
                 break;
             }
         }
-        match found {
-            Ok(Audit { books, lost }) => (self.findings.measured.books, self.lost) = (Some(books), lost),
-            Err(error) => self
-                .findings
+        if self.findings.measured.books.is_none() {
+            self.findings
                 .doubts
-                .push(format!("the orders cannot be read: {error:#}")),
+                .push(format!("the orders cannot be read: {problem:#}"));
         }
     }
 
@@ -269,14 +282,15 @@ impl<'a> Experiment<'a> {
             writes_of_second_primary: self.aim.shard.as_ref().map(|_| history.writes_of_second_primary()),
         };
         // A load balancer would try a pod of the gateway that is gone with a probe, and not with a checkout.
-        let hits_gateway = self
-            .aim
-            .pods
-            .iter()
-            .any(|pod| pod::label(pod, names::NAME) == Some(GATEWAY_PART));
-        let counts = |failure| !(hits_gateway && failure == Failure::NoAnswer);
+        let hit = Vec::from_iter(
+            self.aim
+                .pods
+                .iter()
+                .filter_map(|pod| pod::ip(pod)?.parse().ok())
+                .map(Failure::NoAnswer),
+        );
         let late = failed
-            .filter(|(begun, failure)| *begun > struck + bound && counts(*failure))
+            .filter(|(begun, failure)| *begun > struck + bound && !hit.contains(failure))
             .count();
         if late > 0 {
             findings

@@ -1,6 +1,7 @@
 //! What a run has seen, and what that says. Pure. Times count from the run's beginning, by the runner's monotonic clock.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -26,7 +27,8 @@ pub struct Checkout {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Failure {
-    NoAnswer,
+    /// From this pod of the gateway.
+    NoAnswer(IpAddr),
     /// It may have taken effect all the same.
     Unavailable,
     Declined,

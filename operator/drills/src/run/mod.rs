@@ -126,10 +126,12 @@ async fn conduct(
     if let Ok(Err(error)) = &endured {
         experiment.findings.doubts.push(format!("{error:#}"));
     }
+    let mut left = String::new();
     match fault.restore().await {
         Err(error) => {
             let text = format!("the fault is not known to be over: {error:#}");
             journal.note(&text);
+            left = format!("; {text}");
             experiment.findings.doubts.push(text);
         }
         Ok(()) if aim.action.is_lasting() => {
@@ -145,11 +147,21 @@ async fn conduct(
     };
     let interrupted = unless_interrupted(context, journal, rest).await.err();
     experiment.findings.doubts.extend(interrupted.map(str::to_owned));
+    if let Some(books) = experiment
+        .findings
+        .measured
+        .books
+        .as_mut()
+        .filter(|_| interrupted.is_some())
+    {
+        // They may still have been on their way.
+        books.unpaid_orders = 0;
+    }
     experiment.sum_up(struck);
     let (verdict, message) = verdict::judge(&drill.spec.hypothesis, &experiment.findings);
     // What has gone wrong stays a result, also when somebody ends it for that very reason.
     if let Some(why) = interrupted.filter(|_| verdict != Verdict::Failed) {
-        return (ended(Verdict::Aborted, why.into()), None);
+        return (ended(Verdict::Aborted, format!("{why}{left}")), None);
     }
     let run = Run {
         measured: Some(experiment.findings.measured),

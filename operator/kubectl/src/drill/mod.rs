@@ -96,9 +96,16 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
     }
 }
 
-/// Those that wait for their guards go first: they would follow the one that runs.
+/// Those that wait go first: they would follow the one that runs.
 async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<String> {
-    let waits = |drill: &&FailoverDrill| drill.status.as_ref().is_some_and(|status| status.state == WAITING);
+    let waits = |drill: &&FailoverDrill| {
+        let (status, request) = (
+            drill.status.clone().unwrap_or_default(),
+            drill.annotations().get(RUN_ANNOTATION),
+        );
+        let is_asked = request.is_some() && request != status.request.as_ref();
+        status.under_way().is_none() && (status.state == WAITING || is_asked)
+    };
     let mut told = String::new();
     for drill in drills.iter().filter(waits) {
         let next = runs(drill).first().map_or(0, |run| run.number) + 1;
@@ -195,7 +202,13 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
             &shop.name,
         )?;
     }
-    if let Some(made) = made {
+    // Running it again must not take its bound back.
+    let has_flags = *spec
+        != Spec {
+            on: spec.on.clone(),
+            ..Spec::default()
+        };
+    if let Some(made) = made.filter(|_| has_flags || named(shop, drills, &name).is_err()) {
         let (api, apply) = (shop.cluster.api::<FailoverDrill>(), options(false).force());
         let applied = async {
             match api.patch(&name, &apply, &Patch::Apply(made)).await {
