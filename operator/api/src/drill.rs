@@ -15,6 +15,8 @@ use std::fmt;
 pub const RUN_ANNOTATION: &str = "shop-operator.io/run";
 /// Set to the number of the run under way, it ends that.
 pub const ABORT_ANNOTATION: &str = "shop-operator.io/abort";
+/// Begins a line of the timeline when something may have stayed injected.
+pub const NOT_RESTORED: &str = "the fault is not known to be over";
 /// The key of a report in its ConfigMap.
 pub const REPORT_FILE: &str = "report.json";
 /// The state of a drill whose scheduled run waits for a guard.

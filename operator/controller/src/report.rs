@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use shop_api::condition::{READY, REDUNDANT, STALLED, VALID};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 use shop_plan::Observed;
+use shop_plan::component::postgres::records;
 use shop_plan::decide::Refused;
 use shop_plan::report::{Outcome, report};
 use std::collections::BTreeMap;
@@ -166,10 +167,9 @@ async fn leader_lock(context: &Context, shop: &ShopDeployment, database: &str) -
     lock.ok()?.metadata.annotations
 }
 
-/// Why a sentinel gave `primary` the lock that it has now. What one wrote earlier stays on the lock.
+/// Why a sentinel gave `primary` the lock that it has now.
 fn takeover<'a>(lock: &'a BTreeMap<String, String>, primary: &str) -> Option<&'a str> {
-    let (time, reason) = lock.get("shop-operator.io/takeover")?.split_once(' ')?;
-    (lock.get("leader")? == primary && lock.get("acquireTime")? == time).then_some(reason)
+    records::takeover(lock).filter(|_| lock.get("leader").is_some_and(|leader| leader == primary))
 }
 
 /// `orders-0` → its primary, of each database that has one.

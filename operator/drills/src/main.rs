@@ -1,15 +1,15 @@
 //! `shop-drill`: runs the FailoverDrills of the shops that it is given. See docs/drills.md.
 //!
-//! `schedule` says when a run is due, `aim` at what and whether it may begin, `run` measures and judges it, and `fault`
+//! `schedule` says when a run is due, `victim` what it hits and whether it may begin, `run` measures and judges it, and `fault`
 //! does the harm. `runner` puts them together, and `record` tells what came of it.
 
-mod aim;
 mod fault;
 mod lock;
 mod record;
 mod run;
 mod runner;
 mod schedule;
+mod victim;
 mod world;
 
 use anyhow::{Result, anyhow};

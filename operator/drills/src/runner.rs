@@ -1,7 +1,7 @@
 //! Looks at all drills when one changes, and every few seconds. Several processes may: whoever gets the lock has the run.
 
-use crate::aim::{self, Aim};
 use crate::lock::Lock;
+use crate::victim::{self, Victim};
 use crate::world::World;
 use crate::{Context, ask, fault, record, run, schedule};
 use anyhow::{Result, bail, ensure};
@@ -99,7 +99,7 @@ impl Runner {
         let mut status = schedule::status(drill, now);
         let mut due = schedule::due(drill, &status, now);
         if let Some(due) = due.as_mut().filter(|due| due.is_scheduled && due.refusal.is_none()) {
-            due.refusal = schedule::bad_omen(of_shop, now);
+            due.refusal = schedule::recent_trouble(of_shop, now);
         }
         if due.is_none() && status.under_way().is_none() {
             return record::status(&context, drill, &status).await;
@@ -134,9 +134,9 @@ impl Runner {
                 schedule::take_up(drill, &mut status, &due, now);
                 record::run(&context, drill, status, &run).await
             }
-            Ok(Some((world, aim))) => {
+            Ok(Some((world, victim))) => {
                 self.lock.take(&record::id(drill)).await?;
-                run.fault = aim.words();
+                run.fault = victim.words();
                 schedule::take_up(drill, &mut status, &due, now);
                 if let Err(error) = record::run(&context, drill, status, &run).await {
                     self.lock.keep(None).await?;
@@ -148,7 +148,7 @@ impl Runner {
                     drill.clone(),
                     run,
                     world,
-                    aim,
+                    victim,
                 ));
                 Ok(())
             }
@@ -156,7 +156,12 @@ impl Runner {
     }
 
     /// `None`: it is left to another process. An error is the reason for a refusal.
-    async fn admit(&mut self, drill: &FailoverDrill, run: &Run, due: &schedule::Due) -> Result<Option<(World, Aim)>> {
+    async fn admit(
+        &mut self,
+        drill: &FailoverDrill,
+        run: &Run,
+        due: &schedule::Due,
+    ) -> Result<Option<(World, Victim)>> {
         let (context, spec) = (&self.context, &drill.spec);
         let action = spec.target.action;
         ensure!(
@@ -164,12 +169,12 @@ impl Runner {
             "{action} is not among drills.actions of the operator's chart"
         );
         let world = World::read(context, record::namespace(drill), &spec.shop).await?;
-        let aim = Aim::of(&spec.target, run.number, &world)?;
-        aim::guards(spec, &aim, &world, Timestamp::now())?;
+        let victim = Victim::of(&spec.target, run.number, &world)?;
+        victim::guards(spec, &victim, &world, Timestamp::now())?;
         if due.is_scheduled {
-            aim::is_calm(&world, Timestamp::now())?;
+            victim::is_calm(&world, Timestamp::now())?;
         }
-        if let Some(name) = aim.node() {
+        if let Some(name) = victim.node() {
             let node = ask(Api::<Node>::all(context.kube.clone()).get_metadata(name)).await?;
             ensure!(
                 !node.labels().contains_key(CONTROL_PLANE),
@@ -184,6 +189,6 @@ impl Runner {
                 bail!("no runner on another node than {name} has taken it");
             }
         }
-        Ok(Some((world, aim)))
+        Ok(Some((world, victim)))
     }
 }

@@ -109,7 +109,7 @@ pub fn due(drill: &FailoverDrill, status: &FailoverDrillStatus, now: Timestamp) 
 }
 
 /// Why a scheduled run does not follow these drills: whoever has just seen one go wrong does not want the next.
-pub fn bad_omen(others: &[&FailoverDrill], now: Timestamp) -> Option<String> {
+pub fn recent_trouble(others: &[&FailoverDrill], now: Timestamp) -> Option<String> {
     others.iter().find_map(|other| {
         let mut runs = other.status.as_ref()?.runs.iter();
         let run = runs.find(|run| run.verdict != Some(Verdict::Refused))?;
@@ -226,7 +226,9 @@ pub mod tests {
         assert_eq!(due(&once, &status, at("03T10:00")), None);
         status.runs[0].verdict = Some(Verdict::Failed);
         once.status = Some(status);
-        assert!(bad_omen(&[&once], at("03T10:59")).is_some() && bad_omen(&[&once], at("03T11:00")).is_none());
+        assert!(
+            recent_trouble(&[&once], at("03T10:59")).is_some() && recent_trouble(&[&once], at("03T11:00")).is_none()
+        );
     }
 
     #[test]

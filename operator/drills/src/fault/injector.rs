@@ -1,7 +1,7 @@
 //! `shop-drill inject`, and the lines of text by which the runner leads it. A fault lasts until the runner says so, hangs up
 //! or falls silent, until the injector is told to stop, or until its time is over. None of that takes the API server.
 
-use super::node::Harm;
+use super::node::NodeFault;
 use anyhow::{Context as _, Result, bail, ensure};
 use serde::{Deserialize, Serialize};
 use shop_api::drill::Action;
@@ -128,28 +128,28 @@ pub async fn serve(order: &Order, stop: &CancellationToken) -> Result<()> {
     let begun = Path::new(STATE).join("begun");
     if begun.exists() {
         tracing::warn!("it has been killed before: taking the fault back");
-        return Harm::left_behind(order).restore();
+        return NodeFault::left_behind(order).restore();
     }
     let listener = TcpListener::bind((order.address, PORT)).await?;
     let runner = stop
         .run_until_cancelled(timeout(RUNNER_COMES_WITHIN, accept(&listener, order.token)))
         .await;
     let Some(Ok(line)) = runner else { return Ok(()) };
-    let (mut line, harm) = (line?, Harm::of(order));
-    line.say(&harm.as_ref().map_or_else(|why| format!("{why:#}"), |_| READY.into()));
+    let (mut line, fault) = (line?, NodeFault::of(order));
+    line.say(&fault.as_ref().map_or_else(|why| format!("{why:#}"), |_| READY.into()));
     let mut restored = Ok(());
-    if let Ok(harm) = harm
+    if let Ok(fault) = fault
         && stop.run_until_cancelled(line.heard.recv()).await.flatten().as_deref() == Some(GO)
     {
         std::fs::write(&begun, "")?;
-        let injected = harm.inject();
+        let injected = fault.inject();
         line.answer(&injected, INJECTED);
         tracing::info!(action = %order.action, ?injected);
         if injected.is_ok() {
             stop.run_until_cancelled(timeout(order.lasts + MARGIN, line.heard.recv()))
                 .await;
         }
-        restored = harm.restore();
+        restored = fault.restore();
         tracing::info!(action = %order.action, ?restored);
     }
     line.answer(&restored, RESTORED);

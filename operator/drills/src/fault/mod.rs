@@ -4,7 +4,7 @@
 pub mod injector;
 mod node;
 
-use crate::aim::Aim;
+use crate::victim::Victim;
 use crate::world::{Access, World};
 use crate::{Context, ask};
 use anyhow::{Context as _, Result, anyhow, ensure};
@@ -40,19 +40,19 @@ pub struct Fault {
 
 impl Fault {
     /// Does no harm yet.
-    pub async fn prepare(context: &Context, aim: &Aim, lasts: Duration) -> Result<Self> {
-        if !aim.action.is_lasting() {
+    pub async fn prepare(context: &Context, victim: &Victim, lasts: Duration) -> Result<Self> {
+        if !victim.action.is_lasting() {
             return Ok(Self::default());
         }
         remove_injectors(context, false).await?;
         let mut orders = BTreeMap::<&str, Order>::new();
-        for pod in &aim.pods {
+        for pod in &victim.pods {
             let address = pod
                 .status
                 .as_ref()
                 .and_then(|status| status.host_ip.as_ref()?.parse().ok());
             let order = orders.entry(pod::node(pod).unwrap_or_default()).or_insert(Order {
-                action: aim.action,
+                action: victim.action,
                 pods: Vec::new(),
                 address: address.with_context(|| format!("the node of {} has no address", pod::name(pod)))?,
                 lasts,
@@ -64,18 +64,18 @@ impl Fault {
         Ok(Self { lines })
     }
 
-    pub async fn strike(&mut self, context: &Context, aim: &Aim, world: &World, access: &Access) -> Result<()> {
-        let victim = &aim.pods[0];
-        if aim.action == Action::PodKill {
+    pub async fn strike(&mut self, context: &Context, victim: &Victim, world: &World, access: &Access) -> Result<()> {
+        let first = &victim.pods[0];
+        if victim.action == Action::PodKill {
             let this_one = Preconditions {
-                uid: victim.metadata.uid.clone(),
+                uid: first.metadata.uid.clone(),
                 resource_version: None,
             };
             let at_once = DeleteParams::default().grace_period(0).preconditions(this_one);
             let pods = Api::<Pod>::namespaced(context.kube.clone(), &world.namespace);
-            ask(pods.delete(pod::name(victim), &at_once)).await?;
-        } else if aim.action == Action::Switchover {
-            switch_over(victim, access).await?;
+            ask(pods.delete(pod::name(first), &at_once)).await?;
+        } else if victim.action == Action::Switchover {
+            switch_over(first, access).await?;
         }
         try_join_all(self.lines.iter_mut().map(|line| line.ask(GO, INJECTED, ANSWERS_WITHIN))).await?;
         Ok(())

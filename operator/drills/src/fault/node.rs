@@ -18,7 +18,7 @@ const TABLE: &str = "inet shop_drill";
 /// The first process of a pod, which only holds its namespaces.
 const SANDBOX: &str = "pause";
 
-pub struct Harm<'a> {
+pub struct NodeFault<'a> {
     order: &'a Order,
     /// Networks and the volume are held open: by the end their processes may be gone.
     networks: Vec<File>,
@@ -27,15 +27,15 @@ pub struct Harm<'a> {
     rules: [Vec<String>; 2],
 }
 
-impl<'a> Harm<'a> {
+impl<'a> NodeFault<'a> {
     /// Finds all that it takes, and changes nothing.
     pub fn of(order: &'a Order) -> Result<Self> {
-        let mut harm = Self::left_behind(order);
+        let mut fault = Self::left_behind(order);
         ensure!(
             !processes(&order.pods[..1]).is_empty(),
             "the pod does not run on this node"
         );
-        harm.rules = match order.action {
+        fault.rules = match order.action {
             Action::SlowNetwork => {
                 ["iif", "oif"].map(|way| vec![format!("{way} != lo numgen random mod 10 == 0 drop")])
             }
@@ -55,18 +55,18 @@ impl<'a> Harm<'a> {
                 let own = processes(&order.pods).iter().find_map(mounts).unwrap_or_default();
                 let all = String::from_iter(all_processes().filter_map(|pid| mounts(&pid)));
                 ensure!(
-                    harm.volume.is_some() && is_alone(&own, &all),
+                    fault.volume.is_some() && is_alone(&own, &all),
                     "the volume is no file system of its own: others would hang with it"
                 );
-                return Ok(harm);
+                return Ok(fault);
             }
-            Action::ProcessHang | Action::PodKill | Action::Switchover => return Ok(harm),
+            Action::ProcessHang | Action::PodKill | Action::Switchover => return Ok(fault),
         };
-        ensure!(!harm.networks.is_empty(), "the pod has no network of its own");
-        for network in &harm.networks {
-            nft(network, &["--check", &harm.table()])?;
+        ensure!(!fault.networks.is_empty(), "the pod has no network of its own");
+        for network in &fault.networks {
+            nft(network, &["--check", &fault.table()])?;
         }
-        Ok(harm)
+        Ok(fault)
     }
 
     /// Enough to restore.

@@ -41,7 +41,7 @@ pub struct Customers {
 }
 
 /// To one pod of the gateway.
-type Way = (IpAddr, reqwest::Client);
+type Route = (IpAddr, reqwest::Client);
 
 struct Gateway {
     http: reqwest::Client,
@@ -74,7 +74,7 @@ impl Customers {
             let customer = customer_of(&access.shard_map, shard, &format!("{key}/drill"));
             let customer = customer.with_context(|| format!("shard {shard} has no customers"))?;
             all.each
-                .insert(shard, shop.through(&all.way(0).1).as_synthetic(&customer).await?);
+                .insert(shard, shop.through(&all.route(0).1).as_synthetic(&customer).await?);
             let earlier: Vec<Order> = all.read(shard, ORDERS).await?;
             all.earlier.extend(earlier.iter().map(|order| order.id));
             journal.history().successes.insert(words(shard), Vec::new());
@@ -97,7 +97,7 @@ impl Customers {
         Ok(())
     }
 
-    fn gateway(&self, turn: usize) -> Option<Way> {
+    fn gateway(&self, turn: usize) -> Option<Route> {
         let gateways = self.gateways.lock().unwrap_or_else(PoisonError::into_inner);
         let answers = |gateway: &Gateway| gateway.silent_at.is_none_or(|at| at.elapsed() > LEFT_OUT_FOR);
         let has_choice = gateways.values().any(answers);
@@ -106,12 +106,17 @@ impl Customers {
         Some((**address, gateway.http.clone()))
     }
 
-    fn way(&self, turn: usize) -> Way {
+    fn route(&self, turn: usize) -> Route {
         self.gateway(turn)
             .expect("the last gateways stay until there are others")
     }
 
-    async fn call<T, F>(&self, shard: u16, (address, http): Way, request: impl FnOnce(Client) -> F) -> Result<T, Error>
+    async fn call<T, F>(
+        &self,
+        shard: u16,
+        (address, http): Route,
+        request: impl FnOnce(Client) -> F,
+    ) -> Result<T, Error>
     where
         F: Future<Output = Result<T, Error>>,
     {
@@ -125,9 +130,9 @@ impl Customers {
         answer
     }
 
-    async fn place(&self, Checkout { shard, key, .. }: Checkout, way: Way) -> Result<Uuid, Error> {
+    async fn place(&self, Checkout { shard, key, .. }: Checkout, route: Route) -> Result<Uuid, Error> {
         let order = one_piece(SYNTHETIC_PRODUCT, PAYS);
-        let placed = self.call(shard, way, |shop| async move { shop.place_order(&order, key).await });
+        let placed = self.call(shard, route, |shop| async move { shop.place_order(&order, key).await });
         Ok(placed.await?.id)
     }
 
@@ -148,9 +153,9 @@ impl Customers {
                 failure: None,
             };
             self.journal.history().checkouts.push(checkout.clone());
-            let (all, way) = (self.clone(), self.way(number / shards.len()));
+            let (all, route) = (self.clone(), self.route(number / shards.len()));
             under_way.spawn(async move {
-                let (gateway, placed) = (way.0, all.place(checkout, way).await);
+                let (gateway, placed) = (route.0, all.place(checkout, route).await);
                 let (mut history, now) = (all.journal.history(), all.journal.now());
                 let checkout = &mut history.checkouts[number];
                 match placed {
@@ -179,7 +184,7 @@ impl Customers {
             .enumerate()
             .filter(|(_, it)| it.order.is_none() && it.failure != Some(Failure::Declined));
         let repeated = stream::iter(open).map(|(number, checkout)| async move {
-            let order = self.place(checkout, self.way(number)).await?;
+            let order = self.place(checkout, self.route(number)).await?;
             self.journal.history().checkouts[number].order = Some(order);
             anyhow::Ok(())
         });
@@ -199,7 +204,7 @@ impl Customers {
         loop {
             let path = format!("{path}?limit=100{cursor}");
             let page: Page<T> = self
-                .call(shard, self.way(0), |shop| async move { shop.get(path).await })
+                .call(shard, self.route(0), |shop| async move { shop.get(path).await })
                 .await?;
             all.extend(page.items);
             let Some(next) = page.next_cursor else { return Ok(all) };

@@ -5,8 +5,8 @@ use super::history::Failure;
 use super::journal::Journal;
 use super::verdict::Findings;
 use super::witnesses::Witnesses;
-use crate::aim::{self, Aim};
 use crate::fault::Fault;
+use crate::victim::{self, Victim};
 use crate::world::{Access, World};
 use crate::{Context, duration, seconds};
 use anyhow::{Context as _, Result, anyhow, ensure};
@@ -35,7 +35,7 @@ pub struct Experiment<'a> {
     context: &'a Context,
     journal: &'a Arc<Journal>,
     spec: &'a FailoverDrillSpec,
-    aim: &'a Aim,
+    victim: &'a Victim,
     before: World,
     access: Access,
     customers: Arc<Customers>,
@@ -57,16 +57,16 @@ impl<'a> Experiment<'a> {
         journal: &'a Arc<Journal>,
         spec: &'a FailoverDrillSpec,
         world: &World,
-        aim: &'a Aim,
+        victim: &'a Victim,
     ) -> Result<(Self, Fault)> {
         let access = world.access(context).await?;
         let customers = Customers::log_in(journal, world, &access).await;
         let customers = Arc::new(customers.context("its customers cannot log in")?);
-        let fault = Fault::prepare(context, aim, duration(&spec.target.duration)).await?;
+        let fault = Fault::prepare(context, victim, duration(&spec.target.duration)).await?;
         let ordering = tokio::spawn(customers.clone().order(spec.orders_per_second));
         let ordering = Some(AbortOnDropHandle::new(ordering));
         let mut witnesses = Witnesses::default();
-        if let Some(shard) = &aim.shard {
+        if let Some(shard) = &victim.shard {
             witnesses.follow(journal, &shard.name, world, &access);
         }
         journal.note(format!(
@@ -80,21 +80,21 @@ impl<'a> Experiment<'a> {
         }
         // All that has taken time.
         let before = World::read(context, &world.namespace, &world.name).await?;
-        let now = Aim::of(&spec.target, journal.run().number, &before)?;
+        let now = Victim::of(&spec.target, journal.run().number, &before)?;
         ensure!(
-            now.uids() == aim.uids(),
+            now.uids() == victim.uids(),
             "the pods that it was aimed at have changed meanwhile"
         );
         journal.note(format!(
             "guards passed: {}",
-            aim::guards(spec, aim, &before, Timestamp::now())?
+            victim::guards(spec, victim, &before, Timestamp::now())?
         ));
         let (silent, promotions, findings, lost) = Default::default();
         let experiment = Self {
             context,
             journal,
             spec,
-            aim,
+            victim,
             before,
             access,
             customers,
@@ -111,13 +111,15 @@ impl<'a> Experiment<'a> {
 
     /// Returns when the fault is to be taken back.
     pub async fn endure(&mut self, fault: &mut Fault) -> Result<()> {
-        self.journal.note(self.aim.words());
+        self.journal.note(self.victim.words());
         let begun = Instant::now();
-        let struck = fault.strike(self.context, self.aim, &self.before, &self.access).await;
+        let struck = fault
+            .strike(self.context, self.victim, &self.before, &self.access)
+            .await;
         struck.context("the fault was not injected")?;
         self.has_struck = true;
         let lasts = duration(&self.spec.target.duration);
-        while self.aim.action.is_lasting() && begun.elapsed() < lasts && self.ordering.is_some() {
+        while self.victim.action.is_lasting() && begun.elapsed() < lasts && self.ordering.is_some() {
             ensure!(!fault.has_ended(), "the fault has ended before its time");
             self.tick().await;
         }
@@ -128,16 +130,16 @@ impl<'a> Experiment<'a> {
     pub async fn recover(&mut self, struck: Duration) {
         let (restored, limit) = (self.journal.now(), duration(&self.spec.stop.max_duration));
         let earliest = struck + duration(&self.spec.target.duration);
-        let earliest = if self.aim.action.is_lasting() {
+        let earliest = if self.victim.action.is_lasting() {
             restored
         } else {
             earliest
         };
         let killed = Vec::from_iter(
-            self.aim
+            self.victim
                 .uids()
                 .into_iter()
-                .filter(|_| self.aim.action == Action::NodeKill && self.has_struck),
+                .filter(|_| self.victim.action == Action::NodeKill && self.has_struck),
         );
         let mut is_whole = false;
         loop {
@@ -178,7 +180,7 @@ impl<'a> Experiment<'a> {
     async fn lack(&mut self, killed: &[&str]) -> Result<Option<String>> {
         let world = World::read(self.context, &self.before.namespace, &self.before.name).await?;
         self.customers.find_gateways(&world)?;
-        if let (Some(shard), Some(_)) = (&self.aim.shard, &self.ordering) {
+        if let (Some(shard), Some(_)) = (&self.victim.shard, &self.ordering) {
             self.witnesses.follow(self.journal, &shard.name, &world, &self.access);
         }
         let silent = self.silent.keys().next().map(|of| format!("there are no {of}"));
@@ -214,7 +216,7 @@ impl<'a> Experiment<'a> {
             .promotions()
             .get(self.promotions)
             .map(|it| (it.member.clone(), it.acknowledged));
-        if let (Some((member, at)), Some(shard)) = (promotion, &self.aim.shard) {
+        if let (Some((member, at)), Some(shard)) = (promotion, &self.victim.shard) {
             self.promotions += 1;
             let takeover = timeout(Duration::from_secs(1), self.before.takeover(self.context, &shard.name)).await;
             let why = takeover
@@ -279,11 +281,11 @@ impl<'a> Experiment<'a> {
             acknowledged_orders: history.checkouts.iter().filter(|it| it.order.is_some()).count() as u32,
             failed_checkouts: failed.clone().count() as u32,
             books: findings.measured.books,
-            writes_of_second_primary: self.aim.shard.as_ref().map(|_| history.writes_of_second_primary()),
+            writes_of_second_primary: self.victim.shard.as_ref().map(|_| history.writes_of_second_primary()),
         };
         // A load balancer would try a pod of the gateway that is gone with a probe, and not with a checkout.
         let hit = Vec::from_iter(
-            self.aim
+            self.victim
                 .pods
                 .iter()
                 .filter_map(|pod| pod::ip(pod)?.parse().ok())
@@ -298,7 +300,7 @@ impl<'a> Experiment<'a> {
                 .push(format!("checkouts that began after the bound and failed: {late}"));
         }
         let must_fail_over =
-            self.aim.shard.is_some() && !matches!(self.aim.action, Action::SlowNetwork | Action::PodKill);
+            self.victim.shard.is_some() && !matches!(self.victim.action, Action::SlowNetwork | Action::PodKill);
         if must_fail_over && history.promotions().is_empty() {
             findings.doubts.push("no other member has taken over".into());
         }

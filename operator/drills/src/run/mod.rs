@@ -7,8 +7,8 @@ mod journal;
 mod verdict;
 mod witnesses;
 
-use crate::aim::Aim;
 use crate::lock::Lock;
+use crate::victim::Victim;
 use crate::world::World;
 use crate::{Context, fault, record};
 use anyhow::Result;
@@ -28,11 +28,18 @@ const MOST_IN_REPORT: usize = 8000;
 const TRY_FOR: Duration = Duration::from_secs(300);
 
 /// With the lock held, and `run` in the drill's status.
-pub async fn carry_out(context: Arc<Context>, mut lock: Lock, drill: FailoverDrill, run: Run, world: World, aim: Aim) {
+pub async fn carry_out(
+    context: Arc<Context>,
+    mut lock: Lock,
+    drill: FailoverDrill,
+    run: Run,
+    world: World,
+    victim: Victim,
+) {
     let (journal, is_over) = (Arc::new(Journal::new(run)), tokio_util::sync::CancellationToken::new());
     let conducted = async {
         let _over = is_over.drop_guard_ref();
-        conduct(&context, &journal, &drill, &world, &aim).await
+        conduct(&context, &journal, &drill, &world, &victim).await
     };
     let watched = async {
         while is_over.run_until_cancelled(sleep(WATCH_EVERY)).await.is_some() {
@@ -90,7 +97,7 @@ async fn conduct(
     journal: &Arc<Journal>,
     drill: &FailoverDrill,
     world: &World,
-    aim: &Aim,
+    victim: &Victim,
 ) -> (Run, Option<Value>) {
     let ended = |verdict, message: String| {
         let mut run = Run {
@@ -104,7 +111,7 @@ async fn conduct(
     let prepared = unless_interrupted(
         context,
         journal,
-        Experiment::prepare(context, journal, &drill.spec, world, aim),
+        Experiment::prepare(context, journal, &drill.spec, world, victim),
     )
     .await;
     let (mut experiment, mut fault) = match prepared {
@@ -129,12 +136,12 @@ async fn conduct(
     let mut left = String::new();
     match fault.restore().await {
         Err(error) => {
-            let text = format!("the fault is not known to be over: {error:#}");
+            let text = format!("{}: {error:#}", shop_api::drill::NOT_RESTORED);
             journal.note(&text);
             left = format!("; {text}");
             experiment.findings.doubts.push(text);
         }
-        Ok(()) if aim.action.is_lasting() => {
+        Ok(()) if victim.action.is_lasting() => {
             journal.note("the fault is taken back");
             // That of a node that was cut off goes when its kubelet is back.
             let _ = fault::remove_injectors(context, false).await;

@@ -91,13 +91,13 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
                 Some(name) => std::slice::from_ref(named(shop, &drills, &name)?),
                 None => &drills,
             };
-            abort(shop, drills).await.map(Answer::from)
+            abort(shop, drills).await
         }
     }
 }
 
 /// Those that wait go first: they would follow the one that runs.
-async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<String> {
+async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<Answer> {
     let waits = |drill: &&FailoverDrill| {
         let (status, request) = (
             drill.status.clone().unwrap_or_default(),
@@ -116,16 +116,22 @@ async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<String> {
         .iter()
         .find_map(|drill| Some((drill.name_any(), under_way(drill)?)))
     else {
-        return Ok(told + "no run is under way\n");
+        return Ok(Answer::from(told + "no run is under way\n"));
     };
     annotate(shop, &name, ABORT_ANNOTATION, json!(run.number.to_string())).await?;
     let ended = follow(shop, &name, run.number, |_| ()).await?;
-    Ok(format!(
-        "{told}run {} of {name}: {}: {}\n",
-        run.number,
-        verdict(&ended).1,
-        ended.message
-    ))
+    Ok(Answer {
+        text: format!(
+            "{told}run {} of {name}: {}: {}\n",
+            run.number,
+            verdict(&ended).1,
+            ended.message
+        ),
+        is_yes: !ended
+            .timeline
+            .iter()
+            .any(|moment| moment.text.starts_with(shop_api::drill::NOT_RESTORED)),
+    })
 }
 
 fn named<'a>(shop: &Shop, drills: &'a [FailoverDrill], name: &str) -> Result<&'a FailoverDrill> {

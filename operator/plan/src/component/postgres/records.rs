@@ -9,13 +9,19 @@ use k8s_openapi::api::core::v1::{Endpoints, Pod};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use shop_api::ShopDeploymentStatus;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The state of a member that a person keeps from starting.
 pub const FENCED: &str = "fenced";
 /// What sentinels write on the leader lock.
 const FAILOVERS: &str = "shop-operator.io/failovers";
 const TAKEOVER: &str = "shop-operator.io/takeover";
+
+/// Why a sentinel gave a leader lock, by its annotations, to the member that has it. What one wrote earlier stays on the lock.
+pub fn takeover(lock: &BTreeMap<String, String>) -> Option<&str> {
+    let (time, reason) = lock.get(TAKEOVER)?.split_once(' ')?;
+    (lock.get("acquireTime")? == time).then_some(reason)
+}
 
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -104,12 +110,15 @@ pub fn read(shop: &str, status: &ShopDeploymentStatus, pods: &[Pod], records: &[
 
 fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard {
     let (scope, [config, sync, _]) = (names::scope(shop, id), names::state(shop, id));
-    let recorded = |name: &str, key: &str| {
+    let annotations = |name: &str| {
         let record = records
             .iter()
             .find(|record| record.metadata.name.as_deref() == Some(name));
-        record
-            .and_then(|record| record.metadata.annotations.as_ref()?.get(key))
+        record?.metadata.annotations.as_ref()
+    };
+    let recorded = |name: &str, key: &str| {
+        annotations(name)
+            .and_then(|all| all.get(key))
             .map_or("", String::as_str)
     };
     let json = |text: &str| serde_json::from_str::<Value>(text).unwrap_or_default();
@@ -150,8 +159,6 @@ fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard
             lag_bytes: lag.filter(|_| role != Role::Primary),
         }
     };
-    let takeover = recorded(&scope, TAKEOVER).split_once(' ');
-    let takeover = takeover.filter(|(time, _)| *time == recorded(&scope, "acquireTime"));
     Shard {
         policy: Policy::deserialize(&config["sentinel"]).ok(),
         failovers: Vec::from_iter(
@@ -159,7 +166,7 @@ fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard
                 .split(' ')
                 .filter_map(|time| time.parse().ok()),
         ),
-        takeover: takeover.map(|(_, reason)| reason.to_owned()),
+        takeover: annotations(&scope).and_then(takeover).map(str::to_owned),
         name: names::label(id),
         database: id.database.clone(),
         synchronous: config["synchronous_mode"] == true,

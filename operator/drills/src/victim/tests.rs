@@ -69,8 +69,8 @@ fn world(change: impl Fn(&mut Value)) -> World {
 
 fn decided(spec: &Value, run: u32, change: impl Fn(&mut Value)) -> String {
     let (spec, world) = (drill(spec.clone()).spec, world(change));
-    let aim = Aim::of(&spec.target, run, &world);
-    let decided = aim.and_then(|aim| guards(&spec, &aim, &world, NOW.parse()?).map(|_| aim.words()));
+    let victim = Victim::of(&spec.target, run, &world);
+    let decided = victim.and_then(|victim| guards(&spec, &victim, &world, NOW.parse()?).map(|_| victim.words()));
     decided.unwrap_or_else(|why| why.to_string())
 }
 

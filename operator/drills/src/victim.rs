@@ -16,7 +16,7 @@ const MOST_ORDERS_PER_SECOND: usize = 512;
 
 const CALM_FOR: SignedDuration = SignedDuration::from_mins(10);
 
-pub struct Aim {
+pub struct Victim {
     pub action: Action,
     /// The one that is meant comes first.
     pub pods: Vec<Pod>,
@@ -24,7 +24,7 @@ pub struct Aim {
     pub shard: Option<Shard>,
 }
 
-impl Aim {
+impl Victim {
     /// Each run has the next shard or pod.
     pub fn of(target: &Target, run: u32, world: &World) -> Result<Self> {
         let Target {
@@ -106,7 +106,7 @@ impl Aim {
 }
 
 /// What was found to be so; the error is the reason for a refusal.
-pub fn guards(spec: &FailoverDrillSpec, aim: &Aim, world: &World, now: Timestamp) -> Result<String> {
+pub fn guards(spec: &FailoverDrillSpec, victim: &Victim, world: &World, now: Timestamp) -> Result<String> {
     if let Some(next) = maintenance::next_opening(&spec.guards.windows, now) {
         anyhow::bail!("it is outside of spec.guards.windows; the next opens {next}");
     }
@@ -118,7 +118,7 @@ pub fn guards(spec: &FailoverDrillSpec, aim: &Aim, world: &World, now: Timestamp
     );
     let mut passed = vec!["the shop is well".to_owned()];
     if spec.guards.redundancy {
-        is_redundant(aim, world, now).map_err(|why| anyhow::anyhow!("{why} (spec.guards.redundancy)"))?;
+        is_redundant(victim, world, now).map_err(|why| anyhow::anyhow!("{why} (spec.guards.redundancy)"))?;
         passed.push("redundant".into());
     }
     let (least, stores) = (spec.guards.error_budget_left, &world.spec["observability"]);
@@ -185,18 +185,18 @@ fn is_well(world: &World) -> Result<()> {
     Ok(())
 }
 
-fn is_redundant(aim: &Aim, world: &World, now: Timestamp) -> Result<()> {
-    let is_hit = |shard: &&Shard| shard.primary().is_some_and(|primary| aim.hits(&primary.pod));
+fn is_redundant(victim: &Victim, world: &World, now: Timestamp) -> Result<()> {
+    let is_hit = |shard: &&Shard| shard.primary().is_some_and(|primary| victim.hits(&primary.pod));
     for shard @ Shard { name, .. } in world.shards.iter().filter(is_hit) {
         let has_successor = shard
             .standbys()
-            .any(|it| it.role == Role::Synchronous && !aim.hits(&it.pod));
+            .any(|it| it.role == Role::Synchronous && !victim.hits(&it.pod));
         ensure!(
             shard.synchronous && has_successor,
             "{name} has no synchronous standby to take over"
         );
         // Only a silent primary counts against the policy's limits. Beyond them the outage is Patroni's 25 s.
-        let Some(policy) = shard.policy.filter(|_| aim.action.is_lasting()) else {
+        let Some(policy) = shard.policy.filter(|_| victim.action.is_lasting()) else {
             continue;
         };
         let within = |seconds| {
@@ -225,12 +225,12 @@ fn is_redundant(aim: &Aim, world: &World, now: Timestamp) -> Result<()> {
         world.name,
         redundant.message
     );
-    let part = pod::label(&aim.pods[0], names::NAME).unwrap_or_default();
+    let part = pod::label(&victim.pods[0], names::NAME).unwrap_or_default();
     let has_other = world
         .part(part)
-        .any(|pod| pod::is_ready(pod) && !aim.hits(pod::name(pod)));
+        .any(|pod| pod::is_ready(pod) && !victim.hits(pod::name(pod)));
     ensure!(
-        has_other || aim.action == Action::DependencyDown,
+        has_other || victim.action == Action::DependencyDown,
         "{part} has no other pod"
     );
     Ok(())
