@@ -1,4 +1,4 @@
-//! New values for the Secrets. Every certificate has a new key: ECDSA on P-256, which all engines take.
+//! New values for the Secrets. Every certificate has a new key.
 
 use super::{ISSUER, NEXT, ROTATE, SIGNED_BY, SIGNER, Values, get, read};
 use jiff::{SignedDuration, Timestamp};
@@ -115,11 +115,16 @@ fn take(round: Round, values: &mut Values, offer: Option<&Values>, rotate: &str,
     Ok(())
 }
 
+/// On P-256, which all engines take. The library's default is P-384, which makes each handshake several times as costly.
+pub(super) fn new_key() -> Result<KeyPair, Error> {
+    KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)
+}
+
 /// Certificate and key.
 pub(super) fn own_root(now: Timestamp) -> Result<[String; 2], Error> {
     // A name of its own, because libraries look an issuer up by that.
     let name = format!("shop-operator {:016x}", rand::random::<u64>());
-    let (key, mut parameters) = (KeyPair::generate()?, parameters(&name, [], now, AUTHORITY_LIFETIME)?);
+    let (key, mut parameters) = (new_key()?, parameters(&name, [], now, AUTHORITY_LIFETIME)?);
     parameters.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     parameters.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     Ok([parameters.self_signed(&key)?.pem(), key.serialize_pem()])
@@ -133,7 +138,7 @@ pub(super) fn holder(secret: &str) -> &str {
 /// Certificate and key.
 pub(super) fn sign(name: &str, secret: &Secret, signing: &Values, now: Timestamp) -> Result<[String; 2], Error> {
     let issuer = Issuer::from_ca_cert_pem(get(signing, CERTIFICATE), KeyPair::from_pem(get(signing, KEY))?)?;
-    let key = KeyPair::generate()?;
+    let key = new_key()?;
     let mut parameters = parameters(holder(name), secret.hosts.clone(), now, LIFETIME)?;
     parameters.is_ca = IsCa::ExplicitNoCa;
     parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];

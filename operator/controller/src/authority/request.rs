@@ -38,7 +38,7 @@ pub enum Answer {
 impl Request {
     /// With the spec of its CertificateRequest.
     pub fn new(secret: &str, hosts: &BTreeSet<String>, issuer: &IssuerRef) -> Result<(Self, Value), rcgen::Error> {
-        let key = rcgen::KeyPair::generate()?;
+        let key = issue::new_key()?;
         let parameters = issue::parameters(issue::holder(secret), hosts.clone(), Timestamp::now(), LIFETIME)?;
         let serves = (!hosts.is_empty()).then_some("server auth");
         let spec = json!({

@@ -138,6 +138,15 @@ fn handshake(client: &Values, server: &Values, host: &'static str, at: Timestamp
 }
 
 #[test]
+fn keys_are_on_the_curve_that_is_cheap_to_use() {
+    let world = World::new("{}");
+    for name in [AUTHORITY, SERVER] {
+        let key = rcgen::KeyPair::from_pem(&world.known.usable[name]["tls.key"]).unwrap();
+        assert_eq!(key.algorithm(), &rcgen::PKCS_ECDSA_P256_SHA256, "{name}");
+    }
+}
+
+#[test]
 fn on_any_day_of_a_year_the_operator_may_leave_for_two_weeks() {
     let (mut world, mut rounds) = (World::new("audience: {dailyActiveUsers: 10k}"), Vec::new());
     let weeks = |count: i64| SignedDuration::from_hours(count * 7 * 24);

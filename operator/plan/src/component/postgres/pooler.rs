@@ -98,13 +98,19 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
     let host = host(&shard.shop.namespace, &upstream.service(shard));
     let databases = [(role.as_str(), format!("host={host} port={POSTGRES} dbname={role}"))];
     let pooler = &shard.database.pooler;
+    // For SCRAM, PgBouncer's one thread would stretch the password anew at each login. See docs/decisions/passwords.md.
+    let authentication = if shard.shop.is_encrypted {
+        "plain"
+    } else {
+        "scram-sha-256"
+    };
     let mut settings = vec![
         ("listen_addr", "*".to_owned()),
         ("listen_port", PGBOUNCER.to_string()),
         // Beyond it the kernel is silent, which clients take for a lost node and answer with more attempts. Default: 128.
         ("listen_backlog", "2048".into()),
         ("unix_socket_dir", "/tmp".into()),
-        ("auth_type", "scram-sha-256".into()),
+        ("auth_type", authentication.into()),
         ("auth_file", format!("{USERS}/users.txt")),
         (
             "admin_users",
