@@ -31,6 +31,15 @@ fn bootstrap(shop: &ValidatedShop) -> Value {
         "node": {"id": format!("{}-gateway", shop.name), "cluster": shop.name},
         "admin": {"address": {"socket_address": {"address": "127.0.0.1", "port_value": GATEWAY_ADMIN}}},
         "static_resources": {"listeners": listeners, "clusters": clusters},
+        // A socket for each query. Envoy 1.40 crashes when the kernel refuses to send on one that other queries share, as it
+        // does for a firewall in the pod's network. A new source port also gets a query past a DNS server that is lost.
+        "typed_dns_resolver_config": {
+            "name": "envoy.network.dns_resolver.cares",
+            "typed_config": {
+                "@type": "type.googleapis.com/envoy.extensions.network.dns_resolver.cares.v3.CaresDnsResolverConfig",
+                "udp_max_queries": 1,
+            },
+        },
         "overload_manager": {"resource_monitors": [{
             "name": "envoy.resource_monitors.global_downstream_max_connections",
             "typed_config": {
