@@ -21,6 +21,8 @@ pub const NOT_RESTORED: &str = "the fault is not known to be over";
 pub const REPORT_FILE: &str = "report.json";
 /// The state of a drill whose scheduled run waits for a guard.
 pub const WAITING: &str = "Waiting";
+/// The state of a drill that cannot run as it is written.
+pub const INVALID: &str = "Invalid";
 /// The message of a drill until a runner writes its own.
 pub const UNSEEN: &str = "no runner has seen it: the operator's chart must name its shop in drills.shops";
 

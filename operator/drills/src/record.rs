@@ -67,7 +67,7 @@ pub async fn run(context: &Context, drill: &FailoverDrill, mut status: FailoverD
     Ok(())
 }
 
-async fn tell(context: &Context, drill: &FailoverDrill, run: &Run) -> Result<()> {
+pub async fn tell(context: &Context, drill: &FailoverDrill, run: &Run) -> Result<()> {
     let (what, text) = match run.verdict {
         None => ("Started".into(), &run.fault),
         Some(verdict) => (format!("{verdict:?}"), &run.message),

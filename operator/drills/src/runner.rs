@@ -12,7 +12,7 @@ use kube::api::ListParams;
 use kube::core::DeserializeGuard;
 use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, ResourceExt};
-use shop_api::drill::{FailoverDrill, Run, Verdict, WAITING};
+use shop_api::drill::{FailoverDrill, INVALID, Run, Verdict, WAITING};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -102,6 +102,13 @@ impl Runner {
             due.refusal = schedule::recent_trouble(of_shop, now);
         }
         if due.is_none() && status.under_way().is_none() {
+            let is_edited = drill.status.as_ref().map(|it| it.observed_generation) != Some(status.observed_generation);
+            if is_edited
+                && status.next_run_at.is_some()
+                && let Some(why) = self.lacks_target(drill).await
+            {
+                (status.state, status.message) = (INVALID.into(), why);
+            }
             return record::status(&context, drill, &status).await;
         }
         // Read after the drill, and freed after the verdict is written.
@@ -153,6 +160,13 @@ impl Runner {
                 Ok(())
             }
         }
+    }
+
+    /// So that nobody learns of a typing error at the scheduled time. A shop that is not well may be getting that part.
+    async fn lacks_target(&self, drill: &FailoverDrill) -> Option<String> {
+        let world = World::read(&self.context, record::namespace(drill), &drill.spec.shop).await;
+        let world = world.ok().filter(|world| victim::is_well(world).is_ok())?;
+        Some(format!("{:#}", Victim::of(&drill.spec.target, 1, &world).err()?))
     }
 
     /// `None`: it is left to another process. An error is the reason for a refusal.

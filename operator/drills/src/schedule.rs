@@ -4,8 +4,10 @@ use cronexpr::Crontab;
 use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 use shop_api::drill::{
-    ABORT_ANNOTATION, FailoverDrill, FailoverDrillSpec, FailoverDrillStatus, RUN_ANNOTATION, Run, Verdict, WAITING,
+    ABORT_ANNOTATION, FailoverDrill, FailoverDrillSpec, FailoverDrillStatus, INVALID, RUN_ANNOTATION, Run, Verdict,
+    WAITING,
 };
+use shop_api::spec::MaintenanceWindow;
 use shop_plan::policy::maintenance;
 use shop_plan::validate::Problems;
 
@@ -42,10 +44,26 @@ fn crontab(spec: &FailoverDrillSpec) -> Result<Option<Crontab>, String> {
         }
         parsed
     });
+    if let (Some(crontab), Some(fields), true) = (&crontab, &spec.schedule, problems.0.is_empty())
+        && !meets(crontab, &spec.guards.windows)
+    {
+        problems.add("spec.schedule", fields, "must have a time within spec.guards.windows");
+    }
     match problems.0.is_empty() {
         true => Ok(crontab),
         false => Err(Vec::from_iter(problems.0.iter().map(ToString::to_string)).join("; ")),
     }
+}
+
+/// Whether a run, which waits for its window, can ever begin.
+fn meets(crontab: &Crontab, windows: &[MaintenanceWindow]) -> bool {
+    /// A year of daily runs, or more than a week of any.
+    const TIMES: usize = 400;
+    const SINCE: Timestamp = Timestamp::constant(1_767_225_600, 0); // 2026
+    let next = |after: Timestamp| Some(crontab.find_next(after).ok()?.timestamp());
+    let times = std::iter::successors(next(SINCE), |time| next(*time + STARTING_DEADLINE));
+    let mut tried = times.take(TIMES).flat_map(|time| [time, time + STARTING_DEADLINE]);
+    tried.any(|time| maintenance::next_opening(windows, time).is_none())
 }
 
 fn next(spec: &FailoverDrillSpec, now: Timestamp) -> Option<String> {
@@ -70,7 +88,7 @@ pub fn status(drill: &FailoverDrill, now: Timestamp) -> FailoverDrillStatus {
 fn describe(spec: &FailoverDrillSpec, status: &mut FailoverDrillStatus) {
     (status.state, status.message) = match (status.runs.first(), crontab(spec)) {
         (Some(run @ Run { verdict: None, .. }), _) => ("Running".into(), run.fault.clone()),
-        (_, Err(problems)) => ("Invalid".into(), problems),
+        (_, Err(problems)) => (INVALID.into(), problems),
         (
             Some(Run {
                 verdict: Some(verdict),
@@ -202,6 +220,20 @@ pub mod tests {
         assert_eq!(status.due_at.as_deref(), Some("2026-01-06T02:00:00Z"));
         assert_eq!(carry_out(&drill, &mut status, Verdict::Passed, "08T02:00"), ["3", "1"]);
         assert_eq!(status.due_at.as_deref(), Some("2026-01-09T02:00:00Z"));
+    }
+
+    #[test]
+    fn a_schedule_that_misses_all_windows_is_invalid() {
+        let windows = json!([{"days": ["Tue"], "start": "10:00", "duration": "2h"}]);
+        for (schedule, state) in [
+            ("0 11 * * Mon", INVALID),
+            ("0 11 1 * *", "Idle"),
+            ("45 9 * * Tue", "Idle"),
+            ("* * * * *", "Idle"),
+        ] {
+            let drill = drill(json!({"schedule": schedule, "guards": {"windows": windows}}));
+            assert_eq!(status(&drill, at("02T12:00")).state, state, "{schedule}");
+        }
     }
 
     #[test]

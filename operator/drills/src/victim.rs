@@ -100,6 +100,11 @@ impl Victim {
         self.pods.iter().map(pod::uid).collect()
     }
 
+    /// Whether the fault accounts for a restart of this pod.
+    pub fn may_restart(&self, name: &str) -> bool {
+        self.hits(name) && self.action != Action::SlowNetwork
+    }
+
     fn hits(&self, name: &str) -> bool {
         self.pods.iter().any(|pod| pod::name(pod) == name)
     }
@@ -153,7 +158,7 @@ pub fn is_calm(world: &World, now: Timestamp) -> Result<()> {
     Ok(())
 }
 
-fn is_well(world: &World) -> Result<()> {
+pub fn is_well(world: &World) -> Result<()> {
     let (name, status) = (&world.name, &world.status);
     ensure!(
         status.observed_generation == world.generation,
@@ -231,7 +236,7 @@ fn is_redundant(victim: &Victim, world: &World, now: Timestamp) -> Result<()> {
         .any(|pod| pod::is_ready(pod) && !victim.hits(pod::name(pod)));
     ensure!(
         has_other || victim.action == Action::DependencyDown,
-        "{part} has no other pod"
+        "{part} has no other pod that does the same work"
     );
     Ok(())
 }

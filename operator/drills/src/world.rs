@@ -117,6 +117,14 @@ impl World {
         ready
     }
 
+    /// The pods in which a container has started anew since `before`.
+    pub fn restarted<'a>(&'a self, before: &'a World) -> impl Iterator<Item = &'a Pod> {
+        self.pods.iter().filter(|now| {
+            let mut earlier = before.pods.iter();
+            earlier.any(|old| pod::uid(old) == pod::uid(now) && restarts(old) < restarts(now))
+        })
+    }
+
     /// The first thing that it had `before` and has not. `killed` are the UIDs of pods that have to have started anew.
     pub fn lack(&self, before: &World, killed: &[&str]) -> Option<String> {
         let has = |shards: &[Shard], name: &str, role| {

@@ -26,7 +26,7 @@ const TAKEN_UP_WITHIN: SignedDuration = SignedDuration::from_mins(1);
 pub struct Restart {
     /// Such as `gateway`, `order`, `order-work`, `orders-0`, `orders-0-pooler` or `redis`
     part: String,
-    /// Do not ask, although a datastore without a second pod is down meanwhile
+    /// Do not ask, although a datastore without a second pod is down meanwhile, or a drill is under way
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]
@@ -93,6 +93,9 @@ pub async fn restart(shop: &Shop, Restart { part, yes, how }: &Restart) -> Resul
         replicas,
         ..
     } = workload(shop, part).await?;
+    if !yes && !how.dry_run {
+        crate::drill::confirm_beside(shop).await?;
+    }
     if is_datastore {
         needs_operator(shop).await?;
         if replicas < 2 && !yes && !how.dry_run {

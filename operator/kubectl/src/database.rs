@@ -2,6 +2,7 @@
 
 use crate::change::wait;
 use crate::cluster::{TIMEOUT, refuse};
+use crate::drill;
 use crate::shards::{self, Member, Role, Shard};
 use crate::shop::Shop;
 use crate::terminal::{confirm, note};
@@ -42,6 +43,9 @@ pub struct Switchover {
     /// The next primary; nothing is done if it is the primary already [default: the synchronous standby]
     #[arg(long, value_name = "POD")]
     to: Option<String>,
+    /// Do not ask, although a drill is under way
+    #[arg(short, long)]
+    yes: bool,
     /// Only say what would be done
     #[arg(long)]
     dry_run: bool,
@@ -54,7 +58,7 @@ pub struct Fence {
     /// Let it start again
     #[arg(long)]
     lift: bool,
-    /// Do not ask, although it is the primary or the only standby
+    /// Do not ask, although it is the primary or the only standby, or a drill is under way
     #[arg(short, long)]
     yes: bool,
     /// Only say what would be done
@@ -103,6 +107,9 @@ pub async fn switchover(shop: &Shop, wanted: &Switchover) -> Result<String> {
     }
     if wanted.dry_run {
         return Ok(format!("{name} would switch over from {from} to {to}\n"));
+    }
+    if !wanted.yes {
+        drill::confirm_beside(shop).await?;
     }
     note(format!("switching {name} over from {from} to {to}"));
     // Patroni refuses if somebody else is the primary by now.
@@ -162,12 +169,24 @@ pub async fn fence(
             consequence.map(|it| format!(": {it}")).unwrap_or_default()
         ));
     }
+    if !yes && !lift {
+        drill::confirm_beside(shop).await?;
+    }
     if let Some(consequence) = consequence.filter(|_| !yes) {
         confirm(&consequence, pod)?;
     }
     let run = async |script: &str| shop.cluster.exec(pod, CONTAINER, &["sh", "-ec", script], TIMEOUT).await;
     if *lift {
-        run(&format!("rm -f {file}; sync {DATA}")).await?;
+        // Its state says so only once it has stopped.
+        if run(&format!("rm -fv {file}; sync {DATA}")).await?.trim().is_empty() {
+            let fenced = shard
+                .members
+                .iter()
+                .filter(|other| other.state == FENCED && other.pod != *pod);
+            let others = String::from_iter(fenced.map(|other| format!("; {} is", other.pod)));
+            ensure!(others.is_empty(), refuse(format!("{pod} is not fenced{others}")));
+            return Ok(format!("{pod} is not fenced\n"));
+        }
         return Ok(format!("{pod} may start; kubectl shop shards follows it\n"));
     }
     // Else the file would lie in wait for the next release.

@@ -183,6 +183,13 @@ impl<'a> Experiment<'a> {
         if let (Some(shard), Some(_)) = (&self.victim.shard, &self.ordering) {
             self.witnesses.follow(self.journal, &shard.name, &world, &self.access);
         }
+        for name in world.restarted(&self.before).map(pod::name) {
+            let text = format!("a container of {name} has restarted");
+            if !self.victim.may_restart(name) && !self.findings.failures.contains(&text) {
+                self.journal.note(&text);
+                self.findings.failures.push(text);
+            }
+        }
         let silent = self.silent.keys().next().map(|of| format!("there are no {of}"));
         Ok(world.lack(&self.before, killed).or(silent))
     }

@@ -70,6 +70,10 @@ pub async fn carry_out(
 
 async fn write(context: &Context, drill: &FailoverDrill, run: &Run) -> Result<()> {
     let Some(now) = record::again(context, drill).await? else {
+        // The shop's events have told of its beginning.
+        if let Err(error) = record::tell(context, drill, run).await {
+            tracing::warn!(drill = record::id(drill), "no event was written: {error:#}");
+        }
         return Ok(());
     };
     record::run(context, &now, now.status.clone().unwrap_or_default(), run).await

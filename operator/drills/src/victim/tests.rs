@@ -181,3 +181,23 @@ fn a_shop_is_whole_when_it_has_again_what_it_had() {
         "1 of 2 pods of gateway are ready"
     );
 }
+
+#[test]
+fn lost_packets_do_not_account_for_a_restart() {
+    let container = json!({"name": "gateway", "image": "", "imageID": "", "ready": true, "restartCount": 1});
+    let before = world(|_| ());
+    let now = world(|all| all["pods"][0]["status"]["containerStatuses"] = json!([container]));
+    assert_eq!(
+        Vec::from_iter(now.restarted(&before).map(pod::name)),
+        ["demo-gateway-0"]
+    );
+    assert_eq!(now.restarted(&now).count(), 0);
+    for (action, may_restart) in [("processHang", [true, false]), ("slowNetwork", [false, false])] {
+        let spec = drill(json!({"target": {"action": action, "component": "gateway"}})).spec;
+        let victim = Victim::of(&spec.target, 1, &before).unwrap();
+        assert_eq!(
+            ["demo-gateway-0", "demo-gateway-1"].map(|pod| victim.may_restart(pod)),
+            may_restart
+        );
+    }
+}

@@ -3,8 +3,8 @@
 mod print;
 
 use crate::change::options;
-use crate::cluster::{ask, refuse};
-use crate::shop::Shop;
+use crate::cluster::{ask, refuse, within};
+use crate::shop::{OPTIONAL, Shop};
 use crate::terminal::{Format, Output, confirm, note, say};
 use crate::{Answer, duration};
 use anyhow::{Result, ensure};
@@ -13,7 +13,9 @@ use kube::ResourceExt;
 use kube::api::Patch;
 use print::{list, result, show, timeline, verdict};
 use serde_json::{Value, json};
-use shop_api::drill::{ABORT_ANNOTATION, Action, FailoverDrill, Moment, RUN_ANNOTATION, Run, UNSEEN, Verdict, WAITING};
+use shop_api::drill::{
+    ABORT_ANNOTATION, Action, FailoverDrill, INVALID, Moment, RUN_ANNOTATION, Run, UNSEEN, Verdict, WAITING,
+};
 use shop_contract::database::ORDERS;
 use std::time::{Duration, Instant};
 
@@ -35,6 +37,9 @@ pub enum Command {
         /// Its number [default: the last]
         #[arg(long)]
         run: Option<u32>,
+        /// Follow a run that is under way
+        #[arg(short, long, conflicts_with = "run")]
+        watch: bool,
         #[command(flatten)]
         format: Format,
     },
@@ -80,12 +85,22 @@ struct Spec {
 }
 
 pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
-    let mut drills: Vec<FailoverDrill> = shop.cluster.list("").await?;
-    drills.retain(|drill| drill.spec.shop == shop.name);
+    let drills = all(shop).await?;
     match command {
         Command::Run(request) => run(shop, &drills, &request).await,
         Command::List(format) => Ok(format.print(&drills, |screen| list(screen, &drills)).into()),
-        Command::Show { name, run, format } => show(named(shop, &drills, &name)?, run, format),
+        Command::Show {
+            name,
+            run,
+            watch,
+            format,
+        } => {
+            let drill = named(shop, &drills, &name)?;
+            match under_way(drill).filter(|_| watch) {
+                Some(run) => attend(shop, &name, run.clone(), watch, format).await,
+                None => show(drill, run, format),
+            }
+        }
         Command::Abort { name } => {
             let drills = match name {
                 Some(name) => std::slice::from_ref(named(shop, &drills, &name)?),
@@ -94,6 +109,41 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
             abort(shop, drills).await
         }
     }
+}
+
+async fn all(shop: &Shop) -> Result<Vec<FailoverDrill>> {
+    let mut drills: Vec<FailoverDrill> = shop.cluster.list("").await?;
+    drills.retain(|drill| drill.spec.shop == shop.name);
+    Ok(drills)
+}
+
+/// Of a fault that is on purpose, and of drills that cannot run. Nothing without the right to list them.
+pub async fn notices(shop: &Shop) -> Vec<String> {
+    let notice = |drill: &FailoverDrill| {
+        let (name, status) = (drill.name_any(), drill.status.as_ref()?);
+        match status.under_way() {
+            Some(run) => Some(format!(
+                "{name} is under way: {}; kubectl shop drill abort ends it",
+                run.fault
+            )),
+            None => (status.state == INVALID).then(|| format!("{name} is invalid: {}", status.message)),
+        }
+    };
+    let drills = within(OPTIONAL, all(shop)).await.unwrap_or_default();
+    drills.iter().filter_map(notice).collect()
+}
+
+/// Before a change that would add to a drill's fault, and count for its verdict.
+pub async fn confirm_beside(shop: &Shop) -> Result<()> {
+    let drills = within(OPTIONAL, all(shop)).await.unwrap_or_default();
+    let running = drills.iter().find(|drill| under_way(drill).is_some());
+    running.map_or(Ok(()), |drill| {
+        let name = drill.name_any();
+        confirm(
+            &format!("drill {name} is under way, and this adds to its fault"),
+            &shop.name,
+        )
+    })
 }
 
 /// Those that wait go first: they would follow the one that runs.
@@ -226,8 +276,17 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
             .await?
             .map_or(Ok(()), |why| Err(refuse(why)))?;
     }
-    let mut run = begin(shop, &name).await?;
-    if run.verdict.is_none() && request.watch {
+    let run = begin(shop, &name).await?;
+    if run.verdict == Some(Verdict::Refused) && named(shop, drills, &name).is_err() {
+        note(format!(
+            "drill {name} was made for this; kubectl delete drill {name} removes it"
+        ));
+    }
+    attend(shop, &name, run, request.watch, *format).await
+}
+
+async fn attend(shop: &Shop, name: &str, mut run: Run, watch: bool, format: Format) -> Result<Answer> {
+    if run.verdict.is_none() && watch {
         note(format!(
             "run {} of {name}; it goes on without this command, until kubectl shop drill abort",
             run.number
@@ -237,7 +296,7 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
                 say(&format.print(moment, |screen| timeline(screen, moment)));
             }
         };
-        run = follow(shop, &name, run.number, print).await?;
+        run = follow(shop, name, run.number, print).await?;
     }
     let text = format.print(&run, |screen| match run.verdict {
         None => screen.entry(
@@ -298,21 +357,28 @@ async fn begin(shop: &Shop, name: &str) -> Result<Run> {
     let mut is_seen = false;
     while begun.elapsed() < if is_seen { TAKEN_UP_WITHIN } else { TAKEN_UP_WITHIN / 2 } {
         tokio::time::sleep(LOOK_EVERY).await;
-        let Some(status) = read(shop, name).await.ok().flatten().and_then(|drill| drill.status) else {
+        let Ok(Some(FailoverDrill {
+            metadata,
+            status: Some(status),
+            ..
+        })) = read(shop, name).await
+        else {
             continue;
         };
+        // Somebody else's may have replaced it, and the run is then that of both.
+        let request = metadata.annotations.and_then(|mut all| all.remove(RUN_ANNOTATION));
         is_seen = status.message != UNSEEN;
         if let Some(run) = status
             .runs
             .first()
-            .filter(|_| status.request.as_ref() == Some(&request))
+            .filter(|_| request.is_some() && status.request == request)
         {
             return Ok(run.clone());
         }
     }
     annotate(shop, name, RUN_ANNOTATION, Value::Null).await?;
     let why = if is_seen {
-        "no runner has taken it up: see the pods of shop-drill beside the operator"
+        "no runner has taken it up: see the pods with the label app.kubernetes.io/name=shop-drill in the operator's namespace"
     } else {
         UNSEEN
     };

@@ -97,7 +97,8 @@ pub async fn logs(shop: &Shop, arguments: LogsArguments) -> anyhow::Result<Strin
         from_pods,
     } = arguments;
     let query = query.join(" ");
-    let mut lines = if from_pods || shop.store(LOGS).is_none() {
+    let from_pods = from_pods || shop.store(LOGS).is_none();
+    let mut lines = if from_pods {
         pods::read(shop, &pods::Filter::parse(&query)?, since).await?
     } else {
         let start = Timestamp::now().saturating_sub(since)?.max(Timestamp::UNIX_EPOCH);
@@ -115,6 +116,11 @@ pub async fn logs(shop: &Shop, arguments: LogsArguments) -> anyhow::Result<Strin
         note(format!(
             "No line of the last {since:#} matches; --since looks further back. Case matters, and levels are in lower case."
         ));
+        if from_pods {
+            note(
+                "Only the containers that run now were read; kubectl logs --previous has the last lines of one that crashed.",
+            );
+        }
     } else if lines.len() == limit as usize {
         note(format!("These are the latest {limit} lines; --limit prints more."));
     }

@@ -21,6 +21,7 @@ const CLOCK_SKEW_MILLISECONDS: u128 = 10_000;
 
 #[derive(clap::Args)]
 pub struct Arguments {
+    #[arg(value_parser = |text: &str| text.parse::<Uuid>().map_err(|_| "not a UUID, as the ID of an order is"))]
     id: Uuid,
     /// Leave out the trace and the log lines
     #[arg(long)]

@@ -49,6 +49,8 @@ pub struct Overview {
     #[serde(flatten)]
     metrics: Metrics,
     events: Vec<Happening>,
+    /// Those that are under way or invalid.
+    drills: Vec<String>,
     /// What could not be looked at, and why.
     not_shown: Vec<String>,
     status: ShopDeploymentStatus,
@@ -100,12 +102,16 @@ pub async fn watch(shop: Shop, format: Format) -> Answer {
 }
 
 pub async fn look(shop: &Shop) -> Overview {
-    let (operator, metrics, events) = tokio::join!(
+    let (operator, metrics, events, drills) = tokio::join!(
         shop.operator(OPTIONAL),
         metrics::read(shop),
-        within(OPTIONAL, events(shop))
+        within(OPTIONAL, events(shop)),
+        crate::drill::notices(shop)
     );
-    overview(shop, &operator, metrics, events)
+    Overview {
+        drills,
+        ..overview(shop, &operator, metrics, events)
+    }
 }
 
 fn overview(shop: &Shop, operator: &Operator, metrics: Result<Metrics>, events: Result<Vec<Happening>>) -> Overview {
@@ -131,6 +137,7 @@ fn overview(shop: &Shop, operator: &Operator, metrics: Result<Metrics>, events: 
         problems,
         metrics: metrics.unwrap_or_default(),
         events: events.unwrap_or_default(),
+        drills: Vec::new(),
         not_shown,
         status: shop.status.clone(),
     }

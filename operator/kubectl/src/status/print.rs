@@ -32,6 +32,7 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
         state,
         &format!("{namespace}/{name}{}", since.unwrap_or_default()),
     );
+    list(screen, Some(Color::Yellow), "drill", overview.drills.iter().cloned());
     if let Some(traffic) = &overview.metrics.traffic {
         let (requests, errors) = (traffic.requests_per_second, traffic.errors_per_second);
         let percent = if requests > 0.0 { 100.0 * errors / requests } else { 0.0 };
