@@ -92,13 +92,13 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
         wanted.iter().try_for_each(|(case, _)| drill(round, case).map(drop))?;
         return Ok("one passes and agrees with the books, one is deleted and restores".into());
     }
-    let (case, _) = wanted
+    let (case, earlier) = wanted
         .iter()
         .min_by_key(|(_, runs)| runs.len())
         .context("each drill has had its runs")?;
     let mut run = Value::Null;
-    // In every other round customers shop meanwhile, and their books are audited too.
-    if case.runs > 1 && round.seed.is_multiple_of(2) {
+    // In every other run of an action customers shop meanwhile, and their books are audited too.
+    if case.runs > 1 && !earlier.len().is_multiple_of(2) {
         under_load(round, &[LOAD, &["--rate", &round.rate.to_string()]].concat(), |_| {
             run = drill(round, case)?;
             Ok(vec![case.name.into()])
