@@ -94,7 +94,7 @@ pub async fn restart(shop: &Shop, Restart { part, yes, how }: &Restart) -> Resul
         ..
     } = workload(shop, part).await?;
     if !yes && !how.dry_run {
-        crate::drill::confirm_beside(shop).await?;
+        crate::drill::confirm_if_under_way(shop).await?;
     }
     if is_datastore {
         needs_operator(shop).await?;

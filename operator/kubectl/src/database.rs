@@ -109,7 +109,7 @@ pub async fn switchover(shop: &Shop, wanted: &Switchover) -> Result<String> {
         return Ok(format!("{name} would switch over from {from} to {to}\n"));
     }
     if !wanted.yes {
-        drill::confirm_beside(shop).await?;
+        drill::confirm_if_under_way(shop).await?;
     }
     note(format!("switching {name} over from {from} to {to}"));
     // Patroni refuses if somebody else is the primary by now.
@@ -170,7 +170,7 @@ pub async fn fence(
         ));
     }
     if !yes && !lift {
-        drill::confirm_beside(shop).await?;
+        drill::confirm_if_under_way(shop).await?;
     }
     if let Some(consequence) = consequence.filter(|_| !yes) {
         confirm(&consequence, pod)?;

@@ -1,14 +1,15 @@
 //! `kubectl shop drill`: asks for runs by an annotation, and reads what the runner writes. See docs/drills.md.
 
 mod print;
+mod spec;
 
+use crate::Answer;
 use crate::change::options;
 use crate::cluster::{ask, refuse, within};
 use crate::shop::{OPTIONAL, Shop};
 use crate::terminal::{Format, Output, confirm, note, say};
-use crate::{Answer, duration};
 use anyhow::{Result, ensure};
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 use kube::ResourceExt;
 use kube::api::Patch;
 use print::{list, result, show, timeline, verdict};
@@ -16,7 +17,7 @@ use serde_json::{Value, json};
 use shop_api::drill::{
     ABORT_ANNOTATION, Action, FailoverDrill, INVALID, Moment, RUN_ANNOTATION, Run, UNSEEN, Verdict, WAITING,
 };
-use shop_contract::database::ORDERS;
+use spec::Spec;
 use std::time::{Duration, Instant};
 
 /// With the time in which the lock of a runner that has died expires.
@@ -64,26 +65,6 @@ pub struct Request {
     format: Format,
 }
 
-#[derive(clap::Args, Default, PartialEq)]
-#[command(next_help_heading = "For an action")]
-struct Spec {
-    /// Such as `orders-1`, `catalog`, `redis` or `gateway` [default: the next shard of orders]
-    #[arg(long, visible_alias = "shard", value_name = "PART")]
-    on: Option<String>,
-    /// Of the recovery time [default: 10s]
-    #[arg(long, value_parser = duration)]
-    bound: Option<SignedDuration>,
-    /// How long the fault lasts [default: 10s longer than the bound]
-    #[arg(long = "for", value_parser = duration)]
-    lasts: Option<SignedDuration>,
-    /// Orders a second in every shard [default: 2]
-    #[arg(long)]
-    rate: Option<u16>,
-    /// That must be left of the error budget; 0 for any [default: 20]
-    #[arg(long, value_name = "PERCENT")]
-    error_budget: Option<u8>,
-}
-
 pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
     let drills = all(shop).await?;
     match command {
@@ -97,7 +78,7 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
         } => {
             let drill = named(shop, &drills, &name)?;
             match under_way(drill).filter(|_| watch) {
-                Some(run) => attend(shop, &name, run.clone(), watch, format).await,
+                Some(run) => answer_for_run(shop, &name, run.clone(), watch, format).await,
                 None => show(drill, run, format),
             }
         }
@@ -134,7 +115,7 @@ pub async fn notices(shop: &Shop) -> Vec<String> {
 }
 
 /// Before a change that would add to a drill's fault, and count for its verdict.
-pub async fn confirm_beside(shop: &Shop) -> Result<()> {
+pub async fn confirm_if_under_way(shop: &Shop) -> Result<()> {
     let drills = within(OPTIONAL, all(shop)).await.unwrap_or_default();
     let running = drills.iter().find(|drill| under_way(drill).is_some());
     running.map_or(Ok(()), |drill| {
@@ -259,12 +240,7 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
         )?;
     }
     // Running it again must not take its bound back.
-    let has_flags = *spec
-        != Spec {
-            on: spec.on.clone(),
-            ..Spec::default()
-        };
-    if let Some(made) = made.filter(|_| has_flags || named(shop, drills, &name).is_err()) {
+    if let Some(made) = made.filter(|_| spec.has_settings() || named(shop, drills, &name).is_err()) {
         let (api, apply) = (shop.cluster.api::<FailoverDrill>(), options(false).force());
         let applied = async {
             match api.patch(&name, &apply, &Patch::Apply(made)).await {
@@ -282,10 +258,10 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
             "drill {name} was made for this; kubectl delete drill {name} removes it"
         ));
     }
-    attend(shop, &name, run, request.watch, *format).await
+    answer_for_run(shop, &name, run, request.watch, *format).await
 }
 
-async fn attend(shop: &Shop, name: &str, mut run: Run, watch: bool, format: Format) -> Result<Answer> {
+async fn answer_for_run(shop: &Shop, name: &str, mut run: Run, watch: bool, format: Format) -> Result<Answer> {
     if run.verdict.is_none() && watch {
         note(format!(
             "run {} of {name}; it goes on without this command, until kubectl shop drill abort",
@@ -309,45 +285,6 @@ async fn attend(shop: &Shop, name: &str, mut run: Run, watch: bool, format: Form
         text,
         is_yes: run.verdict.is_none_or(|verdict| verdict == Verdict::Passed),
     })
-}
-
-impl Spec {
-    /// The same action on the same part is the same drill, so that its runs can be compared.
-    fn drill(&self, shop: &str, action: Action) -> Value {
-        let part = self.on.as_deref().unwrap_or(ORDERS).replace('/', "-");
-        let of_shard = part
-            .rsplit_once('-')
-            .and_then(|(database, index)| Some((database, index.parse::<u16>().ok()?)));
-        let (component, shard) = of_shard.map_or((part.as_str(), None), |(database, index)| (database, Some(index)));
-        let (seconds, bound) = (
-            SignedDuration::from_secs,
-            self.bound.unwrap_or(SignedDuration::from_secs(10)),
-        );
-        let text = |time: SignedDuration| match time.subsec_millis() {
-            0 => format!("{}s", time.as_secs()),
-            rest => format!("{}s{rest}ms", time.as_secs()),
-        };
-        let lasts = self
-            .lasts
-            .unwrap_or(seconds(10) + if action.is_lasting() { bound } else { seconds(0) });
-        let mut spec = json!({
-            "shop": shop,
-            "target": {"action": action, "component": component, "duration": text(lasts)},
-            "hypothesis": {"recoveryTime": text(bound)},
-            "stop": {"outage": text(seconds(15).max(bound + seconds(5)))},
-        });
-        if let Some(shard) = shard {
-            spec["target"]["shard"] = json!(shard);
-        }
-        if let Some(rate) = self.rate {
-            spec["ordersPerSecond"] = json!(rate);
-        }
-        if let Some(percent) = self.error_budget {
-            spec["guards"]["errorBudgetLeft"] = json!(percent);
-        }
-        let name = format!("{shop}-{}-{part}", action.to_string().to_lowercase());
-        json!({"apiVersion": "shop-operator.io/v1alpha1", "kind": "FailoverDrill", "metadata": {"name": name}, "spec": spec})
-    }
 }
 
 /// The run that the runner has made of the request. One that nobody takes up is withdrawn.
@@ -406,28 +343,4 @@ async fn follow(shop: &Shop, name: &str, number: u32, tell: impl Fn(&Moment)) ->
         tokio::time::sleep(LOOK_EVERY).await;
     }
     anyhow::bail!("run {number} of {name} has no verdict: does its runner run?")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_shard_is_named_as_everywhere_else() {
-        for (on, component, shard) in [
-            ("orders/1", "orders", Some(1)),
-            ("catalog", "catalog", None),
-            ("orders-0-pooler", "orders-0-pooler", None),
-        ] {
-            let spec = Spec {
-                on: Some(on.into()),
-                bound: "20s500ms".parse().ok(),
-                ..Spec::default()
-            };
-            let drill: FailoverDrill = serde_json::from_value(spec.drill("demo", Action::NodeCut)).unwrap();
-            let (target, stop) = (drill.spec.target, drill.spec.stop);
-            assert_eq!((&*target.component, target.shard), (component, shard));
-            assert_eq!([target.duration, stop.outage], ["30s500ms", "25s500ms"]);
-        }
-    }
 }
