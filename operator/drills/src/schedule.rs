@@ -45,7 +45,7 @@ fn crontab(spec: &FailoverDrillSpec) -> Result<Option<Crontab>, String> {
         parsed
     });
     if let (Some(crontab), Some(fields), true) = (&crontab, &spec.schedule, problems.0.is_empty())
-        && !meets(crontab, &spec.guards.windows)
+        && !meets_a_window(crontab, &spec.guards.windows)
     {
         problems.add("spec.schedule", fields, "must have a time within spec.guards.windows");
     }
@@ -56,13 +56,16 @@ fn crontab(spec: &FailoverDrillSpec) -> Result<Option<Crontab>, String> {
 }
 
 /// Whether a run, which waits for its window, can ever begin.
-fn meets(crontab: &Crontab, windows: &[MaintenanceWindow]) -> bool {
+fn meets_a_window(crontab: &Crontab, windows: &[MaintenanceWindow]) -> bool {
     /// A year of daily runs, or more than a week of any.
     const TIMES: usize = 400;
     const SINCE: Timestamp = Timestamp::constant(1_767_225_600, 0); // 2026
     let next = |after: Timestamp| Some(crontab.find_next(after).ok()?.timestamp());
     let times = std::iter::successors(next(SINCE), |time| next(*time + STARTING_DEADLINE));
-    let mut tried = times.take(TIMES).flat_map(|time| [time, time + STARTING_DEADLINE]);
+    // A window may be shorter than the wait.
+    let minutes =
+        |time: Timestamp| (0..=STARTING_DEADLINE.as_mins()).map(move |late| time + SignedDuration::from_mins(late));
+    let mut tried = times.take(TIMES).flat_map(minutes);
     tried.any(|time| maintenance::next_opening(windows, time).is_none())
 }
 
@@ -224,10 +227,11 @@ pub mod tests {
 
     #[test]
     fn a_schedule_that_misses_all_windows_is_invalid() {
-        let windows = json!([{"days": ["Tue"], "start": "10:00", "duration": "2h"}]);
+        let windows = json!([{"days": ["Tue"], "start": "10:00", "duration": "10m"}]);
         for (schedule, state) in [
-            ("0 11 * * Mon", INVALID),
-            ("0 11 1 * *", "Idle"),
+            ("0 10 * * Mon", INVALID),
+            ("15 10 * * Tue", INVALID),
+            ("0 10 1 * *", "Idle"),
             ("45 9 * * Tue", "Idle"),
             ("* * * * *", "Idle"),
         ] {
