@@ -164,9 +164,10 @@ def parts():
 
 
 def network_namespace(pod):
+    """That of its sandbox, which lives as long as the pod. Any other process may be a probe that is about to end."""
     for process in Path("/proc").glob("[0-9]*"):
         try:
-            if f"/pod{pod['metadata']['uid']}/" in (process / "cgroup").read_text():
+            if (process / "comm").read_text() == "pause\n" and f"/pod{pod['metadata']['uid']}/" in (process / "cgroup").read_text():
                 return process / "ns/net"
         except OSError:
             pass
