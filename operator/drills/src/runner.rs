@@ -12,7 +12,7 @@ use kube::api::ListParams;
 use kube::core::DeserializeGuard;
 use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, ResourceExt};
-use shop_api::drill::{FailoverDrill, INVALID, Run, Verdict, WAITING};
+use shop_api::drill::{FailoverDrill, Run, Verdict, WAITING};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -21,6 +21,8 @@ use tokio::time::{sleep, timeout};
 use tokio_util::task::TaskTracker;
 
 const LOOK_EVERY: Duration = Duration::from_secs(10);
+/// It takes a list of the shop's pods.
+const SEEK_TARGET_EVERY: Duration = Duration::from_secs(60);
 const REST: Duration = Duration::from_millis(300);
 /// For a process on another node to take a run that would cut this one off.
 const OTHERS_GET: Duration = Duration::from_secs(15);
@@ -37,6 +39,8 @@ struct Runner {
     runs: TaskTracker,
     /// Since when, by the drill's UID and the number of the run.
     left_to_others: HashMap<(Option<String>, u32), Instant>,
+    /// When, by the drill's UID and generation.
+    targets_sought: HashMap<(Option<String>, Option<i64>), Instant>,
 }
 
 pub async fn serve(context: Arc<Context>) {
@@ -58,6 +62,7 @@ pub async fn serve(context: Arc<Context>) {
         context: context.clone(),
         runs: TaskTracker::new(),
         left_to_others: HashMap::new(),
+        targets_sought: HashMap::new(),
     };
     while !context.stop.is_cancelled() {
         for namespace in &namespaces {
@@ -102,12 +107,10 @@ impl Runner {
             due.refusal = schedule::recent_trouble(of_shop, now);
         }
         if due.is_none() && status.under_way().is_none() {
-            let is_edited = drill.status.as_ref().map(|it| it.observed_generation) != Some(status.observed_generation);
-            if is_edited
-                && status.next_run_at.is_some()
-                && let Some(why) = self.lacks_target(drill).await
+            if status.next_run_at.is_some()
+                && let Ok(problem) = self.problem_of_target(drill).await
             {
-                (status.state, status.message) = (INVALID.into(), why);
+                schedule::describe_target(&drill.spec, &mut status, problem);
             }
             return record::status(&context, drill, &status).await;
         }
@@ -162,11 +165,29 @@ impl Runner {
         }
     }
 
-    /// So that nobody learns of a typing error at the scheduled time. A shop that is not well may be getting that part.
-    async fn lacks_target(&self, drill: &FailoverDrill) -> Option<String> {
-        let world = World::read(&self.context, record::namespace(drill), &drill.spec.shop).await;
-        let world = world.ok().filter(|world| victim::is_well(world).is_ok())?;
-        Some(format!("{:#}", Victim::of(&drill.spec.target, 1, &world).err()?))
+    /// So that nobody learns of a typing error at the scheduled time. An error: it is not known now.
+    async fn problem_of_target(&mut self, drill: &FailoverDrill) -> Result<Option<String>> {
+        if let Err(why) = self.is_allowed(drill) {
+            return Ok(Some(why.to_string()));
+        }
+        let as_written = (drill.uid(), drill.metadata.generation);
+        self.targets_sought.retain(|_, at| at.elapsed() < SEEK_TARGET_EVERY);
+        ensure!(!self.targets_sought.contains_key(&as_written), "it was just sought");
+        self.targets_sought.insert(as_written, Instant::now());
+        let world = World::read(&self.context, record::namespace(drill), &drill.spec.shop).await?;
+        // Else the shop may be getting that part.
+        victim::is_well(&world)?;
+        let victim = Victim::of(&drill.spec.target, 1, &world);
+        Ok(victim.err().map(|why| format!("{why:#}")))
+    }
+
+    fn is_allowed(&self, drill: &FailoverDrill) -> Result<()> {
+        let action = drill.spec.target.action;
+        ensure!(
+            self.context.settings.actions.contains(&action),
+            "{action} is not among drills.actions of the operator's chart"
+        );
+        Ok(())
     }
 
     /// `None`: it is left to another process. An error is the reason for a refusal.
@@ -176,13 +197,11 @@ impl Runner {
         run: &Run,
         due: &schedule::Due,
     ) -> Result<Option<(World, Victim)>> {
+        self.is_allowed(drill)?;
         let (context, spec) = (&self.context, &drill.spec);
-        let action = spec.target.action;
-        ensure!(
-            context.settings.actions.contains(&action),
-            "{action} is not among drills.actions of the operator's chart"
-        );
         let world = World::read(context, record::namespace(drill), &spec.shop).await?;
+        // Else a shop without pods would be said to lack the target.
+        victim::is_well(&world)?;
         let victim = Victim::of(&spec.target, run.number, &world)?;
         victim::guards(spec, &victim, &world, Timestamp::now())?;
         if due.is_scheduled {

@@ -44,14 +44,19 @@ fn crontab(spec: &FailoverDrillSpec) -> Result<Option<Crontab>, String> {
         }
         parsed
     });
-    if let (Some(crontab), Some(fields), true) = (&crontab, &spec.schedule, problems.0.is_empty())
-        && !meets_a_window(crontab, &spec.guards.windows)
-    {
-        problems.add("spec.schedule", fields, "must have a time within spec.guards.windows");
-    }
     match problems.0.is_empty() {
         true => Ok(crontab),
         false => Err(Vec::from_iter(problems.0.iter().map(ToString::to_string)).join("; ")),
+    }
+}
+
+/// The schedule, unless it is suspended. What is wrong with it alone does not keep anybody from asking for a run.
+fn in_force(spec: &FailoverDrillSpec) -> Result<Option<Crontab>, String> {
+    match crontab(spec)?.filter(|_| !spec.suspend) {
+        Some(crontab) if !meets_a_window(&crontab, &spec.guards.windows) => {
+            Err("spec.schedule must have a time within spec.guards.windows".into())
+        }
+        crontab => Ok(crontab),
     }
 }
 
@@ -64,13 +69,13 @@ fn meets_a_window(crontab: &Crontab, windows: &[MaintenanceWindow]) -> bool {
     let times = std::iter::successors(next(SINCE), |time| next(*time + STARTING_DEADLINE));
     // A window may be shorter than the wait.
     let minutes =
-        |time: Timestamp| (0..=STARTING_DEADLINE.as_mins()).map(move |late| time + SignedDuration::from_mins(late));
+        |time: Timestamp| (0..STARTING_DEADLINE.as_mins()).map(move |late| time + SignedDuration::from_mins(late));
     let mut tried = times.take(TIMES).flat_map(minutes);
     tried.any(|time| maintenance::next_opening(windows, time).is_none())
 }
 
 fn next(spec: &FailoverDrillSpec, now: Timestamp) -> Option<String> {
-    let crontab = crontab(spec).ok()?.filter(|_| !spec.suspend)?;
+    let crontab = in_force(spec).ok()??;
     Some(crontab.find_next(now).ok()?.timestamp().to_string())
 }
 
@@ -89,7 +94,7 @@ pub fn status(drill: &FailoverDrill, now: Timestamp) -> FailoverDrillStatus {
 }
 
 fn describe(spec: &FailoverDrillSpec, status: &mut FailoverDrillStatus) {
-    (status.state, status.message) = match (status.runs.first(), crontab(spec)) {
+    (status.state, status.message) = match (status.runs.first(), in_force(spec)) {
         (Some(run @ Run { verdict: None, .. }), _) => ("Running".into(), run.fault.clone()),
         (_, Err(problems)) => (INVALID.into(), problems),
         (
@@ -102,6 +107,14 @@ fn describe(spec: &FailoverDrillSpec, status: &mut FailoverDrillStatus) {
         ) => (format!("{verdict:?}"), message.clone()),
         (None, _) => ("Idle".into(), "it has not run yet".into()),
     };
+}
+
+/// Between runs, with what was found of its target.
+pub fn describe_target(spec: &FailoverDrillSpec, status: &mut FailoverDrillStatus, problem: Option<String>) {
+    match problem {
+        Some(problem) => (status.state, status.message) = (INVALID.into(), problem),
+        None => describe(spec, status),
+    }
 }
 
 pub fn due(drill: &FailoverDrill, status: &FailoverDrillStatus, now: Timestamp) -> Option<Due> {
@@ -231,12 +244,26 @@ pub mod tests {
         for (schedule, state) in [
             ("0 10 * * Mon", INVALID),
             ("15 10 * * Tue", INVALID),
+            ("30 9 * * Tue", INVALID),
             ("0 10 1 * *", "Idle"),
             ("45 9 * * Tue", "Idle"),
             ("* * * * *", "Idle"),
         ] {
             let drill = drill(json!({"schedule": schedule, "guards": {"windows": windows}}));
             assert_eq!(status(&drill, at("02T12:00")).state, state, "{schedule}");
+        }
+    }
+
+    #[test]
+    fn whoever_asks_for_a_run_needs_no_schedule_that_meets_a_window() {
+        let guards = json!({"windows": [{"days": ["Tue"], "start": "10:00", "duration": "2h"}]});
+        for (suspend, state) in [(false, INVALID), (true, "Idle")] {
+            let mut drill = drill(json!({"schedule": "30 3 * * *", "suspend": suspend, "guards": guards}));
+            let now = at("06T10:15");
+            drill.annotations_mut().insert(RUN_ANNOTATION.into(), now.to_string());
+            let status = status(&drill, now);
+            assert_eq!(status.state, state);
+            assert_eq!(due(&drill, &status, now).unwrap().refusal, None);
         }
     }
 

@@ -102,7 +102,7 @@ impl Victim {
 
     /// Whether the fault accounts for a restart of this pod.
     pub fn may_restart(&self, name: &str) -> bool {
-        self.hits(name) && self.action != Action::SlowNetwork
+        self.hits(name) && self.action.is_lasting() && self.action != Action::SlowNetwork
     }
 
     fn hits(&self, name: &str) -> bool {

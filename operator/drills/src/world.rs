@@ -120,8 +120,8 @@ impl World {
     /// The pods in which a container has started anew since `before`.
     pub fn restarted<'a>(&'a self, before: &'a World) -> impl Iterator<Item = &'a Pod> {
         self.pods.iter().filter(|now| {
-            let mut earlier = before.pods.iter();
-            earlier.any(|old| pod::uid(old) == pod::uid(now) && restarts(old) < restarts(now))
+            let old = before.pods.iter().find(|old| pod::uid(old) == pod::uid(now));
+            old.map_or(0, restarts) < restarts(now)
         })
     }
 

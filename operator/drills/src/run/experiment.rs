@@ -70,7 +70,7 @@ impl<'a> Experiment<'a> {
             witnesses.follow(journal, &shard.name, world, &access);
         }
         journal.note(format!(
-            "placing {} orders a second in every shard",
+            "placing orders in every shard, {} a second",
             spec.orders_per_second
         ));
         let begun = Instant::now();

@@ -9,8 +9,8 @@ mod witnesses;
 
 use crate::lock::Lock;
 use crate::victim::Victim;
-use crate::world::World;
-use crate::{Context, fault, record};
+use crate::world::{self, World};
+use crate::{Context, ask, fault, record};
 use anyhow::Result;
 use experiment::Experiment;
 use journal::Journal;
@@ -43,7 +43,7 @@ pub async fn carry_out(
     };
     let watched = async {
         while is_over.run_until_cancelled(sleep(WATCH_EVERY)).await.is_some() {
-            if let Err(error) = watch(&context, &mut lock, &journal, &drill).await {
+            if let Err(error) = watch(&context, &mut lock, &journal, &drill, &world).await {
                 tracing::warn!(drill = record::id(&drill), "{error:#}");
             }
         }
@@ -80,7 +80,13 @@ async fn write(context: &Context, drill: &FailoverDrill, run: &Run) -> Result<()
 }
 
 /// Whether it is still wanted; and the timeline goes to whoever follows it.
-async fn watch(context: &Context, lock: &mut Lock, journal: &Journal, drill: &FailoverDrill) -> Result<()> {
+async fn watch(
+    context: &Context,
+    lock: &mut Lock,
+    journal: &Journal,
+    drill: &FailoverDrill,
+    world: &World,
+) -> Result<()> {
     let (run, now) = (journal.run(), record::again(context, drill).await?);
     match &now {
         None => journal.interrupt("the drill was deleted"),
@@ -91,6 +97,13 @@ async fn watch(context: &Context, lock: &mut Lock, journal: &Journal, drill: &Fa
     }
     lock.keep(Some(&record::id(drill))).await?;
     journal.is_watched();
+    // What a suspension or a rollout costs would be taken for the cost of the fault.
+    let shop = ask(world::shops(context, &world.namespace).get_metadata_opt(&world.name)).await?;
+    match shop.filter(|shop| shop.metadata.deletion_timestamp.is_none()) {
+        None => journal.interrupt("the shop was deleted"),
+        Some(shop) if shop.metadata.generation != world.generation => journal.interrupt("the shop was edited"),
+        Some(_) => {}
+    }
     let Some(now) = now else { return Ok(()) };
     record::run(context, &now, now.status.clone().unwrap_or_default(), &run).await
 }

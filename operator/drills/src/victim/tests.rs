@@ -183,7 +183,7 @@ fn a_shop_is_whole_when_it_has_again_what_it_had() {
 }
 
 #[test]
-fn lost_packets_do_not_account_for_a_restart() {
+fn only_a_fault_that_halts_a_pod_accounts_for_its_restart() {
     let container = json!({"name": "gateway", "image": "", "imageID": "", "ready": true, "restartCount": 1});
     let before = world(|_| ());
     let now = world(|all| all["pods"][0]["status"]["containerStatuses"] = json!([container]));
@@ -192,7 +192,13 @@ fn lost_packets_do_not_account_for_a_restart() {
         ["demo-gateway-0"]
     );
     assert_eq!(now.restarted(&now).count(), 0);
-    for (action, may_restart) in [("processHang", [true, false]), ("slowNetwork", [false, false])] {
+    let with_predecessor = world(|all| all["pods"][0]["metadata"]["uid"] = json!("former"));
+    assert_eq!(now.restarted(&with_predecessor).count(), 1);
+    for (action, may_restart) in [
+        ("processHang", [true, false]),
+        ("slowNetwork", [false, false]),
+        ("podKill", [false, false]),
+    ] {
         let spec = drill(json!({"target": {"action": action, "component": "gateway"}})).spec;
         let victim = Victim::of(&spec.target, 1, &before).unwrap();
         assert_eq!(

@@ -93,6 +93,7 @@ pub const ALL: &[Case] = &[
     Case { before: ASYNCHRONOUS, action: "processHang", ..control("asynchronous", "{guards: {redundancy: false}}", "^Failed: .*stopped after") },
     accident("aborted", action("nodeCut", &["orders"]), Abort, "^Aborted: somebody"),
     accident("deleted", action("slowNetwork", &["catalog"]), Delete, "^$"),
+    accident("shop-edited", action("slowNetwork", &["catalog"]), Script("shop-edited", 0), "^Aborted: the shop was edited"),
     accident("runner-killed", action("nodeCut", &["orders"]), Script("drill-part-killed shop-drill", 0), "^Aborted: its runner has ended"),
     accident("injector-killed", action("diskHang", &["payments"]), Script("drill-part-killed shop-drill-injector", 0), "the fault has ended before its time"),
     accident("api-server-frozen", GATEWAY_HANGS, Script("api-server-frozen", 20), "^Aborted: its runner has lost the API server"),
