@@ -40,6 +40,9 @@ pub struct Rotate {
     /// Although an earlier request may not have been taken up yet, and is lost then
     #[arg(long)]
     force: bool,
+    /// Do not ask, although a drill is under way
+    #[arg(short, long)]
+    yes: bool,
     /// Only ask the API server whether it would take the change
     #[arg(long)]
     dry_run: bool,
@@ -93,9 +96,7 @@ pub async fn restart(shop: &Shop, Restart { part, yes, how }: &Restart) -> Resul
         replicas,
         ..
     } = workload(shop, part).await?;
-    if !yes && !how.dry_run {
-        crate::drill::confirm_if_under_way(shop).await?;
-    }
+    crate::drill::confirm_if_under_way(shop, *yes || how.dry_run).await?;
     if is_datastore {
         needs_operator(shop).await?;
         if replicas < 2 && !yes && !how.dry_run {
@@ -166,7 +167,15 @@ async fn workload(shop: &Shop, wanted: &str) -> Result<Workload> {
     Ok(all.swap_remove(found))
 }
 
-pub async fn rotate(shop: &Shop, Rotate { what, force, dry_run }: &Rotate) -> Result<String> {
+pub async fn rotate(
+    shop: &Shop,
+    Rotate {
+        what,
+        force,
+        yes,
+        dry_run,
+    }: &Rotate,
+) -> Result<String> {
     let now = Timestamp::now();
     let is_clear = shop.status.condition(ENCRYPTED).is_some_and(|it| it.status == "False");
     let needs_tls = [rotate::CERTIFICATES, rotate::AUTHORITY].contains(&what.as_str());
@@ -180,12 +189,13 @@ pub async fn rotate(shop: &Shop, Rotate { what, force, dry_run }: &Rotate) -> Re
             "{why}, and this one would replace it: try again later, or add --force"
         )));
     }
+    crate::drill::confirm_if_under_way(shop, *yes || *dry_run).await?;
     let annotations = json!({ROTATE_ANNOTATION: format!("{what}/{now:.0}")});
     let change = json!({"metadata": {"annotations": annotations, "resourceVersion": shop.object.resource_version()}});
     patch(shop, change, *dry_run).await?;
     Ok(told(
         *dry_run,
-        &format!("{} gets new {what} (docs/security.md)", shop.name),
+        &format!("{} gets new {what}; kubectl shop status -w follows it", shop.name),
     ))
 }
 
@@ -194,12 +204,15 @@ fn unread_rotation(shop: &Shop, now: Timestamp) -> Option<String> {
     let before = shop.object.annotations().get(ROTATE_ANNOTATION)?;
     let asked = before.split_once('/').and_then(|(_, time)| time.parse().ok());
     let is_recent = asked.is_some_and(|asked| now.duration_since(asked).abs() < TAKEN_UP_WITHIN);
-    let is = |kind, is_busy: fn(&Condition) -> bool| shop.status.condition(kind).is_some_and(is_busy);
-    let is_busy = is(RECONCILING, |it| it.status == "True")
-        || is(ENCRYPTED, |it| {
-            it.reason == REPLACING_AUTHORITY || it.reason == WAITING_FOR_ISSUER
-        });
-    (is_recent || is_busy).then(|| format!("the request {before} may not have been taken up yet"))
+    let with = |kind, is_busy: fn(&Condition) -> bool| shop.status.condition(kind).filter(|it| is_busy(it));
+    let change = with(RECONCILING, |it| it.status == "True").or(with(ENCRYPTED, |it| {
+        it.reason == REPLACING_AUTHORITY || it.reason == WAITING_FOR_ISSUER
+    }));
+    let unread = format!("the request {before} may not have been taken up yet");
+    match change {
+        Some(change) => Some(format!("a change is under way ({}); {unread}", change.message)),
+        None => is_recent.then_some(unread),
+    }
 }
 
 pub async fn suspend(shop: &Shop, Suspend { yes, how, .. }: &Suspend) -> Result<String> {
@@ -263,7 +276,7 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
         let left = Vec::from_iter(pods.iter().filter(|pod| !pod::is_replaced(pod)).map(pod::name));
         Ok(left
             .first()
-            .map(|first| format!("{} pods are left, such as {first}", left.len())))
+            .map(|first| format!("pods left: {}, such as {first}", left.len())))
     })
     .await?;
     Ok(format!("{name} is {state}\n"))

@@ -15,6 +15,7 @@ use serde::Serialize;
 use serde_json::json;
 use shop_api::condition::{DEGRADED, ENCRYPTED, READY, REDUNDANT, STALLED, VALID};
 use shop_operator::VERSION;
+use shop_plan::component::ROLLS_OUT;
 
 /// As `kubeVersion` of the charts.
 const OLDEST_MINOR: u32 = 30;
@@ -118,6 +119,7 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         };
         let (outcome, page) = match (kind, found.status.as_str(), found.reason.as_str()) {
             (READY, "Unknown", _) => (Failed, "ShopReadyUnknown"),
+            (DEGRADED, ..) if found.message.split("; ").all(|part| part.ends_with(ROLLS_OUT)) => (Warning, ""),
             (ENCRYPTED, ..) | (REDUNDANT, _, "SingleInstance") => (Warning, ""),
             _ => (Failed, page),
         };
@@ -160,7 +162,7 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
             .map(|(name, _)| name.as_str()),
     );
     let budget = if budgets.is_empty() {
-        Check::skipped("error budget", "no store of metrics tells it".into())
+        Check::skipped("error budget", "no store of metrics has told it".into())
     } else {
         let message = format!("that of {} is spent", spent.join(" and "));
         Check::passed("error budget", "some is left").unless(!spent.is_empty(), Warning, message, "")

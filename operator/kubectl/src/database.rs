@@ -105,11 +105,9 @@ pub async fn switchover(shop: &Shop, wanted: &Switchover) -> Result<String> {
     if from == to {
         return Ok(format!("{to} is the primary of {name} already\n"));
     }
+    drill::confirm_if_under_way(shop, wanted.yes || wanted.dry_run).await?;
     if wanted.dry_run {
         return Ok(format!("{name} would switch over from {from} to {to}\n"));
-    }
-    if !wanted.yes {
-        drill::confirm_if_under_way(shop).await?;
     }
     note(format!("switching {name} over from {from} to {to}"));
     // Patroni refuses if somebody else is the primary by now.
@@ -161,6 +159,9 @@ pub async fn fence(
     if member.state == FENCED && !lift {
         return Ok(format!("{pod} is fenced already\n"));
     }
+    if !lift {
+        drill::confirm_if_under_way(shop, *yes || *dry_run).await?;
+    }
     let consequence = fencing(&shard, &member).filter(|_| !lift);
     if *dry_run {
         let what = if *lift { "started" } else { "fenced" };
@@ -168,9 +169,6 @@ pub async fn fence(
             "{pod} would be {what}{}\n",
             consequence.map(|it| format!(": {it}")).unwrap_or_default()
         ));
-    }
-    if !yes && !lift {
-        drill::confirm_if_under_way(shop).await?;
     }
     if let Some(consequence) = consequence.filter(|_| !yes) {
         confirm(&consequence, pod)?;

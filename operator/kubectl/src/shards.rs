@@ -42,6 +42,9 @@ pub async fn named(shop: &Shop, name: &str) -> Result<Shard> {
 
 pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
     let mut shards = all(shop).await?;
+    if shop.is_suspended() {
+        crate::terminal::note(format!("shop {} is suspended", shop.name));
+    }
     if let Some(customer) = arguments.customer {
         let name = of_customer(shop, customer).await?;
         shards.retain(|shard| shard.name == name);

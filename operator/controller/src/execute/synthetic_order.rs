@@ -139,7 +139,10 @@ impl From<Error> for Failure {
         let asked = service.map_or("gateway".to_owned(), |service| format!("service/{}", service.name));
         Self {
             tier: error.tier().map_or(asked, str::to_owned),
-            message: error.reason(),
+            message: match error.status {
+                Some(_) => error.reason(),
+                None => format!("{}, asked for {}", error.reason(), error.path),
+            },
         }
     }
 }

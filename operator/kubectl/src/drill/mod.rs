@@ -2,29 +2,24 @@
 
 mod print;
 mod spec;
+#[cfg(test)]
+mod tests;
+mod wait;
 
 use crate::Answer;
 use crate::change::options;
 use crate::cluster::{ask, refuse, within};
 use crate::shop::{OPTIONAL, Shop};
 use crate::terminal::{Format, Output, confirm, note, say};
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use jiff::Timestamp;
 use kube::ResourceExt;
 use kube::api::Patch;
 use print::{list, result, show, timeline, verdict};
 use serde_json::{Value, json};
-use shop_api::drill::{
-    ABORT_ANNOTATION, Action, FailoverDrill, INVALID, Moment, RUN_ANNOTATION, Run, UNSEEN, Verdict, WAITING,
-};
+use shop_api::drill::{ABORT_ANNOTATION, Action, FailoverDrill, INVALID, Moment, NOT_RESTORED, Run, UNSEEN, Verdict};
 use spec::Spec;
-use std::time::{Duration, Instant};
-
-/// With the time in which the lock of a runner that has died expires.
-const TAKEN_UP_WITHIN: Duration = Duration::from_secs(60);
-/// No run takes as long.
-const ENDS_WITHIN: Duration = Duration::from_secs(15 * 60);
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+use wait::{ENDS_WITHIN, TAKEN_UP_WITHIN, begin, follow, waits, when_begun};
 
 #[derive(clap::Subcommand)]
 pub enum Command {
@@ -38,7 +33,7 @@ pub enum Command {
         /// Its number [default: the last]
         #[arg(long)]
         run: Option<u32>,
-        /// Follow a run that is under way
+        /// Follow a run that is under way, or about to begin
         #[arg(short, long, conflicts_with = "run")]
         watch: bool,
         #[command(flatten)]
@@ -76,10 +71,13 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
             watch,
             format,
         } => {
-            let drill = named(shop, &drills, &name)?;
-            match under_way(drill).filter(|_| watch) {
+            let mut drill = named(shop, &drills, &name)?.clone();
+            if watch && waits(&drill) {
+                drill = when_begun(shop, drill).await?;
+            }
+            match under_way(&drill).filter(|_| watch) {
                 Some(run) => answer_for_run(shop, &name, run.clone(), watch, format).await,
-                None => show(drill, run, format),
+                None => show(&drill, run, format),
             }
         }
         Command::Abort { name } => {
@@ -98,59 +96,66 @@ async fn all(shop: &Shop) -> Result<Vec<FailoverDrill>> {
     Ok(drills)
 }
 
-/// Of a fault that is on purpose, and of drills that cannot run. Nothing without the right to list them.
-pub async fn notices(shop: &Shop) -> Vec<String> {
-    let notice = |drill: &FailoverDrill| {
-        let (name, status) = (drill.name_any(), drill.status.as_ref()?);
-        match status.under_way() {
-            Some(run) => Some(format!(
-                "{name} is under way: {}; kubectl shop drill abort ends it",
-                run.fault
-            )),
-            None => (status.state == INVALID).then(|| format!("{name} is invalid: {}", status.message)),
-        }
-    };
-    let drills = within(OPTIONAL, all(shop)).await.unwrap_or_default();
-    drills.iter().filter_map(notice).collect()
+/// Of a fault that is on purpose, and of drills that cannot run.
+pub async fn notices(shop: &Shop) -> Result<Vec<String>> {
+    let drills = within(OPTIONAL, all(shop)).await?;
+    Ok(drills.iter().filter_map(notice).collect())
+}
+
+fn notice(drill: &FailoverDrill) -> Option<String> {
+    let (name, status) = (drill.name_any(), drill.status.as_ref()?);
+    let is_scheduled = drill.spec.schedule.is_some() && !drill.spec.suspend;
+    Some(match status.under_way() {
+        Some(run) if is_recent(run) => format!("{name} is under way: {}; kubectl shop drill abort ends it", run.fault),
+        Some(run) => format!("{name} has had no verdict since {}: its runner is gone", run.started_at),
+        None if status.state == INVALID => format!("{name} is invalid: {}", status.message),
+        None if status.message == UNSEEN && is_scheduled => format!("{name} will not run: {UNSEEN}"),
+        None => return None,
+    })
 }
 
 /// Before a change that would add to a drill's fault, and count for its verdict.
-pub async fn confirm_if_under_way(shop: &Shop) -> Result<()> {
-    let drills = within(OPTIONAL, all(shop)).await.unwrap_or_default();
-    let running = drills.iter().find(|drill| under_way(drill).is_some());
-    running.map_or(Ok(()), |drill| {
-        let name = drill.name_any();
-        confirm(
-            &format!("drill {name} is under way, and this adds to its fault"),
-            &shop.name,
-        )
-    })
+pub async fn confirm_if_under_way(shop: &Shop, only_warn: bool) -> Result<()> {
+    let drills = within(OPTIONAL, all(shop)).await.unwrap_or_else(|error| {
+        note(format!("warning: a drill may be under way: {error:#}"));
+        Vec::new()
+    });
+    let Some(drill) = drills.iter().find(|drill| under_way(drill).is_some()) else {
+        return Ok(());
+    };
+    let warning = format!("drill {} is under way, and this adds to its fault", drill.name_any());
+    if !only_warn {
+        return confirm(&warning, &shop.name);
+    }
+    note(format!("warning: {warning}"));
+    Ok(())
 }
 
 /// Those that wait go first: they would follow the one that runs.
 async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<Answer> {
-    let waits = |drill: &&FailoverDrill| {
-        let (status, request) = (
-            drill.status.clone().unwrap_or_default(),
-            drill.annotations().get(RUN_ANNOTATION),
-        );
-        let is_asked = request.is_some() && request != status.request.as_ref();
-        status.under_way().is_none() && (status.state == WAITING || is_asked)
-    };
     let mut told = String::new();
-    for drill in drills.iter().filter(waits) {
+    for drill in drills.iter().filter(|drill| waits(drill)) {
         let next = runs(drill).first().map_or(0, |run| run.number) + 1;
         annotate(shop, &drill.name_any(), ABORT_ANNOTATION, json!(next.to_string())).await?;
         told += &format!("run {next} of {} will not begin\n", drill.name_any());
     }
-    let Some((name, run)) = drills
+    // However old: the clock of this machine may be wrong.
+    let running = drills
         .iter()
-        .find_map(|drill| Some((drill.name_any(), under_way(drill)?)))
-    else {
+        .filter_map(|drill| Some((drill, drill.status.as_ref()?.under_way()?)));
+    let running = running.max_by_key(|(_, run)| &run.started_at);
+    // Asking again gives the same answer.
+    let unrestored = drills.iter().find_map(|drill| {
+        let last = runs(drill).first().filter(|run| is_recent(run) && !is_restored(run));
+        Some((drill, last?))
+    });
+    let Some((drill, run)) = running.or(unrestored) else {
         return Ok(Answer::from(told + "no run is under way\n"));
     };
+    let name = drill.name_any();
     annotate(shop, &name, ABORT_ANNOTATION, json!(run.number.to_string())).await?;
-    let ended = follow(shop, &name, run.number, |_| ()).await?;
+    let ended = within(2 * TAKEN_UP_WITHIN, follow(shop, &name, run.number, |_| ())).await;
+    let ended = ended.with_context(|| format!("the runner has not ended run {} of {name}", run.number))?;
     Ok(Answer {
         text: format!(
             "{told}run {} of {name}: {}: {}\n",
@@ -158,11 +163,12 @@ async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<Answer> {
             verdict(&ended).1,
             ended.message
         ),
-        is_yes: !ended
-            .timeline
-            .iter()
-            .any(|moment| moment.text.starts_with(shop_api::drill::NOT_RESTORED)),
+        is_yes: is_restored(&ended),
     })
+}
+
+fn is_restored(run: &Run) -> bool {
+    !run.timeline.iter().any(|moment| moment.text.starts_with(NOT_RESTORED))
 }
 
 fn named<'a>(shop: &Shop, drills: &'a [FailoverDrill], name: &str) -> Result<&'a FailoverDrill> {
@@ -179,8 +185,14 @@ fn runs(drill: &FailoverDrill) -> &[Run] {
     drill.status.as_ref().map_or(&[], |status| &status.runs)
 }
 
+/// A run whose runner was uninstalled never gets a verdict.
 fn under_way(drill: &FailoverDrill) -> Option<&Run> {
-    drill.status.as_ref()?.under_way()
+    drill.status.as_ref()?.under_way().filter(|run| is_recent(run))
+}
+
+fn is_recent(run: &Run) -> bool {
+    let begun = run.started_at.parse::<Timestamp>();
+    begun.is_ok_and(|begun| Timestamp::now() < begun + ENDS_WITHIN)
 }
 
 async fn annotate(shop: &Shop, name: &str, key: &str, value: Value) -> Result<()> {
@@ -194,14 +206,6 @@ async fn annotate(shop: &Shop, name: &str, key: &str, value: Value) -> Result<()
     )
     .await
     .map(drop)
-}
-
-async fn read(shop: &Shop, name: &str) -> Result<Option<FailoverDrill>> {
-    ask(
-        format!("read drill {name}"),
-        shop.cluster.api::<FailoverDrill>().get_opt(name),
-    )
-    .await
 }
 
 async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result<Answer> {
@@ -285,62 +289,4 @@ async fn answer_for_run(shop: &Shop, name: &str, mut run: Run, watch: bool, form
         text,
         is_yes: run.verdict.is_none_or(|verdict| verdict == Verdict::Passed),
     })
-}
-
-/// The run that the runner has made of the request. One that nobody takes up is withdrawn.
-async fn begin(shop: &Shop, name: &str) -> Result<Run> {
-    let (request, begun) = (format!("{:.3}", Timestamp::now()), Instant::now());
-    annotate(shop, name, RUN_ANNOTATION, json!(request)).await?;
-    let mut is_seen = false;
-    while begun.elapsed() < if is_seen { TAKEN_UP_WITHIN } else { TAKEN_UP_WITHIN / 2 } {
-        tokio::time::sleep(LOOK_EVERY).await;
-        let Ok(Some(FailoverDrill {
-            metadata,
-            status: Some(status),
-            ..
-        })) = read(shop, name).await
-        else {
-            continue;
-        };
-        // Somebody else's may have replaced it, and the run is then that of both.
-        let request = metadata.annotations.and_then(|mut all| all.remove(RUN_ANNOTATION));
-        is_seen = status.message != UNSEEN;
-        if let Some(run) = status
-            .runs
-            .first()
-            .filter(|_| request.is_some() && status.request == request)
-        {
-            return Ok(run.clone());
-        }
-    }
-    annotate(shop, name, RUN_ANNOTATION, Value::Null).await?;
-    let why = if is_seen {
-        "no runner has taken it up: see the pods with the label app.kubernetes.io/name=shop-drill in the operator's namespace"
-    } else {
-        UNSEEN
-    };
-    Err(refuse(format!("drill {name} does not run: {why}")))
-}
-
-/// Until it has a verdict. An API server that is away does not end it.
-async fn follow(shop: &Shop, name: &str, number: u32, tell: impl Fn(&Moment)) -> Result<Run> {
-    let (begun, mut told) = (Instant::now(), Vec::new());
-    while begun.elapsed() < ENDS_WITHIN {
-        if let Ok(drill) = read(shop, name).await {
-            let run = drill
-                .as_ref()
-                .and_then(|drill| runs(drill).iter().find(|run| run.number == number));
-            let run = run.ok_or_else(|| refuse(format!("drill {name} was deleted, which takes its fault back")))?;
-            run.timeline
-                .iter()
-                .filter(|moment| !told.contains(*moment))
-                .for_each(&tell);
-            told.clone_from(&run.timeline);
-            if run.verdict.is_some() {
-                return Ok(run.clone());
-            }
-        }
-        tokio::time::sleep(LOOK_EVERY).await;
-    }
-    anyhow::bail!("run {number} of {name} has no verdict: does its runner run?")
 }

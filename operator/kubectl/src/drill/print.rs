@@ -1,6 +1,6 @@
 //! Drills and their runs as text.
 
-use super::runs;
+use super::{is_recent, runs};
 use crate::Answer;
 use crate::cluster::refuse;
 use crate::status::print::age;
@@ -67,7 +67,7 @@ pub fn show(drill: &FailoverDrill, number: Option<u32>, format: Format) -> Resul
     });
     Ok(Answer {
         text,
-        is_yes: run.verdict.is_none_or(|verdict| verdict == Verdict::Passed),
+        is_yes: run.verdict.map_or(is_recent(run), |verdict| verdict == Verdict::Passed),
     })
 }
 

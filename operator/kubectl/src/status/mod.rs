@@ -49,7 +49,7 @@ pub struct Overview {
     #[serde(flatten)]
     metrics: Metrics,
     events: Vec<Happening>,
-    /// Those that are under way or invalid.
+    /// Those that are under way or cannot run.
     drills: Vec<String>,
     /// What could not be looked at, and why.
     not_shown: Vec<String>,
@@ -108,10 +108,12 @@ pub async fn look(shop: &Shop) -> Overview {
         within(OPTIONAL, events(shop)),
         crate::drill::notices(shop)
     );
-    Overview {
-        drills,
-        ..overview(shop, &operator, metrics, events)
+    let mut overview = overview(shop, &operator, metrics, events);
+    match drills {
+        Ok(drills) => overview.drills = drills,
+        Err(error) => overview.not_shown.push(format!("drills: {error:#}")),
     }
+    overview
 }
 
 fn overview(shop: &Shop, operator: &Operator, metrics: Result<Metrics>, events: Result<Vec<Happening>>) -> Overview {

@@ -96,6 +96,9 @@ pub fn services_exist(seen: &Observed) -> bool {
     seen.deployments.known().is_none_or(|all| all.iter().any(is_service))
 }
 
+/// Ends the message of a part that has all its pods ready, and nothing wrong but former pods among them.
+pub const ROLLS_OUT: &str = "pods are replaced so far";
+
 /// The health of pods that hold no data: any ready one serves.
 pub fn stateless(seen: &Observed, component: &str, name: &str, object: &str, wanted: u32) -> Health {
     let WorkloadStatus { pods, ready, problem } = match WorkloadStatus::of(seen, component, name) {
@@ -122,7 +125,7 @@ pub fn stateless(seen: &Observed, component: &str, name: &str, object: &str, wan
     let updated = deployment(seen, object).and_then(|found| found.status.as_ref()?.updated_replicas);
     match updated.and_then(|updated| u32::try_from(updated).ok()) {
         Some(updated) if updated < wanted && pods.len() as u64 > u64::from(updated) => {
-            let message = format!("{object}: {updated} of {wanted} pods run the new version");
+            let message = format!("{object}: {updated} of {wanted} {ROLLS_OUT}");
             health(State::Degraded, message)
         }
         Some(_) | None => health(State::Ready, String::new()),

@@ -220,6 +220,7 @@ fn restarts(change: &Change, pods: u64) -> Option<String> {
     let sets = u64::try_from(change.names.len()).unwrap_or(u64::MAX);
     match change.kind.as_str() {
         _ if pods == 0 => None,
+        "Deployment" if pods == 1 => Some("replaces 1 pod, the new one first".into()),
         "Deployment" => Some(format!("replaces {pods} pods gradually, new ones first")),
         _ if pods <= sets => {
             let tested = if changes_image_or_resources(change) {

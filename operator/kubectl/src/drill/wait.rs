@@ -1,0 +1,116 @@
+//! Waits for a run to begin and to end. An API server that is away meanwhile ends none of it.
+
+use super::{annotate, runs};
+use crate::cluster::{ask, refuse};
+use crate::shop::Shop;
+use crate::terminal::note;
+use anyhow::{Result, ensure};
+use jiff::Timestamp;
+use kube::ResourceExt;
+use kube::api::ListParams;
+use serde_json::{Value, json};
+use shop_api::drill::{FailoverDrill, Moment, RUN_ANNOTATION, Run, UNSEEN, WAITING};
+use std::time::{Duration, Instant};
+
+/// With the time in which the lock of a runner that has died expires.
+pub const TAKEN_UP_WITHIN: Duration = Duration::from_secs(60);
+/// No run takes as long.
+pub const ENDS_WITHIN: Duration = Duration::from_secs(15 * 60);
+/// A scheduled run waits for its guards for half an hour.
+const BEGINS_WITHIN: Duration = Duration::from_secs(32 * 60);
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+
+/// For its guards, or for the runner to take up a request.
+pub fn waits(drill: &FailoverDrill) -> bool {
+    let (status, request) = (
+        drill.status.clone().unwrap_or_default(),
+        drill.annotations().get(RUN_ANNOTATION),
+    );
+    let is_asked = request.is_some() && request != status.request.as_ref();
+    status.under_way().is_none() && (status.state == WAITING || is_asked)
+}
+
+/// Until then its last run is not the one that is meant.
+pub async fn when_begun(shop: &Shop, mut drill: FailoverDrill) -> Result<FailoverDrill> {
+    let (name, begun) = (drill.name_any(), Instant::now());
+    note(format!("the next run of {name} has not begun yet"));
+    while waits(&drill) {
+        let is_guarded = drill.status.as_ref().is_some_and(|status| status.state == WAITING);
+        ensure!(
+            begun.elapsed() < if is_guarded { BEGINS_WITHIN } else { TAKEN_UP_WITHIN },
+            "{name} does not begin: does its runner run?"
+        );
+        tokio::time::sleep(LOOK_EVERY).await;
+        if let Ok(now) = read(shop, &name).await {
+            drill = now.ok_or_else(|| refuse(format!("drill {name} was deleted")))?;
+        }
+    }
+    Ok(drill)
+}
+
+/// By a list, which needs no further right.
+async fn read(shop: &Shop, name: &str) -> Result<Option<FailoverDrill>> {
+    let (api, wanted) = (
+        shop.cluster.api::<FailoverDrill>(),
+        ListParams::default().fields(&format!("metadata.name={name}")),
+    );
+    Ok(ask(format!("read drill {name}"), api.list(&wanted)).await?.items.pop())
+}
+
+/// The run that the runner has made of the request. One that nobody takes up is withdrawn.
+pub async fn begin(shop: &Shop, name: &str) -> Result<Run> {
+    let (request, begun) = (format!("{:.3}", Timestamp::now()), Instant::now());
+    annotate(shop, name, RUN_ANNOTATION, json!(request)).await?;
+    let mut is_seen = false;
+    while begun.elapsed() < if is_seen { TAKEN_UP_WITHIN } else { TAKEN_UP_WITHIN / 2 } {
+        tokio::time::sleep(LOOK_EVERY).await;
+        let Ok(Some(FailoverDrill {
+            metadata,
+            status: Some(status),
+            ..
+        })) = read(shop, name).await
+        else {
+            continue;
+        };
+        // Somebody else's may have replaced it, and the run is then that of both.
+        let request = metadata.annotations.and_then(|mut all| all.remove(RUN_ANNOTATION));
+        is_seen = status.message != UNSEEN;
+        if let Some(run) = status
+            .runs
+            .first()
+            .filter(|_| request.is_some() && status.request == request)
+        {
+            return Ok(run.clone());
+        }
+    }
+    annotate(shop, name, RUN_ANNOTATION, Value::Null).await?;
+    let why = if is_seen {
+        "no runner has taken it up: see the pods with the label app.kubernetes.io/name=shop-drill in the operator's namespace"
+    } else {
+        UNSEEN
+    };
+    Err(refuse(format!("drill {name} does not run: {why}")))
+}
+
+/// Until it has a verdict.
+pub async fn follow(shop: &Shop, name: &str, number: u32, tell: impl Fn(&Moment)) -> Result<Run> {
+    let (begun, mut told) = (Instant::now(), Vec::new());
+    while begun.elapsed() < ENDS_WITHIN {
+        if let Ok(drill) = read(shop, name).await {
+            let run = drill
+                .as_ref()
+                .and_then(|drill| runs(drill).iter().find(|run| run.number == number));
+            let run = run.ok_or_else(|| refuse(format!("drill {name} was deleted, which takes its fault back")))?;
+            run.timeline
+                .iter()
+                .filter(|moment| !told.contains(*moment))
+                .for_each(&tell);
+            told.clone_from(&run.timeline);
+            if run.verdict.is_some() {
+                return Ok(run.clone());
+            }
+        }
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+    anyhow::bail!("run {number} of {name} has no verdict: does its runner run?")
+}
