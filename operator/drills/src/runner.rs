@@ -200,8 +200,8 @@ impl Runner {
         self.is_allowed(drill)?;
         let (context, spec) = (&self.context, &drill.spec);
         let world = World::read(context, record::namespace(drill), &spec.shop).await?;
-        // Else a shop without pods would be said to lack the target.
-        victim::is_well(&world)?;
+        // Without pods it would be said to lack the target.
+        ensure!(world.spec["suspend"] != true, "{} is suspended", world.name);
         let victim = Victim::of(&spec.target, run.number, &world)?;
         victim::guards(spec, &victim, &world, Timestamp::now())?;
         if due.is_scheduled {
