@@ -42,8 +42,38 @@ repair(MissedBefore) ->
      || Name <- Missed, lists:member(Name, MissedBefore)],
     %% Those that lead start their worker, if it is not there.
     Leaders = [amqqueue:get_pid(Queue) || Queue <- rabbit_amqqueue:list_local_leaders()],
-    [ra:cast_aux_command(Leader, {dlx, setup}) || Leader <- Leaders, has_begun(Leader)],
+    Begun = lists:filter(fun has_begun/1, Leaders),
+    [ra:cast_aux_command(Leader, {dlx, setup}) || Leader <- Begun],
+    lists:foreach(fun release_messages/1, Begun),
     Missed.
+
+%% When a node is lost, a queue takes back the messages of its consumers, but not of those that had cancelled and were
+%% finishing their work. These keep them until the queue has another leader.
+release_messages({Name, _} = Leader) ->
+    Channels = case catch ra:local_query(Leader, fun cancelled_channels/1) of
+        {ok, {_, Found}, _} -> Found;
+        _ -> []
+    end,
+    [rabbit_log:warning("A consumer of ~ts is gone with ~ts, its messages are taken back: ~0p",
+                        [Name, node(Channel), ra:pipeline_command(Leader, {down, Channel, noproc})])
+     || Channel <- Channels, not is_monitored(Channel, whereis(Name)), is_gone(Channel)].
+
+%% RabbitMQ has no query for them, and does not ship the records of its state.
+cancelled_channels(State) ->
+    [Channel || Consumers <- tuple_to_list(State), is_map(Consumers), Consumer <- maps:values(Consumers),
+                element(1, Consumer) =:= consumer, element(3, Consumer) =:= cancelled,
+                Channel <- tuple_to_list(element(2, Consumer)), is_pid(Channel)].
+
+%% Then the queue learns of its end by itself.
+is_monitored(Channel, Replica) ->
+    case catch process_info(Replica, monitors) of
+        {monitors, All} -> lists:member({process, Channel}, All);
+        _ -> true
+    end.
+
+is_gone(Channel) ->
+    not lists:member(node(Channel), [node() | nodes()])
+        orelse (catch erpc:call(node(Channel), erlang, is_process_alive, [Channel], ?INTERVAL)) =:= false.
 
 %% Until its first election a new queue runs version 0 of the state machine. That crashes on a command it does not know,
 %% and the queue never works.
