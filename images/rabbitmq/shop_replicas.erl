@@ -9,7 +9,7 @@
 %% Run with the Erlang machine.
 -export([start/0]).
 %% For tests.
--export([repair/1]).
+-export([repair/1, release_messages/1]).
 
 -define(INTERVAL, 5000).
 -define(SUPERVISOR, rabbit_fifo_dlx_sup).

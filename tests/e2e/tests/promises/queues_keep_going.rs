@@ -16,26 +16,30 @@ const DECLARE: &str = r#"
     {new, Queue} = Declared,"#;
 
 /// The channel is a process of a node that is not there, in Erlang's external term format. The leader stands still while it
-/// subscribes and cancels, so that both come before the news of its node.
+/// subscribes and cancels, so that both come before the news of its node. The message comes back by itself from a node
+/// that was never in the cluster, so the module has to be seen finding it; that has several tries.
 const STRAND: &str = r#"
     Leader = amqqueue:get_pid(Queue),
     Content = rabbit_basic:build_content(rabbit_basic:properties([]), <<"order">>),
     {ok, Message} = mc_amqpl:message(rabbit_misc:r(<<"shop">>, exchange, <<>>), <<>>, Content),
     {ok, _, _} = ra:process_command(Leader, rabbit_fifo:make_enqueue(undefined, undefined, Message), 30000),
-    Channel = binary_to_term(<<131, 88, 119, 11, "rabbit@gone", 1:32, 0:32, 1:32>>),
-    sys:suspend(Leader, 30000),
-    [ra:pipeline_command(Leader, rabbit_fifo:make_checkout({<<"tag">>, Channel}, How, #{}), no_correlation, normal)
-     || How <- [{auto, {simple_prefetch, 1}}, cancel]],
-    sys:resume(Leader, 30000),
-    {ok, _, _} = ra:process_command(Leader, rabbit_fifo:make_garbage_collection(), 30000),
+    IsFound = fun(Number) ->
+        Channel = binary_to_term(<<131, 88, 119, 11, "rabbit@gone", Number:32, 0:32, 1:32>>),
+        sys:suspend(Leader, 30000),
+        [ra:pipeline_command(Leader, rabbit_fifo:make_checkout({<<"tag">>, Channel}, How, #{}), no_correlation, normal)
+         || How <- [{auto, {simple_prefetch, 1}}, cancel]],
+        sys:resume(Leader, 30000),
+        {ok, _, _} = ra:process_command(Leader, rabbit_fifo:make_garbage_collection(), 30000),
+        timer:sleep(200),
+        shop_replicas:release_messages(Leader) =/= []
+    end,
     IsBack = fun(_) ->
-        shop_replicas:repair([]),
-        timer:sleep(1000),
+        timer:sleep(500),
         element(2, ra:consistent_query(Leader, fun rabbit_fifo:query_messages_ready/1, 30000)) =:= 1
     end,
-    Outcome = {is_back, lists:any(IsBack, lists:seq(1, 20))},
+    Outcome = {lists:any(IsFound, lists:seq(1, 10)), lists:any(IsBack, lists:seq(1, 40))},
     {ok, _} = rabbit_amqqueue:delete(Queue, false, false, <<"promise">>),
-    {is_back, true} = Outcome."#;
+    {true, true} = Outcome."#;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
