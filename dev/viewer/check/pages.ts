@@ -11,6 +11,7 @@ export async function checkPages(stores: Stores, dashboards: Dashboard[], screen
   await tab.expect("metrics", () => unknownMetrics(stores, dashboards));
   await tab.expect("a misspelt metric", () => aMisspeltMetricIsNamed(stores, dashboards));
   for (const dashboard of dashboards) await tab.expect(dashboard.uid, () => everyPanelDraws(tab, dashboard));
+  await tab.expect("a lone sample", () => aLoneSampleDraws(tab, dashboards));
   await tab.expect("an order's trace", () => anOrderLeadsToItsTrace(tab, stores));
   await tab.expect("exemplars", () => anExemplarLeadsToItsTrace(tab));
   await tab.expect("logs", () => logsAreListed(tab));
@@ -63,6 +64,22 @@ async function everyPanelDraws(tab: Tab, dashboard: Dashboard) {
   await tab.page.getByLabel("Shard", { exact: true }).selectOption("orders-0");
   await tab.page.locator(".grid").getByText("catalog-0").first().waitFor({ state: "detached" });
   return (await panelProblems(tab, dashboard)).map((problem) => `with one shard selected, ${problem}`);
+}
+
+/** As that of a drill that was deleted after one scrape. */
+async function aLoneSampleDraws(tab: Tab, dashboards: Dashboard[]) {
+  const drills = dashboards.find(({ uid }) => uid === "shop-drills")!;
+  await tab.page.route("**/query_range?*", (route) => {
+    const end = Number(new URL(route.request().url()).searchParams.get("end"));
+    return route.fulfill({ json: { data: { result: [{ metric: { drill: "lone" }, values: [[end - 600, "1"]] }] } } });
+  });
+  try {
+    await tab.visit(`/d/${drills.uid}`);
+    await tab.page.locator(".timeseries").getByText("lone").waitFor();
+    return await panelProblems(tab, drills);
+  } finally {
+    await tab.page.unrouteAll();
+  }
 }
 
 async function panelProblems(tab: Tab, dashboard: Dashboard) {

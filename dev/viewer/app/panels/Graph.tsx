@@ -1,4 +1,10 @@
-import { type DataFrame, formattedValueToString, getFieldDisplayName, getFieldSeriesColor } from "@grafana/data";
+import {
+  type DataFrame,
+  type Field,
+  formattedValueToString,
+  getFieldDisplayName,
+  getFieldSeriesColor,
+} from "@grafana/data";
 import type { VizLegendOptions } from "@grafana/schema";
 import { PanelContextProvider, SeriesTable, TimeSeries, TooltipPlugin2, usePanelContext, useTheme2 } from "@grafana/ui";
 import { useMemo, useState } from "react";
@@ -11,13 +17,23 @@ import { Exemplars } from "./Exemplars";
 /** `TooltipHoverMode.xAll`, which the package does not export. */
 const HOVER_ALL_SERIES = 1;
 
-function isolate(frames: DataFrame[], name?: string) {
-  if (!frames.some(({ fields }) => getFieldDisplayName(fields[1]) === name)) return frames;
+function customize(frames: DataFrame[], changes: (field: Field) => object) {
   return frames.map(({ fields: [time, field], ...frame }) => {
-    const custom = { ...field.config.custom, hideFrom: { viz: getFieldDisplayName(field) !== name } };
+    const custom = { ...field.config.custom, ...changes(field) };
     return { ...frame, fields: [time, { ...field, config: { ...field.config, custom } }] };
   });
 }
+
+function isolate(frames: DataFrame[], name?: string) {
+  if (!frames.some(({ fields }) => getFieldDisplayName(fields[1]) === name)) return frames;
+  return customize(frames, (field) => ({ hideFrom: { viz: getFieldDisplayName(field) !== name } }));
+}
+
+/** A series of one sample makes no line, and Grafana's component leaves its point out. */
+const showLoneSamples = (frames: DataFrame[]) =>
+  customize(frames, ({ values }) =>
+    values.filter((value) => value != null).length === 1 ? { showPoints: "always" } : {},
+  );
 
 function Values({ frames, index }: { frames: DataFrame[]; index: number }) {
   const theme = useTheme2();
@@ -42,7 +58,7 @@ function Values({ frames, index }: { frames: DataFrame[]; index: number }) {
 export function Graph({ panel, frames, values, range, width, height }: PanelProps) {
   const { timeZone } = useView();
   const [isolated, setIsolated] = useState<string>();
-  const shown = useMemo(() => isolate(frames, isolated), [frames, isolated]);
+  const shown = useMemo(() => isolate(showLoneSamples(frames), isolated), [frames, isolated]);
   const onToggleSeriesVisibility = (name: unknown) => setIsolated(name === isolated ? undefined : String(name));
   const traced = panel.targets.find(({ exemplar }) => exemplar);
   return (
