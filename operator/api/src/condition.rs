@@ -24,6 +24,8 @@ pub const SUSPENDED: &str = "Suspended";
 /// Reasons of [`ENCRYPTED`] while new certificates are on their way.
 pub const REPLACING_AUTHORITY: &str = "ReplacingAuthority";
 pub const WAITING_FOR_ISSUER: &str = "WaitingForIssuer";
+/// The reason of [`DEGRADED`] while nothing is wrong but former pods among ready ones.
+pub const ROLLING_OUT: &str = "RollingOut";
 /// The reason of `Stalled` while nothing is in the way but members whose node is lost.
 pub const NODE_LOST: &str = "NodeLost";
 

@@ -13,9 +13,8 @@ use kube::api::{ListParams, PostParams};
 use kube::{Api, ResourceExt};
 use serde::Serialize;
 use serde_json::json;
-use shop_api::condition::{DEGRADED, ENCRYPTED, READY, REDUNDANT, STALLED, VALID};
+use shop_api::condition::{DEGRADED, ENCRYPTED, READY, REDUNDANT, ROLLING_OUT, STALLED, VALID};
 use shop_operator::VERSION;
-use shop_plan::component::ROLLS_OUT;
 
 /// As `kubeVersion` of the charts.
 const OLDEST_MINOR: u32 = 30;
@@ -119,8 +118,7 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         };
         let (outcome, page) = match (kind, found.status.as_str(), found.reason.as_str()) {
             (READY, "Unknown", _) => (Failed, "ShopReadyUnknown"),
-            (DEGRADED, ..) if found.message.split("; ").all(|part| part.ends_with(ROLLS_OUT)) => (Warning, ""),
-            (ENCRYPTED, ..) | (REDUNDANT, _, "SingleInstance") => (Warning, ""),
+            (ENCRYPTED, ..) | (DEGRADED, _, ROLLING_OUT) | (REDUNDANT, _, "SingleInstance") => (Warning, ""),
             _ => (Failed, page),
         };
         let hint = if page.is_empty() {

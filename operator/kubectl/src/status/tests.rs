@@ -63,14 +63,8 @@ async fn ready_is_not_believed_while_the_operator_is_away() {
 
 #[tokio::test]
 async fn a_rollout_with_all_pods_ready_is_no_failure() {
-    let rollout = format!("service/order: demo-order: 1 of 2 {}", shop_plan::component::ROLLS_OUT);
-    let with_more = format!("redis: 5 of 6 pods are ready; {rollout}");
-    for (message, wanted) in [(&rollout, State::Ready), (&with_more, State::Degraded)] {
-        let shop = shop(
-            &json!({}),
-            &[["Degraded", "True", "ComponentsDegraded", message]],
-            &json!([]),
-        );
+    for (reason, wanted) in [("RollingOut", State::Ready), ("ComponentsDegraded", State::Degraded)] {
+        let shop = shop(&json!({}), &[["Degraded", "True", reason, "why"]], &json!([]));
         let overview = overview(&shop, &Operator::Runs, Ok(Metrics::default()), Ok(Vec::new()));
         assert_eq!(overview.state, wanted);
     }

@@ -20,8 +20,6 @@ mod volume;
 mod workload;
 pub(crate) mod workload_status;
 
-pub use workload_status::ROLLS_OUT;
-
 use crate::contract::{Component, Engine};
 use crate::names;
 use crate::object::ComponentId;

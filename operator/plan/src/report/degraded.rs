@@ -2,10 +2,11 @@
 
 use super::conditions::Conditions;
 use super::ready::{Facts, Ready};
+use crate::component::workload_status::ROLLS_OUT;
 use crate::health::{Health, State};
 use crate::object::ComponentId;
 use crate::pod;
-use shop_api::condition::{CHECKOUT_FAILS, DEGRADED};
+use shop_api::condition::{CHECKOUT_FAILS, DEGRADED, ROLLING_OUT};
 use std::collections::BTreeSet;
 
 pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
@@ -21,7 +22,14 @@ pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
         let pods = facts.seen.pods.known().into_iter().flatten();
         let nodes = BTreeSet::from_iter(pods.filter_map(pod::silent_node));
         let causes = String::from_iter(nodes.iter().map(|node| format!("node {node} is not ready; ")));
-        return conditions.set(DEGRADED, "True", "ComponentsDegraded", &(causes + &degraded));
+        let mut parts = facts.running.plan.health.values();
+        let only_rolls_out = parts.all(|part| !is_degraded(part.state) || part.message.ends_with(ROLLS_OUT));
+        let reason = if only_rolls_out && nodes.is_empty() {
+            ROLLING_OUT
+        } else {
+            "ComponentsDegraded"
+        };
+        return conditions.set(DEGRADED, "True", reason, &(causes + &degraded));
     }
     let unseen = named(facts, |state| state == State::Unknown);
     if unseen.is_empty() {

@@ -27,6 +27,18 @@ fn a_gateway_without_pods_sells_nothing() {
 }
 
 #[test]
+fn a_rollout_with_all_pods_ready_has_a_reason_of_its_own() {
+    let rollout = format!("demo-order: 1 of 2 {}", crate::component::workload_status::ROLLS_OUT);
+    let mut plan = with("service/order", State::Degraded, &rollout);
+    let rolls = after(ready_shop(), &plan, &tested(1, true), 60);
+    assert_eq!(condition(&rolls, "Degraded"), ("True", "RollingOut"));
+    let redis = Health::new(State::Degraded, "5 of 6 pods are ready", 5, 6);
+    plan.health.insert("redis".into(), redis);
+    let limps = after(ready_shop(), &plan, &tested(1, true), 60);
+    assert_eq!(condition(&limps, "Degraded"), ("True", "ComponentsDegraded"));
+}
+
+#[test]
 fn a_custom_service_with_a_misspelt_image_keeps_nobody_from_buying() {
     let broken = without_image(pod("demo", "service", "reviews", "demo-reviews-6c4"));
     let why = "pod demo-reviews-6c4: image registry.example/none:1 cannot be pulled";
