@@ -15,7 +15,7 @@ mod status;
 mod terminal;
 mod version;
 
-use clap::{CommandFactory, Parser, Subcommand};
+use clap::{Parser, Subcommand};
 use cluster::{Cluster, Refusal};
 use jiff::{SignedDuration, Span, SpanRelativeTo};
 use shop::Shop;
@@ -135,16 +135,19 @@ fn main() -> ExitCode {
             .map(|word| word.to_string_lossy().into_owned()),
     );
     if let Some((completion::COMMAND, typed)) = words.split_first().map(|(first, rest)| (first.as_str(), rest)) {
-        say(&completion::complete(Arguments::command(), typed));
-        return ExitCode::SUCCESS;
+        return tell(async { Ok(completion::complete(typed).await.into()) });
     }
     let arguments = Arguments::parse();
     if let Command::Plan(plan) = &arguments.command {
         return offline::plan(plan, &arguments.kubeconfig);
     }
+    tell(run(arguments))
+}
+
+fn tell(answer: impl Future<Output = anyhow::Result<Answer>>) -> ExitCode {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let answer = runtime.map_err(anyhow::Error::from).and_then(|runtime| {
-        let answer = runtime.block_on(run(arguments));
+        let answer = runtime.block_on(answer);
         // A name that is being looked up must not delay the end.
         runtime.shutdown_background();
         answer
@@ -212,6 +215,7 @@ fn duration(text: &str) -> Result<SignedDuration, &'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use clap::CommandFactory;
 
     #[test]
     fn every_command_has_its_rights_in_the_manual() {

@@ -29,6 +29,7 @@ pub enum Command {
     List(Format),
     /// The runs of a drill, and the timeline of one
     Show {
+        #[arg(value_name = "DRILL")]
         name: String,
         /// Its number [default: the last]
         #[arg(long)]
@@ -40,13 +41,17 @@ pub enum Command {
         format: Format,
     },
     /// End the run under way and take its fault back; call off those that wait for their guards
-    Abort { name: Option<String> },
+    Abort {
+        #[arg(value_name = "DRILL")]
+        name: Option<String>,
+    },
 }
 
 #[derive(clap::Args)]
 pub struct Request {
     /// The name of a FailoverDrill, or an action for which one is made: podKill, switchover, processHang, diskHang,
     /// slowNetwork, dependencyDown, nodeCut, nodeKill
+    #[arg(value_name = "DRILL|ACTION")]
     what: String,
     #[command(flatten)]
     spec: Spec,
@@ -90,7 +95,7 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
     }
 }
 
-async fn all(shop: &Shop) -> Result<Vec<FailoverDrill>> {
+pub async fn all(shop: &Shop) -> Result<Vec<FailoverDrill>> {
     let mut drills: Vec<FailoverDrill> = shop.cluster.list("").await?;
     drills.retain(|drill| drill.spec.shop == shop.name);
     Ok(drills)
