@@ -203,12 +203,12 @@ fn read(file: &Path, namespace: &str) -> anyhow::Result<Checked<ShopDeployment>>
 }
 
 fn parse(text: &str, namespace: &str) -> anyhow::Result<Checked<ShopDeployment>> {
-    let value: Value = serde_saphyr::from_str(text).context("not one YAML document")?;
-    let kind = value["kind"].as_str().unwrap_or("nothing");
-    anyhow::ensure!(
-        kind == "ShopDeployment",
-        "holds {kind} where a ShopDeployment is expected"
-    );
+    let mut documents: Vec<Value> = serde_saphyr::from_multiple(text).context("not YAML")?;
+    let kind = documents.first().and_then(|first| first["kind"].as_str());
+    let lack = format!("holds {} where a ShopDeployment is expected", kind.unwrap_or("nothing"));
+    documents.retain(|document| document["kind"] == "ShopDeployment");
+    let value = documents.pop().context(lack)?;
+    anyhow::ensure!(documents.is_empty(), "holds more than one ShopDeployment");
     let problems = unknown_fields::unknown_fields(&value);
     if !problems.is_empty() {
         return Ok(Err(problems));
@@ -224,6 +224,15 @@ mod tests {
 
     fn shop(text: &str, namespace: &str) -> ShopDeployment {
         parse(text, namespace).expect("a shop").expect("known fields")
+    }
+
+    #[test]
+    fn the_shop_is_found_among_other_documents() {
+        let (tiny, other) = (include_str!("../../../../examples/tiny.yaml"), "kind: FailoverDrill\n");
+        let found = shop(&format!("{other}---\n{tiny}---\n{other}"), "default");
+        assert_eq!(found.spec, shop(tiny, "default").spec);
+        let error = parse(&format!("{tiny}---\n{tiny}"), "default").expect_err("two shops");
+        assert_eq!(error.to_string(), "holds more than one ShopDeployment");
     }
 
     #[test]
