@@ -13,6 +13,8 @@ use shop_plan::validate::Problems;
 
 /// After its time. Later nobody expects the fault any more.
 const STARTING_DEADLINE: SignedDuration = SignedDuration::from_mins(30);
+/// Between writing a request into a new drill and creating that.
+const CREATED_WITHIN: SignedDuration = SignedDuration::from_secs(10);
 
 /// A run that should begin.
 #[derive(Debug, PartialEq, Eq)]
@@ -128,6 +130,9 @@ pub fn due(drill: &FailoverDrill, status: &FailoverDrillStatus, now: Timestamp) 
         None => Some(format!(
             "the annotation {RUN_ANNOTATION} must be the present time, such as {now:.0}"
         )),
+        Some(since) if !is_scheduled && is_copied(drill, since) => Some(format!(
+            "it was asked for at {since:.0}, before the drill was created: is this a copy of one?"
+        )),
         Some(since) if now.duration_since(since).abs() <= STARTING_DEADLINE => None,
         Some(_) if status.state == WAITING && is_scheduled => Some(status.message.clone()),
         Some(since) => Some(format!("it was to begin at {since:.0}, and it is {now:.0}")),
@@ -140,6 +145,14 @@ pub fn due(drill: &FailoverDrill, status: &FailoverDrillStatus, now: Timestamp) 
             .or(late)
             .or(is_aborted.then(|| "somebody has aborted it".into())),
     })
+}
+
+/// An export or a backup has the last request, but not the status that says it was served. Later requests are not
+/// compared, since they go by another clock.
+fn is_copied(drill: &FailoverDrill, request: Timestamp) -> bool {
+    let is_new = drill.status.as_ref().is_none_or(|it| it.observed_generation == 0);
+    let created = drill.creation_timestamp().filter(|_| is_new);
+    created.is_some_and(|created| request + CREATED_WITHIN < created.0)
 }
 
 /// Why a scheduled run does not follow these drills: whoever has just seen one go wrong does not want the next.
@@ -292,6 +305,26 @@ pub mod tests {
         assert!(
             recent_trouble(&[&once], at("03T10:59")).is_some() && recent_trouble(&[&once], at("03T11:00")).is_none()
         );
+    }
+
+    #[test]
+    fn a_copy_does_not_run_for_the_request_of_its_original() {
+        let now = at("03T10:03");
+        for (request, is_seen, runs) in [
+            ("03T10:00", false, false),
+            ("03T10:03", false, true),
+            ("03T10:00", true, true),
+        ] {
+            let mut drill = drill(json!({}));
+            drill.metadata.creation_timestamp = from_value(json!(now)).unwrap();
+            drill
+                .annotations_mut()
+                .insert(RUN_ANNOTATION.into(), at(request).to_string());
+            let status = status(&drill, now);
+            drill.status = is_seen.then(|| status.clone());
+            let refusal = due(&drill, &status, now).unwrap().refusal;
+            assert_eq!(refusal.is_none(), runs, "{request}: {refusal:?}");
+        }
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use crate::cluster::{AT_ONCE, Cluster, ask};
 use crate::shop::Shop;
 use crate::terminal::note;
-use crate::{Named, duration, shards, status};
+use crate::{Named, drill, duration, shards, status};
 use anyhow::{Context as _, Result};
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -88,10 +88,11 @@ pub async fn write(shop: &Shop, arguments: &Arguments) -> Result<String> {
             bundle.missing.len()
         ));
     }
-    note(format!(
-        "{} files. Logs may quote what customers have entered: read them before you pass them on.",
-        bundle.files
-    ));
+    let warning = match arguments.no_logs {
+        true => "",
+        false => " Logs may quote what customers have entered: read them before you pass them on.",
+    };
+    note(format!("{} files.{warning}", bundle.files));
     Ok(format!("{}\n", path.display()))
 }
 
@@ -101,6 +102,7 @@ impl Bundle {
         self.add("status.yaml", yaml(status::look(shop).await))?;
         self.add("shop.yaml", yaml(&shop.object))?;
         self.add("shards.yaml", shards::all(shop).await.and_then(yaml))?;
+        self.add("drills.yaml", drill::all(shop).await.and_then(yaml))?;
         let (managed, patroni) = (
             shop.selector(),
             shop_plan::component::postgres::names::selector(&shop.name),
@@ -137,7 +139,8 @@ impl Bundle {
         let operator = shop.installation().map(|(namespace, _)| cluster.within(namespace));
         let mut of_operator = Vec::new();
         if let Some(operator) = &operator {
-            let pods = operator.list::<Pod>(names::OPERATOR_SELECTOR).await;
+            let with_runners = format!("{} in (shop-operator,{})", names::NAME, names::DRILL_RUNNER);
+            let pods = operator.list::<Pod>(&with_runners).await;
             of_operator.extend(pods.iter().flatten().cloned());
             self.add("operator.yaml", pods.and_then(yaml))?;
         }

@@ -11,6 +11,7 @@ use crate::world::{Access, World};
 use crate::{Context, duration, seconds};
 use anyhow::{Context as _, Result, anyhow, ensure};
 use jiff::Timestamp;
+use shop_api::condition::READY;
 use shop_api::drill::{Action, FailoverDrillSpec, Measured};
 use shop_plan::pod;
 use std::collections::BTreeMap;
@@ -274,6 +275,16 @@ impl<'a> Experiment<'a> {
             self.findings
                 .doubts
                 .push(format!("the orders cannot be read: {problem:#}"));
+        }
+    }
+
+    /// It does not count for the verdict: the operator's synthetic orders are seconds apart, and log in anew.
+    pub async fn note_if_not_ready(&self) {
+        let world = World::read(self.context, &self.before.namespace, &self.before.name).await;
+        let ready = world.as_ref().ok().and_then(|world| world.status.condition(READY));
+        if let Some(ready) = ready.filter(|ready| ready.status != "True") {
+            self.journal
+                .note(format!("the shop is not Ready yet: {}", ready.message));
         }
     }
 

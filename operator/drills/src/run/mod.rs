@@ -168,6 +168,7 @@ async fn conduct(
     let rest = async {
         experiment.recover(struck).await;
         experiment.audit().await;
+        experiment.note_if_not_ready().await;
     };
     let interrupted = unless_interrupted(context, journal, rest).await.err();
     experiment.findings.doubts.extend(interrupted.map(str::to_owned));

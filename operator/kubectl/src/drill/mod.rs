@@ -17,7 +17,9 @@ use kube::ResourceExt;
 use kube::api::Patch;
 use print::{list, result, show, timeline, verdict};
 use serde_json::{Value, json};
-use shop_api::drill::{ABORT_ANNOTATION, Action, FailoverDrill, INVALID, Moment, NOT_RESTORED, Run, UNSEEN, Verdict};
+use shop_api::drill::{
+    ABORT_ANNOTATION, Action, FailoverDrill, INVALID, Moment, NOT_RESTORED, Run, UNSEEN, Verdict, WAITING,
+};
 use spec::Spec;
 use wait::{ENDS_WITHIN, TAKEN_UP_WITHIN, begin, follow, waits, when_begun};
 
@@ -101,7 +103,7 @@ pub async fn all(shop: &Shop) -> Result<Vec<FailoverDrill>> {
     Ok(drills)
 }
 
-/// Of a fault that is on purpose, and of drills that cannot run.
+/// Of a fault that is on purpose, and of drills that wait or cannot run.
 pub async fn notices(shop: &Shop) -> Result<Vec<String>> {
     let drills = within(OPTIONAL, all(shop)).await?;
     Ok(drills.iter().filter_map(notice).collect())
@@ -114,6 +116,7 @@ fn notice(drill: &FailoverDrill) -> Option<String> {
         Some(run) if is_recent(run) => format!("{name} is under way: {}; kubectl shop drill abort ends it", run.fault),
         Some(run) => format!("{name} has had no verdict since {}: its runner is gone", run.started_at),
         None if status.state == INVALID => format!("{name} is invalid: {}", status.message),
+        None if status.state == WAITING => format!("{name} is due, and waits: {}", status.message),
         None if status.message == UNSEEN && is_scheduled => format!("{name} will not run: {UNSEEN}"),
         None => return None,
     })
@@ -141,7 +144,7 @@ async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<Answer> {
     let mut told = String::new();
     for drill in drills.iter().filter(|drill| waits(drill)) {
         let next = runs(drill).first().map_or(0, |run| run.number) + 1;
-        annotate(shop, &drill.name_any(), ABORT_ANNOTATION, json!(next.to_string())).await?;
+        annotate(shop, &drill.name_any(), json!({ABORT_ANNOTATION: next.to_string()})).await?;
         told += &format!("run {next} of {} will not begin\n", drill.name_any());
     }
     // However old: the clock of this machine may be wrong.
@@ -158,7 +161,7 @@ async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<Answer> {
         return Ok(Answer::from(told + "no run is under way\n"));
     };
     let name = drill.name_any();
-    annotate(shop, &name, ABORT_ANNOTATION, json!(run.number.to_string())).await?;
+    annotate(shop, &name, json!({ABORT_ANNOTATION: run.number.to_string()})).await?;
     let ended = within(2 * TAKEN_UP_WITHIN, follow(shop, &name, run.number, |_| ())).await;
     let ended = ended.with_context(|| format!("the runner has not ended run {} of {name}", run.number))?;
     Ok(Answer {
@@ -200,10 +203,10 @@ fn is_recent(run: &Run) -> bool {
     begun.is_ok_and(|begun| Timestamp::now() < begun + ENDS_WITHIN)
 }
 
-async fn annotate(shop: &Shop, name: &str, key: &str, value: Value) -> Result<()> {
+async fn annotate(shop: &Shop, name: &str, annotations: Value) -> Result<()> {
     let (api, patch) = (
         shop.cluster.api::<FailoverDrill>(),
-        json!({"metadata": {"annotations": {key: value}}}),
+        json!({"metadata": {"annotations": annotations}}),
     );
     ask(
         format!("change drill {name}"),
@@ -217,6 +220,10 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
     let Request { what, spec, format, .. } = request;
     let (name, action, made) = match Action::named(what) {
         Some(action) => {
+            ensure!(
+                action != Action::DependencyDown || spec.on.is_some(),
+                "{action} needs --on redis or --on rabbitmq"
+            );
             let made = spec.drill(&shop.name, action);
             (
                 made["metadata"]["name"].as_str().unwrap_or_default().to_owned(),

@@ -1,5 +1,6 @@
 //! Drills and their runs as text.
 
+use super::wait::waits_because;
 use super::{is_recent, runs};
 use crate::Answer;
 use crate::cluster::refuse;
@@ -51,24 +52,34 @@ pub fn show(drill: &FailoverDrill, number: Option<u32>, format: Format) -> Resul
         (None, Some(status)) => refuse(format!("drill {name}: {}", status.message)),
         _ => refuse(format!("drill {name} keeps no such run")),
     })?;
-    let text = format.print(run, |screen| {
-        screen.entry(
-            &format!("run {}", run.number),
-            &format!("of {name}, at {}", run.started_at),
-        );
-        run.timeline.iter().for_each(|moment| timeline(screen, moment));
-        result(screen, run);
-        for other in all.iter().filter(|other| other.number != run.number) {
-            screen.entry(
-                &format!("run {}", other.number),
-                &format!("{}, {}: {}", ago(other), verdict(other).1, other.message),
-            );
-        }
-    });
+    let text = format.print(run, |screen| among_others(screen, drill, run));
     Ok(Answer {
         text,
         is_yes: run.verdict.map_or(is_recent(run), |verdict| verdict == Verdict::Passed),
     })
+}
+
+pub fn among_others(screen: &mut Screen, drill: &FailoverDrill, run: &Run) {
+    let name = drill.name_any();
+    if let Some(why) = waits_because(drill) {
+        screen.entry("next run", &format!("is due, and waits: {why}"));
+    }
+    screen.entry(
+        &format!("run {}", run.number),
+        &format!("of {name}, at {}", run.started_at),
+    );
+    run.timeline.iter().for_each(|moment| timeline(screen, moment));
+    result(screen, run);
+    for other in runs(drill).iter().filter(|other| other.number != run.number) {
+        screen.entry(
+            &format!("run {}", other.number),
+            &format!("{}, {}: {}", ago(other), verdict(other).1, other.message),
+        );
+    }
+    let last = drill.status.as_ref().and_then(|status| status.last_result());
+    if let Some(Run { number, .. }) = last.filter(|last| last.number < run.number) {
+        screen.entry("last result", &format!("kubectl shop drill show {name} --run {number}"));
+    }
 }
 
 pub fn timeline(screen: &mut Screen, Moment { milliseconds, text }: &Moment) {

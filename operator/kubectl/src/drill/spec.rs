@@ -11,7 +11,7 @@ use shop_contract::database::ORDERS;
 pub struct Spec {
     /// Such as `orders-1`, `catalog`, `redis` or `gateway` [default: the next shard of orders]
     #[arg(long, visible_alias = "shard", value_name = "PART")]
-    on: Option<String>,
+    pub on: Option<String>,
     /// Of the recovery time [default: 10s]
     #[arg(long, value_parser = duration)]
     bound: Option<SignedDuration>,

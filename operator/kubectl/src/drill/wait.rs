@@ -8,8 +8,8 @@ use anyhow::{Result, ensure};
 use jiff::Timestamp;
 use kube::ResourceExt;
 use kube::api::ListParams;
-use serde_json::{Value, json};
-use shop_api::drill::{FailoverDrill, Moment, RUN_ANNOTATION, Run, UNSEEN, WAITING};
+use serde_json::json;
+use shop_api::drill::{ABORT_ANNOTATION, FailoverDrill, Moment, RUN_ANNOTATION, Run, UNSEEN, WAITING};
 use std::time::{Duration, Instant};
 
 /// With the time in which the lock of a runner that has died expires.
@@ -30,12 +30,19 @@ pub fn waits(drill: &FailoverDrill) -> bool {
     status.under_way().is_none() && (status.state == WAITING || is_asked)
 }
 
+/// Of a scheduled run, what its guards say.
+pub fn waits_because(drill: &FailoverDrill) -> Option<&str> {
+    let status = drill.status.as_ref().filter(|status| status.state == WAITING)?;
+    Some(&status.message)
+}
+
 /// Until then its last run is not the one that is meant.
 pub async fn when_begun(shop: &Shop, mut drill: FailoverDrill) -> Result<FailoverDrill> {
     let (name, begun) = (drill.name_any(), Instant::now());
-    note(format!("the next run of {name} has not begun yet"));
+    let why = waits_because(&drill).unwrap_or("it has not been taken up yet");
+    note(format!("the next run of {name} waits: {why}"));
     while waits(&drill) {
-        let is_guarded = drill.status.as_ref().is_some_and(|status| status.state == WAITING);
+        let is_guarded = waits_because(&drill).is_some();
         ensure!(
             begun.elapsed() < if is_guarded { BEGINS_WITHIN } else { TAKEN_UP_WITHIN },
             "{name} does not begin: does its runner run?"
@@ -60,7 +67,8 @@ async fn read(shop: &Shop, name: &str) -> Result<Option<FailoverDrill>> {
 /// The run that the runner has made of the request. One that nobody takes up is withdrawn.
 pub async fn begin(shop: &Shop, name: &str) -> Result<Run> {
     let (request, begun) = (format!("{:.3}", Timestamp::now()), Instant::now());
-    annotate(shop, name, RUN_ANNOTATION, json!(request)).await?;
+    // A copy of a drill has the abort of its original, and begins its numbers anew.
+    annotate(shop, name, json!({RUN_ANNOTATION: request, ABORT_ANNOTATION: null})).await?;
     let mut is_seen = false;
     while begun.elapsed() < if is_seen { TAKEN_UP_WITHIN } else { TAKEN_UP_WITHIN / 2 } {
         tokio::time::sleep(LOOK_EVERY).await;
@@ -83,7 +91,7 @@ pub async fn begin(shop: &Shop, name: &str) -> Result<Run> {
             return Ok(run.clone());
         }
     }
-    annotate(shop, name, RUN_ANNOTATION, Value::Null).await?;
+    annotate(shop, name, json!({RUN_ANNOTATION: null})).await?;
     let why = if is_seen {
         "no runner has taken it up: see the pods with the label app.kubernetes.io/name=shop-drill in the operator's namespace"
     } else {
@@ -101,10 +109,9 @@ pub async fn follow(shop: &Shop, name: &str, number: u32, tell: impl Fn(&Moment)
                 .as_ref()
                 .and_then(|drill| runs(drill).iter().find(|run| run.number == number));
             let run = run.ok_or_else(|| refuse(format!("drill {name} was deleted, which takes its fault back")))?;
-            run.timeline
-                .iter()
-                .filter(|moment| !told.contains(*moment))
-                .for_each(&tell);
+            let mut news = Vec::from_iter(run.timeline.iter().filter(|moment| !told.contains(*moment)));
+            news.sort_by_key(|moment| moment.milliseconds);
+            news.into_iter().for_each(&tell);
             told.clone_from(&run.timeline);
             if run.verdict.is_some() {
                 return Ok(run.clone());

@@ -18,6 +18,8 @@ use shop_plan::component::postgres::{CONTAINER, READ_ONLY};
 use uuid::Uuid;
 
 const CLOCK_SKEW_MILLISECONDS: u128 = 10_000;
+const UNSEEN_ORDERS: &str =
+    "synthetic orders, also of drills, are removed after ten minutes, and months that were detached are not searched";
 
 #[derive(clap::Args)]
 pub struct Arguments {
@@ -140,12 +142,7 @@ fn gather(id: Uuid, answers: Vec<(String, Result<Value>)>) -> Result<Order> {
             all.not_asked.join("\n")
         );
         let has_traces = !all.history.is_empty() || !all.payment.is_null();
-        ensure!(
-            has_traces,
-            refuse(format!(
-                "no shard has order {id}; months that were detached are not searched"
-            ))
-        );
+        ensure!(has_traces, refuse(format!("no shard has order {id}; {UNSEEN_ORDERS}")));
     }
     Ok(all)
 }
@@ -161,7 +158,7 @@ fn print(screen: &mut Screen, all: &Order) {
         false => "none".to_owned(),
     };
     match &all.shard {
-        None => screen.entry("order", &format!("{id} is in no shard")),
+        None => screen.entry("order", &format!("{id} is in no shard; {UNSEEN_ORDERS}")),
         Some(shard) => {
             let (status, reason) = (text(&order["status"]), because(&order["cancelReason"]));
             let synthetic = if order["synthetic"] == true { ", synthetic" } else { "" };

@@ -49,7 +49,7 @@ pub struct Overview {
     #[serde(flatten)]
     metrics: Metrics,
     events: Vec<Happening>,
-    /// Those that are under way or cannot run.
+    /// Those that are under way, wait or cannot run.
     drills: Vec<String>,
     /// What could not be looked at, and why.
     not_shown: Vec<String>,

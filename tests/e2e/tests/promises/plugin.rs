@@ -78,6 +78,7 @@ async fn the_plugin_works_with_the_rights_of_its_page() {
         std::fs::remove_file(&bundle).unwrap_or_else(|_| panic!("{made:?}"));
         let content = String::from_utf8_lossy(&unpacked.expect("tar").stdout).into_owned();
         assert!(content.contains("name: demo-orders-0-0") && content.contains("the leader with the lock"));
+        assert!(content.contains("kind: FailoverDrill") && content.contains("name: shop-operator-drills-"));
         for key in ["postgres-patroni", "postgres-pooler", "token-seed", "webhook-secret"] {
             assert!(
                 !content.contains(&demo.secret(key).await.expect("it has one")),
