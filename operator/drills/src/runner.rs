@@ -121,7 +121,7 @@ impl Runner {
         }
         if let Some(mut run) = status.under_way().cloned() {
             run.verdict = Some(Verdict::Aborted);
-            run.message = "its runner has ended; a fault ends by itself some seconds after that".into();
+            run.message = schedule::ABANDONED.into();
             record::run(&context, drill, status, &run).await?;
             return fault::remove_injectors(&context, true).await;
         }

@@ -16,6 +16,9 @@ const STARTING_DEADLINE: SignedDuration = SignedDuration::from_mins(30);
 /// Between writing a request into a new drill and creating that.
 const CREATED_WITHIN: SignedDuration = SignedDuration::from_secs(10);
 
+/// Of a run that another runner has ended.
+pub const ABANDONED: &str = "its runner has ended; a fault ends by itself some seconds after that";
+
 /// A run that should begin.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Due {
@@ -133,6 +136,9 @@ pub fn due(drill: &FailoverDrill, status: &FailoverDrillStatus, now: Timestamp) 
         Some(since) if !is_scheduled && is_copied(drill, since) => Some(format!(
             "it was asked for at {since:.0}, before the drill was created: is this a copy of one?"
         )),
+        Some(since) if !is_scheduled && is_superseded(status, since, now) => Some(format!(
+            "it was asked for at {since:.0}, before the last request: has a manifest put that back?"
+        )),
         Some(since) if now.duration_since(since).abs() <= STARTING_DEADLINE => None,
         Some(_) if status.state == WAITING && is_scheduled => Some(status.message.clone()),
         Some(since) => Some(format!("it was to begin at {since:.0}, and it is {now:.0}")),
@@ -155,11 +161,15 @@ fn is_copied(drill: &FailoverDrill, request: Timestamp) -> bool {
     created.is_some_and(|created| request + CREATED_WITHIN < created.0)
 }
 
+fn is_superseded(status: &FailoverDrillStatus, request: Timestamp, now: Timestamp) -> bool {
+    let served = status.request.as_ref().and_then(|served| served.parse().ok());
+    served.is_some_and(|served| request < served && served <= now)
+}
+
 /// Why a scheduled run does not follow these drills: whoever has just seen one go wrong does not want the next.
 pub fn recent_trouble(others: &[&FailoverDrill], now: Timestamp) -> Option<String> {
     others.iter().find_map(|other| {
-        let mut runs = other.status.as_ref()?.runs.iter();
-        let run = runs.find(|run| run.verdict != Some(Verdict::Refused))?;
+        let run = last_begun(other.status.as_ref()?)?;
         let verdict = run.verdict.filter(|verdict| *verdict != Verdict::Passed)?;
         let is_recent = now.duration_since(run.started_at.parse().ok()?) < 2 * STARTING_DEADLINE;
         is_recent.then(|| {
@@ -169,6 +179,10 @@ pub fn recent_trouble(others: &[&FailoverDrill], now: Timestamp) -> Option<Strin
             )
         })
     })
+}
+
+fn last_begun(status: &FailoverDrillStatus) -> Option<&Run> {
+    status.runs.iter().find(|run| run.verdict != Some(Verdict::Refused))
 }
 
 /// The next one, before it has begun.
@@ -189,10 +203,8 @@ pub fn take_up(drill: &FailoverDrill, status: &mut FailoverDrillStatus, due: &Du
 
 /// Adds a run or brings it up to date. Returns the reports of those that are no longer kept.
 pub fn put(drill: &FailoverDrill, status: &mut FailoverDrillStatus, run: Run, now: Timestamp) -> Vec<String> {
-    if status
-        .under_way()
-        .is_some_and(|under_way| under_way.number == run.number)
-    {
+    let is_under_way = status.under_way().is_some_and(|it| it.number == run.number);
+    if is_under_way && run.message != ABANDONED {
         // Whoever has asked meanwhile has this one.
         status.request = drill.annotations().get(RUN_ANNOTATION).cloned();
     }
@@ -204,9 +216,11 @@ pub fn put(drill: &FailoverDrill, status: &mut FailoverDrillStatus, run: Run, no
     let place = status.runs.partition_point(|known| known.number > run.number);
     status.runs.insert(place, run);
     describe(&drill.spec, status);
-    let result = status.last_result().map(|run| run.number);
+    let kept = [status.last_result(), last_begun(status)].map(|run| Some(run?.number));
     let beyond = status.runs.len().min(drill.spec.history_limit.into());
-    let dropped = status.runs.extract_if(beyond.., |run| Some(run.number) != result);
+    let dropped = status
+        .runs
+        .extract_if(beyond.., |run| !kept.contains(&Some(run.number)));
     dropped.filter_map(|run| run.report).collect()
 }
 
@@ -325,6 +339,38 @@ pub mod tests {
             let refusal = due(&drill, &status, now).unwrap().refusal;
             assert_eq!(refusal.is_none(), runs, "{request}: {refusal:?}");
         }
+    }
+
+    #[test]
+    fn each_request_is_served_once() {
+        let asked = |time| {
+            let mut drill = drill(json!({}));
+            drill
+                .annotations_mut()
+                .insert(RUN_ANNOTATION.into(), at(time).to_string());
+            drill
+        };
+        let (first, second, now) = (asked("03T10:00"), asked("03T10:10"), at("03T10:10"));
+        let mut status = status(&first, now);
+        carry_out(&first, &mut status, Verdict::Passed, "03T10:00");
+        // Not by a run whose runner has gone.
+        let mut abandoned = status.runs[0].clone();
+        status.runs[0].verdict = None;
+        (abandoned.verdict, abandoned.message) = (Some(Verdict::Aborted), ABANDONED.into());
+        put(&second, &mut status, abandoned, now);
+        assert_eq!(due(&second, &status, now).unwrap().refusal, None);
+        carry_out(&second, &mut status, Verdict::Passed, "03T10:10");
+        assert!(due(&first, &status, at("03T10:15")).unwrap().refusal.is_some());
+    }
+
+    #[test]
+    fn refusals_do_not_push_trouble_out_of_the_history() {
+        let mut drill = drill(json!({"schedule": "*/15 * * * *", "historyLimit": 1}));
+        let mut status = status(&drill, at("03T09:59"));
+        carry_out(&drill, &mut status, Verdict::Error, "03T10:00");
+        carry_out(&drill, &mut status, Verdict::Refused, "03T10:15");
+        drill.status = Some(status);
+        assert!(recent_trouble(&[&drill], at("03T10:30")).is_some());
     }
 
     #[test]

@@ -176,7 +176,6 @@ pub async fn rotate(
         dry_run,
     }: &Rotate,
 ) -> Result<String> {
-    let now = Timestamp::now();
     let is_clear = shop.status.condition(ENCRYPTED).is_some_and(|it| it.status == "False");
     let needs_tls = [rotate::CERTIFICATES, rotate::AUTHORITY].contains(&what.as_str());
     ensure!(
@@ -184,19 +183,18 @@ pub async fn rotate(
         refuse(format!("the parts of {} talk without TLS", shop.name))
     );
     needs_operator(shop).await?;
+    crate::drill::confirm_if_under_way(shop, *yes || *dry_run).await?;
+    // The answer to that may have taken long.
+    let (shop, now) = (&shop.again().await?, Timestamp::now());
     if let Some(why) = unread_rotation(shop, now).filter(|_| !force) {
         return Err(refuse(format!(
             "{why}, and this one would replace it: try again later, or add --force"
         )));
     }
-    crate::drill::confirm_if_under_way(shop, *yes || *dry_run).await?;
     let annotations = json!({ROTATE_ANNOTATION: format!("{what}/{now:.0}")});
     let change = json!({"metadata": {"annotations": annotations, "resourceVersion": shop.object.resource_version()}});
     patch(shop, change, *dry_run).await?;
-    Ok(told(
-        *dry_run,
-        &format!("{} gets new {what}; kubectl shop status -w follows it", shop.name),
-    ))
+    Ok(told(*dry_run, &format!("{} gets new {what}", shop.name)))
 }
 
 /// Only Secrets record which request was taken up.

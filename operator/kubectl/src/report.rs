@@ -183,7 +183,7 @@ impl Bundle {
                 timestamps: true,
                 ..LogParams::default()
             };
-            let text = cluster.log(pod, &wanted).await.map(|text| redact(&text).into_owned());
+            let text = cluster.log(pod, &wanted).await.map(|text| harmless_log(&text));
             (
                 format!("logs/{pod}.{container}{}.log", if previous { ".previous" } else { "" }),
                 text,
@@ -269,14 +269,20 @@ fn hide(value: &mut Value) {
             let others = fields.iter_mut().filter(|(name, _)| !name.starts_with("image"));
             others.for_each(|(_, value)| hide(value));
         }
-        Value::String(text) => {
-            let words = text
-                .find(pod::BEFORE_LAST_WORDS)
-                .map(|at| at + pod::BEFORE_LAST_WORDS.len());
-            words.into_iter().for_each(|at| text.replace_range(at.., HIDDEN));
-            *text = redact(text).into_owned();
-        }
+        Value::String(text) => *text = harmless(text),
         _ => {}
+    }
+}
+
+/// Operator and runner of drills quote the shop's status, and so what a custom service wrote last.
+fn harmless_log(log: &str) -> String {
+    log.lines().map(|line| harmless(line) + "\n").collect()
+}
+
+fn harmless(text: &str) -> String {
+    match pod::before_last_words(text) {
+        Some(before) => format!("{}{HIDDEN}", redact(before)),
+        None => redact(text).into_owned(),
     }
 }
 
@@ -292,8 +298,10 @@ mod tests {
             "env": [{"name": "KEY", "value": "hunter2"}, {"name": "SHOP_NAME", "value": "kept-3"}]});
         let spec = json!({"services": {"mine": {"env": {"KEY": "hunter2"}}}, "containers": [container], "to": ["hunter2@example.com"]});
         let others = json!({"serviceAnnotations": {"api-key": "hunter2"}, "terminated": {"message": "hunter2"},
-            "message": format!("container mine keeps crashing (3{}hunter2", pod::BEFORE_LAST_WORDS)});
+            "message": "container mine keeps crashing (3 restarts): hunter2"});
         let text = yaml(json!([{"metadata": {"annotations": annotations}, "spec": spec}, others])).unwrap();
         assert!(!text.contains("hunter2") && text.matches("kept").count() == 3, "{text}");
+        let log = harmless_log("refused: pod x failed, and wrote: hunter2\nkept\n");
+        assert_eq!(log, "refused: pod x failed, and wrote: [redacted]\nkept\n");
     }
 }

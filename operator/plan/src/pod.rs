@@ -208,9 +208,10 @@ pub fn problem_of(pod: &Pod) -> Option<String> {
     if status.phase.as_deref() == Some("Failed") {
         let log =
             containers(status).find_map(|container| container.state.as_ref()?.terminated.as_ref()?.message.as_deref());
-        let why = log
-            .and_then(last_line)
-            .or_else(|| status.message.as_deref().or(status.reason.as_deref()).map(short));
+        if let Some(words) = log.and_then(last_line) {
+            return Some(format!("pod {name}{FAILED_WITH}{words}"));
+        }
+        let why = status.message.as_deref().or(status.reason.as_deref()).map(short);
         return Some(format!("pod {name} failed: {}", why.as_deref().unwrap_or("it ended")));
     }
     if is_fenced(pod) {
@@ -222,8 +223,14 @@ pub fn problem_of(pod: &Pod) -> Option<String> {
     Some(format!("pod {name}: {problem}"))
 }
 
-/// In a problem, what follows may be the end of a log.
-pub const BEFORE_LAST_WORDS: &str = " restarts): ";
+const FAILED_WITH: &str = " failed, and wrote: ";
+const RESTARTS: &str = " restarts): ";
+
+/// Of a text that may quote a problem: up to where the end of a container's log begins, if it has one.
+pub fn before_last_words(text: &str) -> Option<&str> {
+    let ends = [FAILED_WITH, RESTARTS].map(|mark| Some(text.find(mark)? + mark.len()));
+    Some(&text[..ends.into_iter().flatten().min()?])
+}
 
 fn container_problem(container: &ContainerStatus) -> Option<String> {
     let waiting = container.state.as_ref()?.waiting.as_ref()?;
@@ -236,7 +243,7 @@ fn container_problem(container: &ContainerStatus) -> Option<String> {
             let words = end.and_then(|end| end.message.as_deref()).and_then(last_line);
             let words = words.unwrap_or_else(|| format!("kubectl logs -c {} --previous tells why", container.name));
             Some(format!(
-                "container {} keeps crashing{code} ({}{BEFORE_LAST_WORDS}{words}",
+                "container {} keeps crashing{code} ({}{RESTARTS}{words}",
                 container.name, container.restart_count
             ))
         }
@@ -305,7 +312,10 @@ mod tests {
         let container =
             json!({"name": "test", "image": "i", "imageID": "", "ready": false, "restartCount": 0, "state": ended});
         let failed = json!({"phase": "Failed", "containerStatuses": [container]});
-        assert_eq!(told(failed).unwrap(), "pod x failed: /usr/bin/patroni: not found");
+        assert_eq!(
+            told(failed).unwrap(),
+            "pod x failed, and wrote: /usr/bin/patroni: not found"
+        );
         assert_eq!(
             told(json!({"phase": "Failed", "reason": "Evicted"})).unwrap(),
             "pod x failed: Evicted"

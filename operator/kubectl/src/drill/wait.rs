@@ -41,6 +41,8 @@ pub async fn when_begun(shop: &Shop, mut drill: FailoverDrill) -> Result<Failove
     let (name, begun) = (drill.name_any(), Instant::now());
     let why = waits_because(&drill).unwrap_or("it has not been taken up yet");
     note(format!("the next run of {name} waits: {why}"));
+    let last = |drill: &FailoverDrill| runs(drill).first().map(|run| run.number);
+    let before = last(&drill);
     while waits(&drill) {
         let is_guarded = waits_because(&drill).is_some();
         ensure!(
@@ -52,6 +54,10 @@ pub async fn when_begun(shop: &Shop, mut drill: FailoverDrill) -> Result<Failove
             drill = now.ok_or_else(|| refuse(format!("drill {name} was deleted")))?;
         }
     }
+    ensure!(
+        last(&drill) != before,
+        refuse(format!("the next run of {name} was called off"))
+    );
     Ok(drill)
 }
 
@@ -66,7 +72,11 @@ async fn read(shop: &Shop, name: &str) -> Result<Option<FailoverDrill>> {
 
 /// The run that the runner has made of the request. One that nobody takes up is withdrawn.
 pub async fn begin(shop: &Shop, name: &str) -> Result<Run> {
-    let (request, begun) = (format!("{:.3}", Timestamp::now()), Instant::now());
+    // By a clock that is behind, the first request would be older than the drill, as that of a copy is.
+    let new = read(shop, name).await?.filter(|drill| runs(drill).is_empty());
+    let created = new.and_then(|drill| Some(drill.creation_timestamp()?.0));
+    let now = Timestamp::now().max(created.unwrap_or_default());
+    let (request, begun) = (format!("{now:.3}"), Instant::now());
     // A copy of a drill has the abort of its original, and begins its numbers anew.
     annotate(shop, name, json!({RUN_ANNOTATION: request, ABORT_ANNOTATION: null})).await?;
     let mut is_seen = false;

@@ -6,7 +6,7 @@ use crate::health::{Health, State};
 use crate::names;
 use crate::observed::{Observed, Seen};
 use crate::pod;
-use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
+use k8s_openapi::api::apps::v1::{Deployment, DeploymentStatus, StatefulSet};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 
 /// The pods of one workload.
@@ -99,6 +99,16 @@ pub fn services_exist(seen: &Observed) -> bool {
 /// Ends the message of a part that has all its pods ready, and nothing wrong but former pods among them.
 pub const ROLLS_OUT: &str = "pods are replaced so far";
 
+pub fn only_rolls_out(health: &Health) -> bool {
+    health.message.ends_with(ROLLS_OUT)
+}
+
+/// By Kubernetes, after the Deployment's `progressDeadlineSeconds`.
+fn is_given_up(status: &DeploymentStatus) -> bool {
+    let mut conditions = status.conditions.iter().flatten();
+    conditions.any(|it| it.reason.as_deref() == Some("ProgressDeadlineExceeded"))
+}
+
 /// The health of pods that hold no data: any ready one serves.
 pub fn stateless(seen: &Observed, component: &str, name: &str, object: &str, wanted: u32) -> Health {
     let WorkloadStatus { pods, ready, problem } = match WorkloadStatus::of(seen, component, name) {
@@ -122,8 +132,12 @@ pub fn stateless(seen: &Observed, component: &str, name: &str, object: &str, wan
     if ready < wanted {
         return health(State::Degraded, counted());
     }
-    let updated = deployment(seen, object).and_then(|found| found.status.as_ref()?.updated_replicas);
-    match updated.and_then(|updated| u32::try_from(updated).ok()) {
+    let status = deployment(seen, object).and_then(|found| found.status.as_ref());
+    if status.is_some_and(is_given_up) && pods.len() as u64 > u64::from(ready) {
+        let message = format!("{object}: its new pods do not become ready, and the former ones go on");
+        return health(State::Degraded, message);
+    }
+    match status.and_then(|status| u32::try_from(status.updated_replicas?).ok()) {
         Some(updated) if updated < wanted && pods.len() as u64 > u64::from(updated) => {
             let message = format!("{object}: {updated} of {wanted} {ROLLS_OUT}");
             health(State::Degraded, message)

@@ -2,7 +2,7 @@
 
 use super::conditions::Conditions;
 use super::ready::{Facts, Ready};
-use crate::component::workload_status::ROLLS_OUT;
+use crate::component::workload_status::only_rolls_out;
 use crate::health::{Health, State};
 use crate::object::ComponentId;
 use crate::pod;
@@ -23,8 +23,8 @@ pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
         let nodes = BTreeSet::from_iter(pods.filter_map(pod::silent_node));
         let causes = String::from_iter(nodes.iter().map(|node| format!("node {node} is not ready; ")));
         let mut parts = facts.running.plan.health.values();
-        let only_rolls_out = parts.all(|part| !is_degraded(part.state) || part.message.ends_with(ROLLS_OUT));
-        let reason = if only_rolls_out && nodes.is_empty() {
+        let is_well = parts.all(|part| !is_degraded(part.state) || only_rolls_out(part));
+        let reason = if is_well && nodes.is_empty() {
             ROLLING_OUT
         } else {
             "ComponentsDegraded"

@@ -6,14 +6,15 @@ use super::pooler::Upstream;
 use super::view::{CAUGHT_UP, FAR_BEHIND, Member, View};
 use super::{NAME, Shard, tasks};
 use crate::component::claim_of;
-use crate::component::workload_status::{WorkloadStatus, services_exist, stateless};
+use crate::component::workload_status::{WorkloadStatus, only_rolls_out, services_exist, stateless};
 use crate::health::{Health, ShardStatus, State};
 use crate::observed::{Observed, Seen};
 use crate::task::Task;
 
 pub fn health(shards: &[Shard<'_>], seen: &Observed) -> Health {
     let each: Vec<Health> = shards.iter().map(|shard| of_shard(shard, seen)).collect();
-    let worst = each.iter().max_by_key(|health| severity(health.state)).cloned();
+    let rank = |health: &&Health| (severity(health.state), !only_rolls_out(health));
+    let worst = each.iter().max_by_key(rank).cloned();
     let mut health = worst.unwrap_or_else(|| Health::new(State::Ready, "", 0, 0));
     health.ready = each.iter().map(|health| health.ready).sum();
     health.wanted = each.iter().map(|health| health.wanted).sum();

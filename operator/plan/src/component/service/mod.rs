@@ -8,7 +8,7 @@ mod pod;
 mod tests;
 
 use super::provider;
-use super::workload_status::{deployment, stateless};
+use super::workload_status::{deployment, only_rolls_out, stateless};
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::{Health, State};
 use crate::names;
@@ -135,6 +135,8 @@ fn health(programs: &[Program<'_>], seen: &Observed) -> Health {
         };
         if sum.state == State::Ready && state != State::Ready {
             (sum.state, sum.message) = (state, one.message);
+        } else if only_rolls_out(&sum) && state != State::Ready && !only_rolls_out(&one) {
+            sum.message = one.message;
         }
     }
     sum

@@ -298,6 +298,35 @@ fn a_worker_that_is_down_degrades_its_service() {
 }
 
 #[test]
+fn a_rollout_hides_no_trouble() {
+    let shop = shop();
+    let order = shop.services.iter().find(|service| service.name == "order").unwrap();
+    let pods = |label: &'static str, count| {
+        (0..count).map(move |index| pod("demo", "service", label, &format!("demo-{label}-a{index}")))
+    };
+    let mut starting = pod("demo", "service", "order", "demo-order-b0");
+    starting.status = None;
+    for (reason, workers, told) in [
+        ("ReplicaSetUpdated", order.worker_replicas, "are replaced so far"),
+        ("ReplicaSetUpdated", 0, "demo-order-work: 0 of"),
+        ("ProgressDeadlineExceeded", order.worker_replicas, "do not become ready"),
+    ] {
+        let progress = json!({"type": "Progressing", "status": "Unknown", "reason": reason});
+        let status = json!({"updatedReplicas": 1, "conditions": [progress]});
+        let deployment = json!({"metadata": {"name": "demo-order"}, "status": status});
+        let mut seen = empty_world();
+        seen.deployments = Seen::Known(vec![serde_json::from_value(deployment).unwrap()]);
+        let all = pods("order", order.replicas.min()).chain(pods("order-work", workers));
+        seen.pods = Seen::Known(all.chain([starting.clone()]).collect());
+        let health = service("order").health(&shop, &seen);
+        assert!(
+            health.state == State::Degraded && health.message.contains(told),
+            "{health:?}"
+        );
+    }
+}
+
+#[test]
 fn what_an_eviction_left_behind_degrades_nothing() {
     let shop = shop();
     let mut seen = empty_world();
