@@ -176,6 +176,94 @@ spec:
                   tls: {}
                 description: The public entry point.
                 properties:
+                  aliases:
+                    description: |-
+                      Further names beside `hostname`, such as `www.example.com`. The certificate has to be for all of them. A change
+                      replaces the gateway's pods gradually.
+                    items:
+                      maxLength: 253
+                      minLength: 1
+                      pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                      type: string
+                    maxItems: 32
+                    type: array
+                  clientAddress:
+                    description: "Who may tell the gateway a customer's address; default: nobody. A change replaces the gateway's pods gradually."
+                    properties:
+                      proxyProtocol:
+                        default: false
+                        description: |-
+                          Whether a connection may begin with the PROXY protocol, version 1 or 2; default false. It is believed from anybody, so
+                          customers must come only through a load balancer that sends it.
+                        type: boolean
+                      trustedProxies:
+                        description: "Networks of your load balancers, Ingress and CDN, such as `10.1.0.0/24`: their `X-Forwarded-For` is believed."
+                        items:
+                          format: cidr
+                          maxLength: 49
+                          type: string
+                          x-kubernetes-validations:
+                          - message: "must not be all addresses: every customer could then choose theirs"
+                            rule: "!self.endsWith('/0')"
+                        maxItems: 256
+                        type: array
+                    type: object
+                  cors:
+                    description: |-
+                      Which web pages of other origins may call the shop from a browser; default: none. A change replaces the gateway's pods
+                      gradually.
+                    properties:
+                      allowCredentials:
+                        default: false
+                        description: Whether pages may send cookies; default false. The built-in services use none.
+                        type: boolean
+                      allowHeaders:
+                        description: Headers that pages may send, beside those of the built-in services.
+                        items:
+                          maxLength: 128
+                          minLength: 1
+                          pattern: ^[A-Za-z0-9-]+$
+                          type: string
+                        maxItems: 64
+                        type: array
+                      allowOrigins:
+                        description: |-
+                          Scheme, host and port, without a path: `https://www.example.com`, `http://localhost:5173`, `https://*.example.com` for
+                          every name below one, or `*` for all.
+                        items:
+                          maxLength: 253
+                          minLength: 1
+                          pattern: >-
+                            ^(\*|[a-z][a-z0-9-]*://(\*\.[a-z0-9-]+\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:[0-9]{1,5})?)$
+                          type: string
+                        maxItems: 64
+                        minItems: 1
+                        type: array
+                      exposeHeaders:
+                        description: Headers that pages may read, beside those of the built-in services.
+                        items:
+                          maxLength: 128
+                          minLength: 1
+                          pattern: ^[A-Za-z0-9-]+$
+                          type: string
+                        maxItems: 64
+                        type: array
+                    required:
+                    - allowOrigins
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .allowCredentials
+                      message: "needs named origins: with * any web page could act with a customer's cookies"
+                      rule: "!self.allowCredentials || !('*' in self.allowOrigins)"
+                  externalTrafficPolicy:
+                    description: |-
+                      `Cluster` (default): every node passes customers on, and the gateway sees that node's address. `Local`: only nodes with
+                      a gateway do, and it sees the customer's. A change replaces the gateway's pods gradually.
+                    enum:
+                    - Cluster
+                    - Local
+                    - null
+                    type: string
                   hostname:
                     description: |-
                       The name customers call the shop by, such as `shop.example.com`; default: any name is answered. A change replaces
@@ -201,6 +289,41 @@ spec:
                     - PreferDualStack
                     - RequireDualStack
                     type: string
+                  limits:
+                    description: What one client may take. A change replaces the gateway's pods gradually.
+                    properties:
+                      idleTimeout:
+                        description: |-
+                          A connection without requests is closed after this: from `1s` to `1h`; default `2m`. It has to be longer than your load
+                          balancer keeps one, or a request is lost now and then.
+                        maxLength: 12
+                        minLength: 2
+                        pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be between 1s and 1h
+                          rule: duration(self) >= duration('1s') && duration(self) <= duration('1h')
+                      maxRequestBody:
+                        description: |-
+                          A larger body gets 413: from `64Ki` to `16Mi`; default `1Mi`. The gateway holds each in its memory. The built-in
+                          services take `64Ki`.
+                        maxLength: 24
+                        minimum: 0.0
+                        pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: must be between 64Ki and 16Mi
+                          rule: "!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('64Ki')) >= 0 && quantity(string(self)).compareTo(quantity('16Mi')) <= 0"
+                      requestReceivedTimeout:
+                        description: "A request that has not arrived whole after this gets 408: from `1s` to `1h`; default `1m`."
+                        maxLength: 12
+                        minLength: 2
+                        pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be between 1s and 1h
+                          rule: duration(self) >= duration('1s') && duration(self) <= duration('1h')
+                    type: object
                   nodePort:
                     description: "Port on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing."
                     maximum: 65535.0
@@ -575,8 +698,8 @@ spec:
                         type: string
                       issuerRef:
                         description: |-
-                          Instead of `secretRef`: an issuer of cert-manager, which is asked for a certificate for `hostname`. A change restarts
-                          nothing.
+                          Instead of `secretRef`: an issuer of cert-manager, which is asked for a certificate for `hostname` and `aliases`.
+                          A change restarts nothing.
                         properties:
                           group:
                             default: cert-manager.io
@@ -629,6 +752,12 @@ spec:
                 - fieldPath: .nodePort
                   message: needs serviceType NodePort or LoadBalancer
                   rule: "!has(self.nodePort) || self.serviceType != 'ClusterIP'"
+                - fieldPath: .externalTrafficPolicy
+                  message: needs serviceType NodePort or LoadBalancer
+                  rule: "!has(self.externalTrafficPolicy) || self.serviceType != 'ClusterIP'"
+                - fieldPath: .aliases
+                  message: needs spec.gateway.hostname
+                  rule: "!has(self.aliases) || size(self.aliases) == 0 || has(self.hostname)"
               maintenanceWindows:
                 description: |-
                   When this shop may be upgraded to a new release of the operator, and pods of datastores restarted for a changed

@@ -240,15 +240,47 @@ pub fn max_not_below_min() -> Rule {
     }
 }
 
+pub const NEEDS_NODE_PORTS: &str = "needs serviceType NodePort or LoadBalancer";
+pub const NEEDS_A_HOSTNAME: &str = "needs spec.gateway.hostname";
+pub const NEEDS_NAMED_ORIGINS: &str = "needs named origins: with * any web page could act with a customer's cookies";
+pub const NOT_EVERYBODY: &str = "must not be all addresses: every customer could then choose theirs";
+pub const BODY_SIZE: &str = "must be between 64Ki and 16Mi";
+pub const A_SECOND_TO_AN_HOUR: &str = "must be between 1s and 1h";
+
 pub fn node_port_needs_its_type() -> Rule {
-    let rule = rule(
-        "!has(self.nodePort) || self.serviceType != 'ClusterIP'",
-        "needs serviceType NodePort or LoadBalancer",
-    );
-    Rule {
-        field_path: Some(".nodePort".into()),
-        ..rule
-    }
+    let holds = "!has(self.nodePort) || self.serviceType != 'ClusterIP'";
+    rule(holds, NEEDS_NODE_PORTS).field_path(".nodePort")
+}
+
+pub fn traffic_policy_needs_its_type() -> Rule {
+    let holds = "!has(self.externalTrafficPolicy) || self.serviceType != 'ClusterIP'";
+    rule(holds, NEEDS_NODE_PORTS).field_path(".externalTrafficPolicy")
+}
+
+pub fn aliases_need_a_hostname() -> Rule {
+    let holds = "!has(self.aliases) || size(self.aliases) == 0 || has(self.hostname)";
+    rule(holds, NEEDS_A_HOSTNAME).field_path(".aliases")
+}
+
+pub fn credentials_need_named_origins() -> Rule {
+    let holds = "!self.allowCredentials || !('*' in self.allowOrigins)";
+    rule(holds, NEEDS_NAMED_ORIGINS).field_path(".allowCredentials")
+}
+
+pub fn not_everybody() -> Rule {
+    rule("!self.endsWith('/0')", NOT_EVERYBODY)
+}
+
+/// What is no quantity is left to the field's pattern.
+pub fn body_size() -> Rule {
+    let size = "quantity(string(self))";
+    let is_within = format!("{size}.compareTo(quantity('64Ki')) >= 0 && {size}.compareTo(quantity('16Mi')) <= 0");
+    rule(format!("!isQuantity(string(self)) || {is_within}"), BODY_SIZE)
+}
+
+pub fn a_second_to_an_hour() -> Rule {
+    let holds = "duration(self) >= duration('1s') && duration(self) <= duration('1h')";
+    rule(holds, A_SECOND_TO_AN_HOUR)
 }
 
 pub fn one_or_a_cluster() -> Rule {

@@ -6,7 +6,8 @@
 
 pub use crate::component::email::{Email, EmailSecretRef, EmailTls};
 pub use crate::component::gateway::{
-    Gateway, GatewayHttp, GatewaySecretRef, GatewayServiceType, GatewayTls, IpFamilyPolicy,
+    Cidr, ClientAddress, Cors, ExternalTrafficPolicy, Gateway, GatewayHttp, GatewayLimits, GatewaySecretRef,
+    GatewayServiceType, GatewayTls, IpFamilyPolicy,
 };
 pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};

@@ -5,12 +5,14 @@ use crate::component::{Database, Datastores};
 use crate::object::ComponentId;
 use crate::policy::passwords::Step;
 use crate::validate::sections;
+use jiff::SignedDuration;
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::Serialize;
 use shop_api::ShopDeploymentSpec;
 use shop_api::spec::{GatewayServiceType, IpFamilyPolicy, Pods, ServiceMetadata};
 use shop_contract::service::BuiltIn;
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ValidatedShop {
@@ -86,9 +88,19 @@ pub struct Gateway {
     pub service_type: GatewayServiceType,
     pub node_port: Option<u16>,
     pub ip_family_policy: IpFamilyPolicy,
-    pub hostname: Option<String>,
+    /// Only nodes with a gateway pass customers on.
+    pub is_local: bool,
+    /// What a pod may count on.
+    pub memory: Bytes,
+    /// `hostname`, then its aliases. Empty: any name is answered.
+    pub hostnames: Vec<String>,
     /// Customers who come by HTTP are sent to HTTPS.
     pub redirects: bool,
+    /// The first address of each network, and the length of its prefix.
+    pub trusted_proxies: Vec<(IpAddr, u8)>,
+    pub max_request_body: Bytes,
+    pub request_received_timeout: SignedDuration,
+    pub idle_timeout: SignedDuration,
 }
 
 /// The mail server.

@@ -147,13 +147,21 @@ impl std::fmt::Debug for Request {
 }
 
 /// The spec of the Certificate for customers.
-pub fn public(PublicOrder { name, hostname, issuer }: &PublicOrder) -> Value {
-    let names = if hostname.parse::<IpAddr>().is_ok() {
-        "ipAddresses"
-    } else {
-        "dnsNames"
-    };
-    json!({"secretName": name, "issuerRef": issuer, names: [hostname], "privateKey": {"rotationPolicy": "Always"}})
+pub fn public(
+    PublicOrder {
+        name,
+        hostnames,
+        issuer,
+    }: &PublicOrder,
+) -> Value {
+    let mut spec = json!({"secretName": name, "issuerRef": issuer, "privateKey": {"rotationPolicy": "Always"}});
+    let (addresses, names): (Vec<_>, Vec<_>) = hostnames.iter().partition(|host| host.parse::<IpAddr>().is_ok());
+    for (key, hosts) in [("ipAddresses", addresses), ("dnsNames", names)] {
+        if !hosts.is_empty() {
+            spec[key] = json!(hosts);
+        }
+    }
+    spec
 }
 
 /// Of a Certificate or CertificateRequest, in cert-manager's words.

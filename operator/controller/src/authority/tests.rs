@@ -236,7 +236,8 @@ fn a_lost_authority_is_replaced_in_the_same_rounds_and_a_spoilt_one_is_not_belie
 
 #[test]
 fn the_gateway_keeps_its_certificate_while_the_given_one_is_bad() {
-    let mut world = World::new("gateway: {hostname: shop.example.com, tls: {secretRef: {name: mine}}}");
+    let mut world =
+        World::new("gateway: {hostname: shop.example.com, aliases: [www.example.com], tls: {secretRef: {name: mine}}}");
     let now = world.shop.now;
     let made = |host: &str, days_left: i64| {
         let (key, mut parameters) = (
@@ -264,5 +265,9 @@ fn the_gateway_keeps_its_certificate_while_the_given_one_is_bad() {
             "{words}: {problems}"
         );
     }
-    assert!(world.give(made("shop.example.com", 3)).1.contains("expires at"));
+    assert!(world.give(made("*.example.com", 3)).1.contains("expires at"));
+    let renewed = made("shop.example.com", 90);
+    let (shown, problems) = world.give(renewed.clone());
+    assert_eq!(shown, renewed["tls.crt"]);
+    assert!(problems.contains("not for www.example.com"), "{problems}");
 }

@@ -4,6 +4,7 @@
 mod all_in_one;
 pub(crate) mod compute;
 mod email;
+mod gateway;
 mod labels;
 mod pods;
 mod problem;
@@ -19,10 +20,10 @@ use crate::component::Datastores;
 use crate::inputs::Inputs;
 use crate::names;
 use crate::policy::{maintenance, template};
-use crate::shop::{Gateway, Release, ValidatedShop};
+use crate::shop::{Release, ValidatedShop};
 use crate::topology::connections;
 use crate::topology::sizing::{self, Sizes, Tier};
-use shop_api::spec::{Audience, Count, GatewayHttp, GatewayServiceType};
+use shop_api::spec::{Audience, Count};
 use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
 
 /// What a check reads.
@@ -92,7 +93,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         installation: managed_by.unwrap_or_else(|| format!("{}/{}", inputs.operator_namespace, names::OPERATOR)),
         image_pull_secrets: inputs.image_pull_secrets.clone(),
         datastores: Datastores::validate(&context, &mut problems),
-        gateway: gateway(&context, &mut problems),
+        gateway: gateway::validate(&context, &mut problems),
         email: email::email(&context, &mut problems),
         services: services::services(&context, &mut problems),
         spec: shop.spec.clone(),
@@ -138,58 +139,6 @@ fn is_label(name: &str) -> bool {
         && name
             .bytes()
             .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
-}
-
-fn gateway(context: &Context, problems: &mut Problems) -> Gateway {
-    let (spec, sizes) = (&context.spec.gateway, &context.sizes);
-    let field = "spec.gateway.resources";
-    let (resources, _) = compute::resources(context, field, &spec.resources, sizes.gateway, problems);
-    for (field, port) in [
-        ("spec.gateway.nodePort", spec.node_port),
-        ("spec.gateway.tls.nodePort", spec.tls.node_port),
-    ] {
-        let Some(port) = port else { continue };
-        problems.between(field, Some(port), port, (30000, 32767));
-        if spec.service_type == GatewayServiceType::ClusterIP {
-            problems.add(field, port, "needs serviceType NodePort or LoadBalancer");
-        }
-    }
-    if let Some(port) = spec.tls.node_port.filter(|port| spec.node_port == Some(*port)) {
-        problems.add(
-            "spec.gateway.tls.nodePort",
-            port,
-            "must differ from spec.gateway.nodePort",
-        );
-    }
-    let is_ours = |name: &&String| name.starts_with(&format!("{}-", context.shop)) && name.ends_with("-certificate");
-    if let Some(name) = spec.tls.secret_ref.as_ref().map(|secret| &secret.name).filter(is_ours) {
-        let rule = format!(
-            "must not be named like the operator's own Secrets, {}",
-            names::certificate(context.shop, "…")
-        );
-        problems.add("spec.gateway.tls.secretRef.name", name, rule);
-    }
-    if let Some(issuer) = &spec.tls.issuer_ref {
-        let field = "spec.gateway.tls.issuerRef";
-        if spec.tls.secret_ref.is_some() {
-            problems.add(field, issuer, "must not be set together with secretRef");
-        }
-        if spec.hostname.is_none() {
-            problems.add(field, issuer, "needs spec.gateway.hostname");
-        }
-    }
-    let is_public = spec.service_type == GatewayServiceType::LoadBalancer;
-    let redirects = spec.tls.http.map_or(is_public, |http| http == GatewayHttp::Redirect);
-    Gateway {
-        image: context.image(spec.image.as_ref(), "gateway"),
-        replicas: problems.between("spec.gateway.replicas", spec.replicas, sizes.gateway_replicas, (1, 100)),
-        resources,
-        service_type: spec.service_type,
-        node_port: spec.node_port,
-        ip_family_policy: spec.ip_family_policy,
-        hostname: spec.hostname.clone(),
-        redirects: redirects && context.is_encrypted(),
-    }
 }
 
 #[cfg(test)]

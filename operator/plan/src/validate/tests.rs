@@ -416,3 +416,15 @@ fn only_a_database_with_a_synchronous_standby_has_a_failover_policy() {
     assert_eq!(having("postgres: {orders: {synchronous: false}}"), [true, false, true]);
     assert_eq!(having("policies: {failover: {enabled: false}}"), [false; 3]);
 }
+
+#[test]
+fn what_would_open_the_gateway_or_break_it_is_refused() {
+    let spec = "
+        gateway:
+          aliases: [www.example.com]
+          externalTrafficPolicy: Local
+          cors: {allowOrigins: ['*'], allowCredentials: true}
+          clientAddress: {trustedProxies: [10.0.0.0/8, 10.0.0.1, '::/0']}
+          limits: {maxRequestBody: 1Gi, requestReceivedTimeout: 0s, idleTimeout: soon}";
+    insta::assert_snapshot!(problems(spec).join("\n"));
+}

@@ -62,6 +62,30 @@
 - what: a host name that is none
   change: {gateway: {hostname: "not a host"}}
   answer: ["spec.gateway.hostname"]
+- what: aliases of nothing
+  change: {gateway: {aliases: [www.example.com]}}
+  answer: ["spec.gateway.aliases", "hostname"]
+- what: a traffic policy without node ports
+  change: {gateway: {externalTrafficPolicy: Local}}
+  answer: ["spec.gateway.externalTrafficPolicy", "LoadBalancer"]
+- what: an origin with a path
+  change: {gateway: {cors: {allowOrigins: ["https://www.example.com/"]}}}
+  answer: ["spec.gateway.cors.allowOrigins"]
+- what: cookies for every web page
+  change: {gateway: {cors: {allowOrigins: ["*"], allowCredentials: true}}}
+  answer: ["spec.gateway.cors.allowCredentials", "named origins"]
+- what: a proxy that is no network
+  change: {gateway: {clientAddress: {trustedProxies: ["10.0.0.1"]}}}
+  answer: ["spec.gateway.clientAddress.trustedProxies", "cidr"]
+- what: trust in everybody
+  change: {gateway: {clientAddress: {trustedProxies: ["0.0.0.0/0"]}}}
+  answer: ["spec.gateway.clientAddress.trustedProxies", "all addresses"]
+- what: bodies that fill the gateway's memory
+  change: {gateway: {limits: {maxRequestBody: 1Gi}}}
+  answer: ["spec.gateway.limits.maxRequestBody", "16Mi"]
+- what: no time for a request
+  change: {gateway: {limits: {requestReceivedTimeout: 0s}}}
+  answer: ["spec.gateway.limits.requestReceivedTimeout", "1s"]
 - what: a custom service without an image
   change: {services: {mine: {port: 8080}}}
   answer: ["spec.services", "image"]

@@ -1,5 +1,6 @@
 //! A custom service runs beside the built-in ones and is reached through the gateway.
 
+use crate::gateway_admits;
 use anyhow::ensure;
 use k8s_openapi::api::apps::v1::Deployment;
 use kube::api::Api;
@@ -18,7 +19,9 @@ async fn a_custom_service_is_routed_and_removed() {
             let image = image_of(&shop, &format!("{}-all-in-one", shop.name)).await;
             let custom =
                 json!({"image": image, "port": 8080, "route": "/mine", "replicas": 1, "env": {"GREETING": "hello"}});
-            shop.edit(json!({"services": {"mine": custom}})).await;
+            let gateway = gateway_admits::section();
+            shop.edit(json!({"services": {"mine": custom}, "gateway": gateway}))
+                .await;
             let deployments: Api<Deployment> = shop.cluster.api(shop.namespace());
             let mine = format!("{}-mine", shop.name);
             eventually(SOON, format!("Deployment {mine} is created"), || deployments.get(&mine)).await;
@@ -29,10 +32,12 @@ async fn a_custom_service_is_routed_and_removed() {
                 anyhow::Ok(())
             })
             .await;
+            gateway_admits::what_its_section_says(&shop, &mine).await;
             let storefront = shop.storefront().await;
             let customer = eventually(SOON, "a customer registers beside it", || storefront.register()).await;
             eventually(SOON, "orders go on beside it", || customer.buy()).await;
-            shop.edit(json!({"services": {"mine": null}})).await;
+            let gateway = json!({"cors": null, "clientAddress": null, "limits": null});
+            shop.edit(json!({"services": {"mine": null}, "gateway": gateway})).await;
             eventually(TIMEOUT, format!("Deployment {mine} is removed"), || async {
                 ensure!(deployments.get_opt(&mine).await?.is_none(), "it is still there");
                 anyhow::Ok(())

@@ -13,6 +13,7 @@ mod deletion_leftovers;
 mod failover_loses_nothing;
 mod faults_leave_the_books_right;
 mod fenced_member;
+mod gateway_admits;
 mod gateway_leaves_quietly;
 mod hard_days;
 mod hung_broker;

@@ -1,16 +1,17 @@
 //! Envoy's bootstrap: listeners for customers and one for metrics, one cluster per service. JSON, built as values;
 //! nothing is read from outside.
 
-use super::{cluster, host, reply, telemetry, tls};
+use super::{client_address, cluster, cors, host, overload, reply, telemetry, tls};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
+use jiff::SignedDuration;
 use serde_json::{Value, json};
 use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_TLS, SERVICE_ADMIN};
 use shop_contract::probe::METRICS;
 
 pub const FILE: &str = "envoy.json";
-/// A shop's requests are small; larger bodies are refused with 413.
-const MAX_BODY: u32 = 1 << 20;
+/// Also the size up to which the body of a request is kept for another attempt.
+const CONNECTION_BUFFER: u32 = 1 << 20;
 const CONNECTION_MANAGER: &str =
     "type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager";
 
@@ -31,6 +32,8 @@ fn bootstrap(shop: &ValidatedShop) -> Value {
         "node": {"id": format!("{}-gateway", shop.name), "cluster": shop.name},
         "admin": {"address": {"socket_address": {"address": "127.0.0.1", "port_value": GATEWAY_ADMIN}}},
         "static_resources": {"listeners": listeners, "clusters": clusters},
+        // Else Envoy refuses the pattern of a long origin.
+        "layered_runtime": {"layers": [{"name": "shop", "static_layer": {"re2.max_program_size.error_level": 1000}}]},
         // A socket for each query. Envoy 1.40 crashes when the kernel refuses to send on one that other queries share, as it
         // does for a firewall in the pod's network. A new source port also gets a query past a DNS server that is lost.
         "typed_dns_resolver_config": {
@@ -40,13 +43,7 @@ fn bootstrap(shop: &ValidatedShop) -> Value {
                 "udp_max_queries": 1,
             },
         },
-        "overload_manager": {"resource_monitors": [{
-            "name": "envoy.resource_monitors.global_downstream_max_connections",
-            "typed_config": {
-                "@type": "type.googleapis.com/envoy.extensions.resource_monitors.downstream_connections.v3.DownstreamConnectionsConfig",
-                "max_active_downstream_connections": 10_000,
-            },
-        }]},
+        "overload_manager": overload::manager(shop.gateway.memory),
     })
 }
 
@@ -67,12 +64,17 @@ fn https(shop: &ValidatedShop) -> Value {
 
 /// Both have the same statistics.
 fn public(shop: &ValidatedShop, name: &str, port: u16, routes: Value) -> Value {
-    let mut manager = connection_manager(routes);
+    let mut manager = connection_manager(shop, routes);
+    client_address::find(&mut manager, shop);
+    if let Some(cors) = &shop.spec.gateway.cors {
+        cors::allow(&mut manager, cors);
+    }
     if let Some(sampling) = sampling(shop) {
         telemetry::trace(&mut manager, shop, sampling);
     }
     let mut listener = listener(name, port, manager);
-    listener["per_connection_buffer_limit_bytes"] = json!(MAX_BODY);
+    listener["per_connection_buffer_limit_bytes"] = json!(CONNECTION_BUFFER);
+    listener["listener_filters"] = Value::from_iter(client_address::proxy_protocol(shop));
     listener
 }
 
@@ -91,6 +93,7 @@ fn metrics() -> Value {
     let mut listener = listener("metrics", SERVICE_ADMIN, manager);
     // Neither takes connections from the other.
     listener["ignore_global_conn_limit"] = json!(true);
+    listener["bypass_overload_manager"] = json!(true);
     listener
 }
 
@@ -106,31 +109,35 @@ fn listener(name: &str, port: u16, connection_manager: Value) -> Value {
     })
 }
 
-fn connection_manager(routes: Value) -> Value {
+fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
+    let gateway = &shop.gateway;
+    let seconds = |duration: SignedDuration| format!("{:.3}s", duration.as_secs_f64());
     json!({
         "@type": CONNECTION_MANAGER,
         "stat_prefix": "public",
-        "use_remote_address": true,
         "always_set_request_id_in_response": true,
         "normalize_path": true,
         "merge_slashes": true,
         "path_with_escaped_slashes_action": "REJECT_REQUEST",
         "request_headers_timeout": "10s",
+        "request_timeout": seconds(gateway.request_received_timeout),
         "stream_idle_timeout": "30s",
         "common_http_protocol_options": {
-            // Longer than clients and load balancers commonly keep one, 60 to 90 s: they close it, and lose no request.
-            "idle_timeout": "120s",
+            "idle_timeout": seconds(gateway.idle_timeout),
             // Long-lived connections move to new pods now and then.
             "max_connection_duration": "300s",
-            "headers_with_underscores_action": "REJECT_REQUEST",
+            // Some servers read `X_Real_IP` as `X-Real-IP`.
+            "headers_with_underscores_action": "DROP_HEADER",
         },
+        // Which nginx speaks to its upstreams by default, and many health checks do.
+        "http_protocol_options": {"accept_http_10": true, "default_host_for_http_10": host::default_name(shop)},
         "http2_protocol_options": {"max_concurrent_streams": 100},
         // An old connection ends with an answer that says so. Closed while idle, it may have a request on its way.
         "http1_safe_max_connection_duration": true,
         "access_log": [access_log(), telemetry::count_abandoned()],
         "local_reply_config": reply::local_replies(),
         "http_filters": [
-            filter("buffer", &json!({"max_request_bytes": MAX_BODY})),
+            filter("buffer", &json!({"max_request_bytes": gateway.max_request_body.0})),
             filter("router", &json!({})),
         ],
         "route_config": routes,

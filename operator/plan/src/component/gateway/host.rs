@@ -9,10 +9,10 @@ use shop_api::spec::GatewayServiceType;
 use std::collections::BTreeSet;
 
 pub fn route_config(shop: &ValidatedShop) -> Value {
-    match &shop.gateway.hostname {
-        None => json!({"name": "shop", "virtual_hosts": [own(shop, json!(["*"]))]}),
+    match &shop.gateway.hostnames[..] {
+        [] => json!({"name": "shop", "virtual_hosts": [own(shop, json!(["*"]))]}),
         // What has no route is answered with 404.
-        Some(hostname) => by_name(shop, Some(hostname), vec![route::health()]),
+        hostnames => by_name(shop, hostnames, vec![route::health()]),
     }
 }
 
@@ -25,14 +25,14 @@ pub fn redirecting(shop: &ValidatedShop) -> Value {
         redirect["port_redirect"] = json!(port);
     }
     let redirect = json!({"match": {"prefix": "/"}, "redirect": redirect});
-    by_name(shop, None, vec![route::health(), redirect])
+    by_name(shop, &[], vec![route::health(), redirect])
 }
 
 fn own(shop: &ValidatedShop, domains: Value) -> Value {
     json!({"name": "shop", "domains": domains, "routes": route::routes(shop), "virtual_clusters": telemetry::journeys()})
 }
 
-fn by_name(shop: &ValidatedShop, hostname: Option<&String>, for_others: Vec<Value>) -> Value {
+fn by_name(shop: &ValidatedShop, hostnames: &[String], for_others: Vec<Value>) -> Value {
     // The cluster's domain is not known here.
     let in_domain = format!("{}.*", names::host(&shop.namespace, &names::gateway(&shop.name)));
     // A set, because Envoy refuses a name that is there twice.
@@ -40,7 +40,7 @@ fn by_name(shop: &ValidatedShop, hostname: Option<&String>, for_others: Vec<Valu
         service_names(shop)
             .into_iter()
             .chain([in_domain])
-            .chain(hostname.cloned()),
+            .chain(hostnames.iter().cloned()),
     );
     json!({
         "name": "shop",
@@ -48,6 +48,11 @@ fn by_name(shop: &ValidatedShop, hostname: Option<&String>, for_others: Vec<Valu
         "ignore_port_in_host_matching": true,
         "virtual_hosts": [own(shop, json!(domains)), {"name": "others", "domains": ["*"], "routes": for_others}],
     })
+}
+
+/// Of a request in HTTP/1.0 that names none. Never the Service's, which would spare it the redirect.
+pub fn default_name(shop: &ValidatedShop) -> &str {
+    shop.gateway.hostnames.first().map_or("unnamed.invalid", String::as_str)
 }
 
 /// By which the synthetic order and other pods come.

@@ -1,9 +1,12 @@
 //! The gateway: Envoy with a static configuration, the public entry point.
 //! Comes in: the services and their routes. Goes out: objects and health; it has no tasks.
 
+mod client_address;
 mod cluster;
 mod config;
+mod cors;
 mod host;
+mod overload;
 mod pod;
 mod reply;
 mod route;
@@ -70,7 +73,7 @@ impl Component for Gateway {
 
     fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
         let hosts = host::service_names(shop).into_iter();
-        vec![Holder::new(NAME, hosts.chain(shop.gateway.hostname.clone()))]
+        vec![Holder::new(NAME, hosts.chain(shop.gateway.hostnames.clone()))]
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
@@ -119,6 +122,7 @@ fn service_spec(owner: &Owner<'_>) -> ServiceSpec {
         ports.push(port("https", 443, GATEWAY_TLS, owner.shop.spec.gateway.tls.node_port));
     }
     ServiceSpec {
+        external_traffic_policy: gateway.is_local.then(|| "Local".into()),
         type_: Some(kind.into()),
         ip_family_policy: Some(families.into()),
         ..owner.service_spec(Backends::Pods([].into()), ports)

@@ -23,14 +23,15 @@ exec /usr/bin/envoy -c "$CONFIG" "$@"
 "#;
 
 /// Envoy ends at once when it is told to. So first every answer closes its connection, while the Service stops sending new
-/// ones; then the requests under way get the time that a route allows them. Its argument is the admin port.
+/// ones; then the requests under way get the time that a route allows them. Its arguments are the admin port and the
+/// seconds of [`notice`].
 const STOP_SCRIPT: &str = r#"port=$1
 ask() {
   exec 3<>"/dev/tcp/127.0.0.1/$port" && printf '%s HTTP/1.1\r\nhost: admin\r\nconnection: close\r\n\r\n' "$1" >&3 && cat <&3
 }
 ask 'POST /healthcheck/fail'
-sleep 5
-while ((SECONDS < 22)) && [[ $(ask 'GET /stats?filter=public.downstream_rq_active') =~ active:\ [1-9] ]]; do sleep 0.2; done
+sleep "$2"
+while ((SECONDS < $2 + 17)) && [[ $(ask 'GET /stats?filter=public.downstream_rq_active') =~ active:\ [1-9] ]]; do sleep 0.2; done
 "#;
 
 /// `config` is Envoy's.
@@ -44,7 +45,7 @@ pub fn pod(owner: &Owner<'_>, config: &str) -> Pod {
         automount_service_account_token: Some(false),
         enable_service_links: Some(false),
         security_context: Some(security::pod(security::USER)),
-        termination_grace_period_seconds: Some(30),
+        termination_grace_period_seconds: Some(i64::from(notice(owner)) + 25),
         containers: vec![container(owner, &volumes)],
         volumes: Some(volumes.volumes),
         ..placement::stateless(&owner.selector())
@@ -54,11 +55,18 @@ pub fn pod(owner: &Owner<'_>, config: &str) -> Pod {
         .with_certificate(owner.shop, NAME)
 }
 
+/// For so many seconds a pod that stops still takes connections. A load balancer needs several health checks to leave a node
+/// whose last gateway it was, and to find that of its successor.
+fn notice(owner: &Owner<'_>) -> u16 {
+    if owner.shop.gateway.is_local { 45 } else { 5 }
+}
+
 fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
     let gateway = &owner.shop.gateway;
     let health = ProbeAction::Http(route::HEALTH, GATEWAY);
     let args = ["--concurrency", "2", "--disable-hot-restart", "--log-level", "warning"];
-    let stop = ["/bin/bash", "-c", STOP_SCRIPT, "stop", &GATEWAY_ADMIN.to_string()].map(str::to_owned);
+    let [port, notice] = [GATEWAY_ADMIN, notice(owner)].map(|number| number.to_string());
+    let stop = ["/bin/bash", "-c", STOP_SCRIPT, "stop", &port, &notice].map(str::to_owned);
     let drain = LifecycleHandler {
         exec: Some(ExecAction {
             command: Some(stop.into()),

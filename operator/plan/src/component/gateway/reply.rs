@@ -6,6 +6,7 @@ use shop_contract::problem::CONTENT_TYPE;
 /// Status, title, and whether an upstream tier is at fault.
 const TITLES: &[(u16, &str, bool)] = &[
     (404, "Not found", false),
+    (408, "Request timeout", false),
     (413, "Content too large", false),
     (429, "Too many requests", false),
     (502, "Bad gateway", true),

@@ -136,7 +136,8 @@ fn without_a_hostname_every_name_is_answered() {
 
 #[test]
 fn other_names_than_the_hostname_find_nothing_but_the_health() {
-    let (routes, hosts) = virtual_hosts(&shop_of("gateway: {hostname: shop.example.com}"));
+    let shop = shop_of("gateway: {hostname: shop.example.com, aliases: [www.example.com]}");
+    let (routes, hosts) = virtual_hosts(&shop);
     assert_eq!(routes["ignore_port_in_host_matching"], true);
     let [shop, others] = &hosts[..] else {
         panic!("{hosts:?}")
@@ -147,7 +148,7 @@ fn other_names_than_the_hostname_find_nothing_but_the_health() {
         "demo-gateway.default.svc",
         "demo-gateway.default.svc.*",
     ];
-    for name in inside.iter().chain(&["shop.example.com"]) {
+    for name in inside.iter().chain(&["shop.example.com", "www.example.com"]) {
         assert!(shop["domains"].as_array().unwrap().contains(&json!(name)), "{name}");
     }
     assert!(shop["routes"].as_array().unwrap().len() > 2);
@@ -177,7 +178,10 @@ fn service(shop: &crate::shop::ValidatedShop) -> Value {
 
 #[test]
 fn the_service_opens_the_port_asked_for() {
-    let service = service(&shop_of("gateway: {serviceType: NodePort, nodePort: 30080}"));
+    let service = service(&shop_of(
+        "gateway: {serviceType: NodePort, nodePort: 30080, externalTrafficPolicy: Local}",
+    ));
+    assert_eq!(service["spec"]["externalTrafficPolicy"], "Local");
     assert_eq!(service["spec"]["type"], "NodePort");
     assert_eq!(service["spec"]["ports"][0]["nodePort"], 30080);
 }
@@ -207,4 +211,20 @@ fn customers_come_by_both_address_families_on_request() {
     let address = json!({"address": "::", "ipv4_compat": true, "port_value": 8080});
     let listener = &listens["static_resources"]["listeners"][0];
     assert_eq!(listener["address"]["socket_address"], address);
+}
+
+#[test]
+fn no_proxy_is_believed_unless_it_is_named() {
+    let listener = &configuration(&shop())["static_resources"]["listeners"][0];
+    let manager = &listener["filter_chains"][0]["filters"][0]["typed_config"];
+    assert_eq!(manager["use_remote_address"], true);
+    assert_eq!(listener["listener_filters"], json!([]));
+}
+
+#[test]
+fn the_proxy_protocol_comes_before_the_handshake() {
+    let all = configuration(&shop_of("gateway: {clientAddress: {proxyProtocol: true}}"));
+    let filters = &all["static_resources"]["listeners"][2]["listener_filters"];
+    assert_eq!(filters[0]["name"], "envoy.filters.listener.proxy_protocol");
+    assert_eq!(filters[1]["name"], "envoy.filters.listener.tls_inspector");
 }

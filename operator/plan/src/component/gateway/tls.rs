@@ -43,7 +43,9 @@ pub fn serve(listener: &mut Value, own_names: &[String]) {
     listener["filter_chains"] = json!([own, public]);
     let inspector =
         json!({"@type": "type.googleapis.com/envoy.extensions.filters.listener.tls_inspector.v3.TlsInspector"});
-    listener["listener_filters"] = json!([{"name": "envoy.filters.listener.tls_inspector", "typed_config": inspector}]);
+    if let Some(filters) = listener["listener_filters"].as_array_mut() {
+        filters.push(json!({"name": "envoy.filters.listener.tls_inspector", "typed_config": inspector}));
+    }
 }
 
 fn downstream(certificate: &str) -> Value {

@@ -34,7 +34,11 @@ pub fn problems(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
         Some(Ok(given)) if expires_soon(given, shop.now) => {
             problems.push(format!("the certificate in {secret} expires at {}", given.not_after));
         }
-        _ => {}
+        Some(Ok(given)) => {
+            let missing = shop.gateway.hostnames.iter().find(|name| !given.is_for(name));
+            problems.extend(missing.map(|alias| format!("the certificate in {secret} is not for {alias}")));
+        }
+        None => {}
     }
     problems.extend(of_issuer(shop, found));
     let is_replacing = found

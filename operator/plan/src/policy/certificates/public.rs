@@ -19,7 +19,7 @@ pub enum Public {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicOrder {
     pub name: String,
-    pub hostname: String,
+    pub hostnames: Vec<String>,
     pub issuer: IssuerRef,
 }
 
@@ -32,7 +32,7 @@ pub fn given_name(shop: &str, tls: &GatewayTls) -> Option<String> {
 pub(super) fn order(shop: &ValidatedShop) -> Option<PublicOrder> {
     Some(PublicOrder {
         name: names::public_certificate(&shop.name),
-        hostname: shop.gateway.hostname.clone()?,
+        hostnames: shop.gateway.hostnames.clone(),
         issuer: shop.spec.gateway.tls.issuer_ref.clone()?,
     })
 }
@@ -51,7 +51,8 @@ pub(super) fn given<'a>(shop: &ValidatedShop, found: &'a Certificates) -> Option
         Ok(certificate) => certificate,
         Err(why) => return Some(Err(why.clone())),
     };
-    let hostname = shop.gateway.hostname.as_ref();
+    // An alias that it lacks is only reported: that must not keep a renewal from the main name.
+    let hostname = shop.gateway.hostnames.first();
     Some(if shop.now >= certificate.not_after {
         Err(format!("its certificate expired at {}", certificate.not_after))
     } else if shop.now < certificate.not_before {

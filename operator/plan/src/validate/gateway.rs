@@ -1,0 +1,130 @@
+//! The section `spec.gateway`.
+
+use super::{Context, Problems, compute};
+use crate::names;
+use crate::shop::{Bytes, Gateway};
+use ipnet::IpNet;
+use jiff::SignedDuration;
+use shop_api::rule::{
+    A_SECOND_TO_AN_HOUR, BODY_SIZE, NEEDS_A_HOSTNAME, NEEDS_NAMED_ORIGINS, NEEDS_NODE_PORTS, NOT_EVERYBODY,
+};
+use shop_api::spec::{self, Cidr, ExternalTrafficPolicy, GatewayHttp, GatewayLimits, GatewayServiceType};
+use std::net::IpAddr;
+
+pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
+    let (spec, sizes) = (&context.spec.gateway, &context.sizes);
+    let field = "spec.gateway.resources";
+    let (resources, memory) = compute::resources(context, field, &spec.resources, sizes.gateway, problems);
+    for (field, port) in [
+        ("spec.gateway.nodePort", spec.node_port),
+        ("spec.gateway.tls.nodePort", spec.tls.node_port),
+    ] {
+        let Some(port) = port else { continue };
+        problems.between(field, Some(port), port, (30000, 32767));
+        if spec.service_type == GatewayServiceType::ClusterIP {
+            problems.add(field, port, NEEDS_NODE_PORTS);
+        }
+    }
+    if let Some(port) = spec.tls.node_port.filter(|port| spec.node_port == Some(*port)) {
+        problems.add(
+            "spec.gateway.tls.nodePort",
+            port,
+            "must differ from spec.gateway.nodePort",
+        );
+    }
+    let is_ours = |name: &&String| name.starts_with(&format!("{}-", context.shop)) && name.ends_with("-certificate");
+    if let Some(name) = spec.tls.secret_ref.as_ref().map(|secret| &secret.name).filter(is_ours) {
+        let rule = format!(
+            "must not be named like the operator's own Secrets, {}",
+            names::certificate(context.shop, "…")
+        );
+        problems.add("spec.gateway.tls.secretRef.name", name, rule);
+    }
+    if let Some(issuer) = &spec.tls.issuer_ref {
+        let field = "spec.gateway.tls.issuerRef";
+        if spec.tls.secret_ref.is_some() {
+            problems.add(field, issuer, "must not be set together with secretRef");
+        }
+        if spec.hostname.is_none() {
+            problems.add(field, issuer, NEEDS_A_HOSTNAME);
+        }
+    }
+    let is_inside = spec.service_type == GatewayServiceType::ClusterIP;
+    if let Some(policy) = spec.external_traffic_policy.filter(|_| is_inside) {
+        let field = "spec.gateway.externalTrafficPolicy";
+        problems.add(field, format!("{policy:?}"), NEEDS_NODE_PORTS);
+    }
+    if let Some(cors) = &spec.cors
+        && cors.allow_credentials
+        && cors.allow_origins.iter().any(|origin| origin == "*")
+    {
+        problems.add("spec.gateway.cors.allowCredentials", true, NEEDS_NAMED_ORIGINS);
+    }
+    let limits = spec.limits.clone().unwrap_or_default();
+    let received = limits.request_received_timeout.as_ref();
+    let is_public = spec.service_type == GatewayServiceType::LoadBalancer;
+    let redirects = spec.tls.http.map_or(is_public, |http| http == GatewayHttp::Redirect);
+    Gateway {
+        image: context.image(spec.image.as_ref(), "gateway"),
+        replicas: problems.between("spec.gateway.replicas", spec.replicas, sizes.gateway_replicas, (1, 100)),
+        resources,
+        service_type: spec.service_type,
+        node_port: spec.node_port,
+        ip_family_policy: spec.ip_family_policy,
+        is_local: spec.external_traffic_policy == Some(ExternalTrafficPolicy::Local),
+        memory,
+        hostnames: hostnames(spec, problems),
+        redirects: redirects && context.is_encrypted(),
+        trusted_proxies: trusted_proxies(spec, problems),
+        max_request_body: max_request_body(&limits, problems),
+        request_received_timeout: timeout("requestReceivedTimeout", received, problems)
+            .unwrap_or(SignedDuration::from_mins(1)),
+        // Longer than clients and load balancers commonly keep one, 60 to 90 s: they close it, and lose no request.
+        idle_timeout: timeout("idleTimeout", limits.idle_timeout.as_ref(), problems)
+            .unwrap_or(SignedDuration::from_mins(2)),
+    }
+}
+
+fn hostnames(spec: &spec::Gateway, problems: &mut Problems) -> Vec<String> {
+    let mut names = Vec::from_iter(spec.hostname.clone());
+    for alias in spec.aliases.iter().flatten() {
+        if spec.hostname.is_none() {
+            problems.add("spec.gateway.aliases", alias, NEEDS_A_HOSTNAME);
+        } else if !names.contains(alias) {
+            names.push(alias.clone());
+        }
+    }
+    names
+}
+
+fn trusted_proxies(spec: &spec::Gateway, problems: &mut Problems) -> Vec<(IpAddr, u8)> {
+    let written = spec.client_address.iter().flat_map(|all| &all.trusted_proxies);
+    let network = |Cidr(text): &Cidr| {
+        let rule = match text.parse::<IpNet>() {
+            Ok(network) if network.prefix_len() > 0 => return Some((network.network(), network.prefix_len())),
+            Ok(_) => NOT_EVERYBODY,
+            Err(_) => "must be a network, such as 10.1.0.0/24 or 2001:db8::/32",
+        };
+        problems.add("spec.gateway.clientAddress.trustedProxies", text, rule);
+        None
+    };
+    written.flatten().filter_map(network).collect()
+}
+
+fn max_request_body(limits: &GatewayLimits, problems: &mut Problems) -> Bytes {
+    let (field, written) = ("spec.gateway.limits.maxRequestBody", limits.max_request_body.as_ref());
+    let size = problems.bytes(field, written).unwrap_or(Bytes(1 << 20));
+    if let Some(written) = written.filter(|_| !(64 << 10..=16 << 20).contains(&size.0)) {
+        problems.add(field, &written.0, BODY_SIZE);
+    }
+    size
+}
+
+fn timeout(name: &str, written: Option<&String>, problems: &mut Problems) -> Option<SignedDuration> {
+    let (written, bounds) = (written?, SignedDuration::from_secs(1)..=SignedDuration::from_hours(1));
+    let timeout = written.parse().ok().filter(|timeout| bounds.contains(timeout));
+    if timeout.is_none() {
+        problems.add(format!("spec.gateway.limits.{name}"), written, A_SECOND_TO_AN_HOUR);
+    }
+    timeout
+}
