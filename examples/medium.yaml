@@ -18,9 +18,12 @@ spec:
         work_mem: 16MB
   gateway:
     serviceType: LoadBalancer
+    externalTrafficPolicy: Local            # the gateway sees the customers' addresses
     hostname: shop.example.com
     tls:
       secretRef: {name: shop-example-com}   # with tls.crt and tls.key
+  policies:
+    rateLimit: {}                           # 100 requests a minute for each customer
   services:
     product:
       autoscaling:

@@ -20,8 +20,8 @@ from pathlib import Path
 TABLE = "inet policies"
 WATCHED = ["/api/v1/pods", "/api/v1/namespaces", "/apis/networking.k8s.io/v1/networkpolicies"]
 NAME = "app.kubernetes.io/name"
-# Besides those that pods name: the free space, Envoy's admin interface, Alertmanager's cluster, RabbitMQ's tools.
-MORE_PORTS = {7071, 9901, 9094, 35682}
+# Besides those that pods name: the free space, Envoy's admin interface and its agent, Alertmanager's cluster, RabbitMQ's tools.
+MORE_PORTS = {7071, 9901, 9902, 9094, 35682}
 # A dropped packet is told from a slow machine by this. Nothing is sent again within the first second.
 PROBE_SECONDS = 4
 

@@ -238,6 +238,26 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRequestsFail.md
       - {eval_time: 50m, alertname: ShopRequestsFail}
 
+  - name: The rate limit refuses a few requests, then many
+    interval: 1m
+    input_series:
+      - series: envoy_http_downstream_rq_total{namespace="shops", shop="demo", envoy_http_conn_manager_prefix="public"}
+        values: 0+1000x60
+      - series: envoy_http_local_rate_limit_enforced{namespace="shops", shop="demo"}
+        values: 0+100x20 2500+500x19 12000x20
+    alert_rule_test:
+      - {eval_time: 20m, alertname: ShopRateLimitRefusesMany}
+      - eval_time: 40m
+        alertname: ShopRateLimitRefusesMany
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, severity: warning}
+            exp_annotations:
+              summary: The rate limit of shops/demo refuses many requests
+              description: 50% of them get a 429. Either it fends somebody off, or it hits customers.
+              dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRateLimitRefusesMany.md
+      - {eval_time: 55m, alertname: ShopRateLimitRefusesMany}
+
   - name: Requests whose clients leave are slow
     interval: 1m
     input_series:

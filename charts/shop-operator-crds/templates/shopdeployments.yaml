@@ -179,7 +179,7 @@ spec:
                   aliases:
                     description: |-
                       Further names beside `hostname`, such as `www.example.com`. The certificate has to be for all of them. A change
-                      replaces the gateway's pods gradually.
+                      restarts nothing.
                     items:
                       maxLength: 253
                       minLength: 1
@@ -187,8 +187,50 @@ spec:
                       type: string
                     maxItems: 32
                     type: array
+                  authorization:
+                    description: |-
+                      Paths that need an access token, beside those of the built-in services. A request has to meet every rule that it
+                      matches. A change restarts nothing.
+                    items:
+                      properties:
+                        methods:
+                          description: "Default: all. `GET` includes `HEAD`."
+                          items:
+                            enum:
+                            - GET
+                            - POST
+                            - PUT
+                            - PATCH
+                            - DELETE
+                            type: string
+                          maxItems: 5
+                          minItems: 1
+                          type: array
+                        path:
+                          description: This path and all below it, in any spelling, such as `/reviews/moderation`.
+                          maxLength: 128
+                          minLength: 2
+                          pattern: ^(/[A-Za-z0-9_.-]*[A-Za-z0-9_-])+$
+                          type: string
+                        roles:
+                          description: "The token has to have one of these, or `admin`; default: any."
+                          items:
+                            enum:
+                            - customer
+                            - merchant
+                            - support
+                            - admin
+                            type: string
+                          maxItems: 4
+                          minItems: 1
+                          type: array
+                      required:
+                      - path
+                      type: object
+                    maxItems: 64
+                    type: array
                   clientAddress:
-                    description: "Who may tell the gateway a customer's address; default: nobody. A change replaces the gateway's pods gradually."
+                    description: "Who may tell the gateway a customer's address; default: nobody. A change restarts nothing."
                     properties:
                       proxyProtocol:
                         default: false
@@ -203,15 +245,13 @@ spec:
                           maxLength: 49
                           type: string
                           x-kubernetes-validations:
-                          - message: "must not be all addresses: every customer could then choose theirs"
+                          - message: "must not be all addresses: that would be every customer"
                             rule: "!self.endsWith('/0')"
                         maxItems: 256
                         type: array
                     type: object
                   cors:
-                    description: |-
-                      Which web pages of other origins may call the shop from a browser; default: none. A change replaces the gateway's pods
-                      gradually.
+                    description: "Which web pages of other origins may call the shop from a browser; default: none. A change restarts nothing."
                     properties:
                       allowCredentials:
                         default: false
@@ -266,16 +306,16 @@ spec:
                     type: string
                   hostname:
                     description: |-
-                      The name customers call the shop by, such as `shop.example.com`; default: any name is answered. A change replaces
-                      the gateway's pods gradually.
+                      The name customers call the shop by, such as `shop.example.com`; default: any name is answered. A change restarts
+                      nothing.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                     type: string
                   image:
                     description: |-
-                      Image with Envoy 1.40 or newer (`/usr/bin/envoy`) and a shell; default: the one the operator was installed with. A
-                      change replaces the gateway's pods gradually.
+                      Image with Envoy 1.40 or newer (`/usr/bin/envoy`), `shop-gateway-agent` and a shell; default: the one the operator was
+                      installed with. A change replaces the gateway's pods gradually.
                     maxLength: 512
                     minLength: 1
                     type: string
@@ -290,7 +330,7 @@ spec:
                     - RequireDualStack
                     type: string
                   limits:
-                    description: What one client may take. A change replaces the gateway's pods gradually.
+                    description: What one client may take. A change restarts nothing.
                     properties:
                       idleTimeout:
                         description: |-
@@ -673,9 +713,7 @@ spec:
                         'role']))
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing,
-                      unless it changes the default of `tls.http`.
+                    description: "How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing."
                     enum:
                     - ClusterIP
                     - NodePort
@@ -690,7 +728,7 @@ spec:
                       http:
                         description: |-
                           What customers get at port 80: `Redirect` to HTTPS (default with a LoadBalancer), or `Serve` (default otherwise), for
-                          an Ingress or a load balancer that has ended TLS. A change replaces the gateway's pods gradually.
+                          an Ingress or a load balancer that has ended TLS. A change restarts nothing.
                         enum:
                         - Serve
                         - Redirect
@@ -723,9 +761,7 @@ spec:
                         - name
                         type: object
                       nodePort:
-                        description: |-
-                          Port for HTTPS on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing, unless
-                          redirects lead there.
+                        description: "Port for HTTPS on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing."
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -1924,9 +1960,7 @@ spec:
                 properties:
                   failover:
                     default: {}
-                    description: >-
-                      How soon a database replaces a failed primary, or does without a failed
-                      standby. A change restarts nothing.
+                    description: How soon a database replaces a failed primary, or does without a failed standby.
                     properties:
                       coolDown:
                         description: |-
@@ -1967,6 +2001,194 @@ spec:
                         x-kubernetes-validations:
                         - message: must be between 1 and 100
                           rule: self >= 1 && self <= 100
+                    type: object
+                  rateLimit:
+                    description: "How many requests one client may make; default: any number. `{}` sets the usual limits."
+                    properties:
+                      checkoutsPerMinute:
+                        description: "Of each customer: 1 to 60000; default 10."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 60000
+                          rule: self >= 1 && self <= 60000
+                      exempt:
+                        description: Networks whose requests are not limited, such as `10.1.0.0/24`.
+                        items:
+                          format: cidr
+                          maxLength: 49
+                          type: string
+                          x-kubernetes-validations:
+                          - message: "must not be all addresses: that would be every customer"
+                            rule: "!self.endsWith('/0')"
+                        maxItems: 256
+                        type: array
+                      loginsPerMinute:
+                        description: "Of each address: 1 to 60000; default 10."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 60000
+                          rule: self >= 1 && self <= 60000
+                      registrationsPerMinute:
+                        description: "Of each address: 1 to 60000; default 5."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 60000
+                          rule: self >= 1 && self <= 60000
+                      requestsPerMinute:
+                        description: "Of each customer, or of each address without a token: 1 to 60000; default 100."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 60000
+                          rule: self >= 1 && self <= 60000
+                      scope:
+                        default: Global
+                        description: "`Global` (default): the gateway's pods count together. `Local`: each allows its share, which is cheaper and less exact."
+                        enum:
+                        - Global
+                        - Local
+                        type: string
+                      shadowMode:
+                        default: false
+                        description: Requests beyond a limit are counted in the metrics, and served; default false.
+                        type: boolean
+                    type: object
+                  services:
+                    additionalProperties:
+                      properties:
+                        circuitBreaker:
+                          default: {}
+                          description: >-
+                            Beyond these a request gets 503 at once. Each gateway pod counts for itself,
+                            and checkouts apart from the rest.
+                          properties:
+                            maxConnections:
+                              description: "To all its pods: 1 to 60000; default 512."
+                              maximum: 65535.0
+                              minimum: 0.0
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be between 1 and 60000
+                                rule: self >= 1 && self <= 60000
+                            maxParallelRequests:
+                              description: "Requests under way: 1 to 60000; default 1024."
+                              maximum: 65535.0
+                              minimum: 0.0
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be between 1 and 60000
+                                rule: self >= 1 && self <= 60000
+                            maxPendingRequests:
+                              description: "Requests that wait for a connection: 1 to 60000; default 256."
+                              maximum: 65535.0
+                              minimum: 0.0
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be between 1 and 60000
+                                rule: self >= 1 && self <= 60000
+                          type: object
+                        outlierDetection:
+                          default: {}
+                          description: A pod that fails gets no requests for a while.
+                          properties:
+                            baseEjectionTime:
+                              description: "For so long, and as much longer each time that it fails again: from `1s` to `5m`; default `30s`."
+                              maxLength: 12
+                              minLength: 2
+                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be between 1s and 5m
+                                rule: duration(self) >= duration('1s') && duration(self) <= duration('5m')
+                            consecutiveErrors:
+                              description: "A pod is ejected after so many timeouts, lost connections or server errors in a row: 1 to 1000; default 5."
+                              maximum: 65535.0
+                              minimum: 0.0
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be between 1 and 1000
+                                rule: self >= 1 && self <= 1000
+                            panicThreshold:
+                              description: |-
+                                While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50. With 0 a
+                                service whose pods all fail gets no requests, and its callers get 503 at once.
+                              maximum: 65535.0
+                              minimum: 0.0
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be between 0 and 100
+                                rule: self >= 0 && self <= 100
+                          type: object
+                        retry:
+                          default: {}
+                          description: "Only what is safe to repeat: a GET, a checkout with an `Idempotency-Key`, and what has not reached the service."
+                          properties:
+                            attempts:
+                              description: "After the first, each at another pod if there is one: 0 to 10; default 5."
+                              maximum: 65535.0
+                              minimum: 0.0
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be between 0 and 10
+                                rule: self >= 0 && self <= 10
+                            backoff:
+                              description: "The first retry waits for up to this, later ones for up to twice as long: from `1ms` to `10s`; default `50ms`."
+                              maxLength: 12
+                              minLength: 2
+                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be between 1ms and 10s
+                                rule: duration(self) >= duration('1ms') && duration(self) <= duration('10s')
+                            budgetPercent:
+                              description: "Retries under way, in percent of the requests under way: 0 to 100; default 20."
+                              maximum: 65535.0
+                              minimum: 0.0
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be between 0 and 100
+                                rule: self >= 0 && self <= 100
+                            minConcurrent:
+                              description: "So many may be under way whatever the budget: 0 to 1000; default 16."
+                              maximum: 65535.0
+                              minimum: 0.0
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be between 0 and 1000
+                                rule: self >= 0 && self <= 1000
+                            perTryTimeout:
+                              description: "A GET whose answer has not begun after this is tried again: from `10ms` to below `timeout`; default: none."
+                              maxLength: 12
+                              minLength: 2
+                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be between 10ms and 5m
+                                rule: duration(self) >= duration('10ms') && duration(self) <= duration('5m')
+                          type: object
+                        timeout:
+                          description: "An answer that is not whole after this, with all retries, becomes a 504: from `10ms` to `5m`; default `15s`."
+                          maxLength: 12
+                          minLength: 2
+                          pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be between 10ms and 5m
+                            rule: duration(self) >= duration('10ms') && duration(self) <= duration('5m')
+                      type: object
+                      x-kubernetes-validations:
+                      - fieldPath: .retry.perTryTimeout
+                        message: must be shorter than timeout, or no time is left for another try
+                        rule: "!has(self.retry) || !has(self.retry.perTryTimeout) || duration(self.retry.perTryTimeout) < duration(has(self.timeout) ? self.timeout : '15s')"
+                    description: How the gateway calls a service, built in or custom, by its name.
+                    maxProperties: 40
                     type: object
                 type: object
               postgres:
@@ -5209,6 +5431,13 @@ spec:
                     type: object
                 type: object
             type: object
+            x-kubernetes-validations:
+            - fieldPath: .policies.services
+              message: a policy needs a built-in service, or one of spec.services, of its name
+              rule: "!has(self.policies) || !has(self.policies.services) || self.policies.services.all(name, name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation'] || (has(self.services) && name in self.services))"
+            - fieldPath: .policies.rateLimit
+              message: "needs the customers' addresses, or all who have not logged in would share one limit: set spec.gateway.clientAddress ({} if they arrive as they are), externalTrafficPolicy: Local, or shadowMode"
+              rule: "!has(self.policies) || !has(self.policies.rateLimit) || self.policies.rateLimit.shadowMode || has(self.gateway) && (has(self.gateway.clientAddress) || has(self.gateway.externalTrafficPolicy) && self.gateway.externalTrafficPolicy == 'Local')"
           status:
             properties:
               components:

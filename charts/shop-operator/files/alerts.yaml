@@ -270,6 +270,23 @@ groups:
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRequestsFail.md
 
+      # A 429 spends no error budget, and synthetic orders are exempt.
+      - alert: ShopRateLimitRefusesMany
+        expr: |
+          sum by (namespace, shop) (rate(envoy_http_local_rate_limit_enforced[10m]))
+          / sum by (namespace, shop) (rate(envoy_http_downstream_rq_total{envoy_http_conn_manager_prefix="public"}[10m]))
+          > 0.2
+          and sum by (namespace, shop) (increase(envoy_http_local_rate_limit_enforced{shop!=""}[10m])) > 100
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The rate limit of {{ $labels.namespace }}/{{ $labels.shop }} refuses many requests
+          description: >-
+            {{ $value | humanizePercentage }} of them get a 429. Either it fends somebody off, or it hits customers.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRateLimitRefusesMany.md
+
       # The objective of each journey: 99 % of its requests are answered in time.
       - alert: ShopLatencyBudgetBurn
         expr: |

@@ -51,6 +51,10 @@
 - apiGroups: [metrics.k8s.io]
   resources: [pods]
   verbs: [list]
+# Not for itself: the Role of a shop's gateway grants it.
+- apiGroups: [discovery.k8s.io]
+  resources: [endpointslices]
+  verbs: [list, watch]
 # For shops that name an issuer.
 - apiGroups: [cert-manager.io]
   resources: [certificates, certificaterequests]

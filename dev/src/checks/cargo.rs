@@ -75,12 +75,13 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 pub const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 11] = [
+pub const LONG: [&str; 12] = [
     "fenced_member",
     "hard_days",
     "hung_broker",
     "lost_broker_volume",
     "faults_leave_the_books_right",
+    "rate_limit_is_exact",
     "redis_heals",
     "databases_that_cannot_start",
     "external_mode",

@@ -228,11 +228,12 @@ fn one(request: &Request<'_>, builder: &Builder, item: &Item, context: &Path) ->
     .with_context(|| format!("image {name} cannot be pushed to {registry}"))
 }
 
-/// The same with nothing but the Containerfile and programs in the build context.
+/// The same with nothing but the recipe's own files and programs in the build context.
 fn with_programs(request: &Request<'_>, builder: &Builder, item: &Item, programs: &[PathBuf]) -> Result<()> {
     let folder = tempfile::tempdir_in(request.place.cache.join("images"))?;
-    let recipe = item.recipe.context(&request.place.checkout).join("Containerfile");
-    for file in programs.iter().chain([&recipe]) {
+    let beside = std::fs::read_dir(item.recipe.context(&request.place.checkout))?;
+    let beside = Vec::from_iter(beside.flatten().map(|entry| entry.path()).filter(|path| path.is_file()));
+    for file in programs.iter().chain(&beside) {
         let name = file.file_name().context("a file has a name")?;
         std::fs::copy(file, folder.path().join(name)).with_context(|| format!("cannot read {}", file.display()))?;
     }

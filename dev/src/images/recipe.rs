@@ -72,6 +72,10 @@ const SENTINEL: Program = Program {
     package: "shop-sentinel",
     binary: "shop-sentinel",
 };
+const GATEWAY_AGENT: Program = Program {
+    package: "shop-gateway-agent",
+    binary: "shop-gateway-agent",
+};
 const DRILL: Program = Program {
     package: "shop-drills",
     binary: "shop-drill",
@@ -85,10 +89,10 @@ const SERVER: Program = Program {
 pub const ALL: &[Recipe] = &[
     module("redis", REDIS),
     packages("rabbitmq"),
-    packages("gateway"),
     module("storage", STORAGE),
     module("observability", VICTORIA),
     program("postgres", "postgres", SENTINEL),
+    program("gateway", "gateway", GATEWAY_AGENT),
     program("shop-operator", "operator", OPERATOR),
     program("drill", "drill", DRILL),
     program("server", "server", SERVER),

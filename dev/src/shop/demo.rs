@@ -55,6 +55,11 @@ fn as_demo(mut shop: Value, node_port: bool) -> Value {
         // It is called by an address.
         gateway.remove("hostname");
         gateway.remove("tls");
+        gateway.remove("externalTrafficPolicy");
+    }
+    // All its customers come from this machine.
+    if let Some(policies) = shop.pointer_mut("/spec/policies").and_then(Value::as_object_mut) {
+        policies.remove("rateLimit");
     }
     if node_port {
         shop["spec"]["gateway"]["serviceType"] = json!("NodePort");

@@ -1,4 +1,4 @@
-import { above, below, dashboard, graph, of, quantile, rate, relabel, see, share, stat, sum, traces } from "./kit";
+import { above, below, dashboard, graph, of, partOf, quantile, rate, relabel, runbook, see, share, stat, sum, traces } from "./kit";
 import { COUNT, FAILURES, JOURNEY_COLORS, journeyErrors, journeyLatency, journeys, LATENCY } from "./shared";
 
 const upstream = (name: string, ...matchers: string[]) =>
@@ -6,6 +6,8 @@ const upstream = (name: string, ...matchers: string[]) =>
 const CLUSTER = "envoy_cluster_name";
 const byService = (expression: string) => ({ "{{service}}": relabel(expression, "service", CLUSTER, "service/(.+)") });
 const all = sum(journeys("requests:rate5m"));
+// Without a rate limit there are no such series.
+const limited = (name: string) => partOf(rate(of(`envoy_http_${name}`)), sum(of("envoy_server_live")));
 
 export default dashboard(
   { uid: "shop-gateway", title: "Gateway", about: "What do customers ask for, and what do they get?" },
@@ -85,9 +87,10 @@ export default dashboard(
       7,
       graph("Upstream failures", {
         about:
-          "Normal: 0, or a short peak while pods are replaced. Failed connections: a service has no ready pod. Overflows and timeouts: it is overloaded.",
+          "Normal: 0, or a short peak while pods are replaced. Failed connections: a pod or its node is lost. No pod: a service has none that is ready. Overflows and timeouts: it is overloaded.",
         query: {
           "connection failed": rate(upstream("cx_connect_fail")),
+          "no pod": rate(upstream("cx_none_healthy")),
           "too many requests": rate(upstream("rq_active_overflow")),
           "queue overflow": rate(upstream("rq_pending_overflow")),
           timeout: rate(upstream("rq_timeout")),
@@ -108,6 +111,32 @@ export default dashboard(
         },
         unit: "short",
         thresholds: above(8000, 10_000),
+      }),
+    ],
+    "Policies",
+    [
+      7,
+      graph("Rate limit", {
+        about:
+          "Requests beyond `spec.policies.rateLimit`: refused with 429, unless it is in shadow mode. Counted by share: the gateway that counts for a client did not answer in time. Normal: 0, except while one is lost.",
+        query: {
+          "beyond a limit": limited("local_rate_limit_rate_limited"),
+          "counted by share": limited("ext_authz_failure_mode_allowed"),
+        },
+        unit: "reqps",
+        links: [runbook("ShopRateLimitRefusesMany")],
+      }),
+      graph("Ejected pods", {
+        about:
+          "Pods of a service that a gateway spares because they have failed, summed over the gateways. Normal: 0, or a minute after a node is lost. Otherwise see that service's logs.",
+        query: byService(sum(of("envoy_cluster_outlier_detection_ejections_active"), CLUSTER)),
+        ...COUNT,
+      }),
+      graph("Refused tokens", {
+        about:
+          "Requests that the gateway answered with 401 or 403. Normal: a few, of tokens that have expired. A jump: a faulty client, a new rule, or a node with a wrong clock.",
+        query: { "no valid token": rate(of("envoy_http_jwt_authn_denied")), "wrong role": rate(of("envoy_http_rbac_denied")) },
+        unit: "reqps",
       }),
     ],
   ],

@@ -13,6 +13,8 @@ pub const DEGRADED: &str = "Degraded";
 pub const REDUNDANT: &str = "Redundant";
 /// Its parts talk by TLS.
 pub const ENCRYPTED: &str = "Encrypted";
+/// Every gateway has the routes and policies of the spec in force, as in the Gateway API.
+pub const PROGRAMMED: &str = "Programmed";
 /// kstatus (Flux, Argo CD, Helm) waits on these two: true only while it is so.
 pub const RECONCILING: &str = "Reconciling";
 pub const STALLED: &str = "Stalled";

@@ -100,7 +100,7 @@ pub struct Target {
     /// How long the fault lasts, from `5s` to `3m`; default `20s`. After `podKill` and `switchover`: how long customers go on at least.
     #[serde(default = "twenty_seconds")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
-    #[schemars(extend("x-kubernetes-validations" = [rule::lasts("5s", "3m")]))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["5s", "3m"])]))]
     pub duration: String,
 }
 
@@ -124,7 +124,7 @@ pub struct Hypothesis {
     /// No checkout that begins later after the fault may fail.
     /// It has to be shorter than `stop.outage`, and than a fault that lasts.
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
-    #[schemars(extend("x-kubernetes-validations" = [rule::lasts("1ms", "3m")]))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["1ms", "3m"])]))]
     pub recovery_time: String,
     /// Acknowledged orders that may be missing afterwards (RPO); default 0.
     #[schemars(range(max = 1_000_000))]
@@ -154,11 +154,11 @@ pub struct Guards {
 pub struct Stop {
     /// A shard has acknowledged no order, or the database that is hit no write, for so long; default `15s`.
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
-    #[schemars(extend("x-kubernetes-validations" = [rule::lasts("2s", "3m")]))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["2s", "3m"])]))]
     pub outage: String,
     /// The shop is not whole again so long after the fault began, up to `7m`; default `5m`.
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
-    #[schemars(extend("x-kubernetes-validations" = [rule::lasts("10s", "7m")]))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["10s", "7m"])]))]
     pub max_duration: String,
 }
 

@@ -12,6 +12,7 @@ pub mod quantity;
 pub mod rule;
 pub mod spec;
 pub mod status;
+mod traffic;
 
 pub use crd::{crd, drill_crd};
 pub use spec::{ShopDeployment, ShopDeploymentSpec};

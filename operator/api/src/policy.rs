@@ -1,18 +1,27 @@
 //! The section `spec.policies`.
 
 use crate::rule;
+use crate::traffic::{RateLimit, ServicePolicy};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Whole seconds or milliseconds, as Go writes a duration.
 pub(crate) const DURATION: &str = r"^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$";
 
-/// What the shop does by itself when something fails.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+/// What the shop does by itself when something fails, or somebody asks too much. A change restarts nothing.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Policies {
-    /// How soon a database replaces a failed primary, or does without a failed standby. A change restarts nothing.
+    /// How soon a database replaces a failed primary, or does without a failed standby.
     pub failover: Failover,
+    /// How many requests one client may make; default: any number. `{}` sets the usual limits.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rate_limit: Option<RateLimit>,
+    /// How the gateway calls a service, built in or custom, by its name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("maxProperties" = 40))]
+    pub services: Option<BTreeMap<String, ServicePolicy>>,
 }
 
 /// Sentinels beside each member and each pooler probe the primary. When most of them find that it has failed, it is fenced

@@ -1,6 +1,10 @@
 //! Admission rules (CEL, `x-kubernetes-validations`), each with the message a user reads after `kubectl apply`.
 //! Every rule is cheap: lists, maps and strings it walks are bounded, so that the API server's cost budget admits it.
 
+mod traffic;
+
+pub use traffic::*;
+
 use kube::core::Rule;
 use shop_contract::api::INTERNAL;
 use shop_contract::service;
@@ -243,7 +247,7 @@ pub fn max_not_below_min() -> Rule {
 pub const NEEDS_NODE_PORTS: &str = "needs serviceType NodePort or LoadBalancer";
 pub const NEEDS_A_HOSTNAME: &str = "needs spec.gateway.hostname";
 pub const NEEDS_NAMED_ORIGINS: &str = "needs named origins: with * any web page could act with a customer's cookies";
-pub const NOT_EVERYBODY: &str = "must not be all addresses: every customer could then choose theirs";
+pub const NOT_EVERYBODY: &str = "must not be all addresses: that would be every customer";
 pub const BODY_SIZE: &str = "must be between 64Ki and 16Mi";
 pub const A_SECOND_TO_AN_HOUR: &str = "must be between 1s and 1h";
 
@@ -383,7 +387,7 @@ pub fn five_fields() -> Rule {
 }
 
 /// A duration within bounds, both included.
-pub fn lasts(least: &str, most: &str) -> Rule {
+pub fn lasts([least, most]: Bounds) -> Rule {
     rule(
         format!("duration(self) >= duration('{least}') && duration(self) <= duration('{most}')"),
         format!("must be between {least} and {most}"),

@@ -6,8 +6,8 @@
 
 pub use crate::component::email::{Email, EmailSecretRef, EmailTls};
 pub use crate::component::gateway::{
-    Cidr, ClientAddress, Cors, ExternalTrafficPolicy, Gateway, GatewayHttp, GatewayLimits, GatewaySecretRef,
-    GatewayServiceType, GatewayTls, IpFamilyPolicy,
+    AuthorizationRule, Cidr, ClientAddress, Cors, ExternalTrafficPolicy, Gateway, GatewayHttp, GatewayLimits,
+    GatewaySecretRef, GatewayServiceType, GatewayTls, HttpMethod, IpFamilyPolicy, Role,
 };
 pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};
@@ -23,6 +23,7 @@ pub use crate::policy::{Failover, Policies};
 pub use crate::quantity::{Count, Quantity};
 use crate::rule;
 use crate::status::ShopDeploymentStatus;
+pub use crate::traffic::{CircuitBreaker, OutlierDetection, RateLimit, RateLimitScope, Retry, ServicePolicy};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -72,6 +73,7 @@ use std::collections::BTreeMap;
     priority = 1
 ))]
 #[serde(rename_all = "camelCase", default)]
+#[schemars(extend("x-kubernetes-validations" = [rule::policies_have_a_service(), rule::rate_limit_needs_addresses()]))]
 pub struct ShopDeploymentSpec {
     /// Who the shop is for. It sizes everything that is not written below; whatever is written below wins.
     /// The sizes, by daily active users (default: small):
@@ -159,7 +161,7 @@ impl ShopDeploymentSpec {
         self.volumes_mut().for_each(|volume| *volume = Storage::default());
         self.network_policy = NetworkPolicy::default();
         self.tls = Tls::default();
-        self.policies = Policies::default();
+        self.policies.failover = Failover::default();
         (self.gateway.tls.secret_ref, self.gateway.tls.issuer_ref) = (None, None);
         let Self { postgres, redis, .. } = self;
         for database in [

@@ -199,6 +199,8 @@ mod tests {
             "endpoints",
             // For the collector's Role.
             "pods/log",
+            // For the gateway's.
+            "endpointslices",
             // Not watched, because most clusters lack them.
             "certificates",
             "certificaterequests",

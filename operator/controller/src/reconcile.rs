@@ -9,6 +9,7 @@ use crate::memory;
 use crate::observe::{self, certificates, datastores, secrets};
 use crate::{execute, installation, orphans, report, retry};
 use shop_api::ShopDeployment;
+use shop_plan::component::gateway;
 use shop_plan::decide::{self, Planned, Refused};
 use shop_plan::report::{Outcome, Running};
 use shop_plan::{Observed, State};
@@ -70,7 +71,8 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
             held,
             (has_round && applied.failed.is_empty()).then_some(Duration::from_secs(1)),
         ]);
-        healthy = plan.health.values().all(|health| health.state == State::Ready);
+        let is_programmed = plan.waiting.iter().all(|waiting| waiting.component.0 != gateway::NAME);
+        healthy = is_programmed && plan.health.values().all(|health| health.state == State::Ready);
     }
     datastores::refresh(context, key, memory, &seen, healthy);
     let (trouble, refusal) = (applied.trouble(), applied.refusal());

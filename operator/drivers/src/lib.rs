@@ -4,6 +4,7 @@
 //! Knows neither the CRD nor the API server. Every call has a deadline; `read_*` never writes; `ensure_*` is idempotent
 //! and writes nothing when nothing differs. Passwords appear in no error, report or log line.
 
+mod gateway;
 pub mod handshake;
 pub mod https;
 mod observability;
@@ -105,6 +106,7 @@ pub async fn read_view(target: &Target, secrets: &Secrets<'_>) -> Result<View, E
         Target::Redis(cluster) => View::Redis(redis::read_view(cluster, secrets).await?),
         Target::RabbitMq(broker) => View::RabbitMq(rabbitmq::read_view(broker, secrets).await?),
         Target::Storage(store) => View::Storage(storage::read_view(store, secrets).await?),
+        Target::Gateway(urls) => View::Gateway(gateway::read_view(urls).await),
         Target::Observability(url) => {
             View::Observability(observability::read_view(url).await.map_err(Error::Observability)?)
         }

@@ -101,6 +101,38 @@ pub struct Gateway {
     pub max_request_body: Bytes,
     pub request_received_timeout: SignedDuration,
     pub idle_timeout: SignedDuration,
+    pub rate_limit: Option<RateLimit>,
+    /// Those that are written, by the service's name.
+    pub policies: BTreeMap<String, ServicePolicy>,
+}
+
+/// The numbers are requests a minute.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct RateLimit {
+    pub requests: u16,
+    pub logins: u16,
+    pub registrations: u16,
+    pub checkouts: u16,
+    pub is_global: bool,
+    pub is_enforced: bool,
+    pub exempt: Vec<(IpAddr, u8)>,
+}
+
+/// How the gateway calls a service.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub struct ServicePolicy {
+    pub timeout: SignedDuration,
+    pub retries: u16,
+    pub per_try_timeout: Option<SignedDuration>,
+    pub backoff: SignedDuration,
+    pub retry_budget_percent: u16,
+    pub min_concurrent_retries: u16,
+    pub max_connections: u16,
+    pub max_pending_requests: u16,
+    pub max_parallel_requests: u16,
+    pub consecutive_errors: u16,
+    pub base_ejection_time: SignedDuration,
+    pub panic_threshold: u16,
 }
 
 /// The mail server.

@@ -216,6 +216,15 @@ fn while_an_upgrade_waits_every_pod_template_stays_and_nothing_is_pruned() {
 }
 
 #[test]
+fn while_an_upgrade_waits_a_running_gateway_gets_no_configuration_of_the_new_release() {
+    let (mut waiting, seen) = (shop(), applied(&shop(), &everything(&shop())));
+    waiting.release.upgrade_blocker = Some("another shop comes first".into());
+    let held = planned(&waiting, &seen).held;
+    let held = Vec::from_iter(held.iter().map(|held| (held.kind.as_str(), held.name.as_str())));
+    assert_eq!(held, [("ConfigMap", "demo-gateway")]);
+}
+
+#[test]
 fn a_newer_operator_version_alone_restarts_nothing() {
     let shop = shop();
     let seen = applied(&shop, &everything(&shop));

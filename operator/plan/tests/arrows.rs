@@ -6,9 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// What a crate may depend on, besides crates of others.
-const ALLOWED: [(&str, &[&str]); 10] = [
+const ALLOWED: [(&str, &[&str]); 11] = [
     ("shop-contract", &[]),
     ("shop-sentinel", &[]),
+    (
+        "shop-gateway-agent",
+        &["shop-contract", "shop-kit-tls", "shop-kit-token"],
+    ),
     ("shop-client", &["shop-contract"]),
     ("shop-api", &["shop-contract"]),
     ("shop-plan", &["shop-api", "shop-contract"]),

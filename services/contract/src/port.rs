@@ -7,8 +7,11 @@ pub const SERVICE_ADMIN: u16 = 8081;
 /// The gateway's listeners.
 pub const GATEWAY: u16 = 8080;
 pub const GATEWAY_TLS: u16 = 8443;
-/// Envoy's own admin interface, inside the pod only.
+/// Where gateways count requests for each other.
+pub const GATEWAY_RATE_LIMIT: u16 = 8082;
+/// Envoy's own admin interface and the agent beside it, inside the pod only.
 pub const GATEWAY_ADMIN: u16 = 9901;
+pub const GATEWAY_AGENT: u16 = 9902;
 pub const POSTGRES: u16 = 5432;
 pub const PATRONI: u16 = 8008;
 pub const PGBOUNCER: u16 = 6432;

@@ -5,9 +5,12 @@ use axum::Router;
 use axum::body::Bytes;
 use axum::extract::Path;
 use axum::routing::post;
+use k8s_openapi::api::core::v1::Service;
+use k8s_openapi::api::discovery::v1::EndpointSlice;
+use kube::api::{Api, Patch, PatchParams};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use std::net::UdpSocket;
+use std::net::{IpAddr, UdpSocket};
 use std::sync::{Arc, Mutex};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
@@ -44,6 +47,28 @@ pub async fn listen(shop: &Shop) -> Result<TcpListener> {
     let route = UdpSocket::bind(if node.contains(':') { "[::]:0" } else { "0.0.0.0:0" })?;
     route.connect(format!("{node}:9"))?;
     Ok(TcpListener::bind((route.local_addr()?.ip(), 0)).await?)
+}
+
+/// Makes this machine one more endpoint of a Service, for as long as that exists. Gives its address.
+pub async fn serve_as(shop: &Shop, service: &str, name: &str, router: Router) -> Result<IpAddr> {
+    let found: Service = shop.cluster.api(shop.namespace()).get(service).await?;
+    let listener = listen(shop).await?;
+    let address = listener.local_addr()?;
+    tokio::spawn(axum::serve(listener, router).into_future());
+    let mut labels = found.metadata.labels.unwrap_or_default();
+    labels.insert("kubernetes.io/service-name".into(), service.into());
+    let owner = json!({"apiVersion": "v1", "kind": "Service", "name": service, "uid": found.metadata.uid});
+    let slice = Patch::Apply(json!({
+        "apiVersion": "discovery.k8s.io/v1",
+        "kind": "EndpointSlice",
+        "metadata": {"name": name, "labels": labels, "ownerReferences": [owner]},
+        "addressType": if address.is_ipv6() { "IPv6" } else { "IPv4" },
+        "endpoints": [{"addresses": [address.ip()]}],
+        "ports": [{"name": "http", "port": address.port()}],
+    }));
+    let slices: Api<EndpointSlice> = shop.cluster.api(shop.namespace());
+    slices.patch(name, &PatchParams::apply("e2e"), &slice).await?;
+    Ok(address.ip())
 }
 
 /// A mail server that agrees to everything, and its section of a spec. Each mail is received at the path `mail`.

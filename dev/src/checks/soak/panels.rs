@@ -32,7 +32,10 @@ const GROUPS: &[&[(&str, &str)]] = &[
             "redis-short-of-memory",
             "redis_evicted_keys_total redis_is_primary redis_master_link_up",
         ),
-        ("service-hangs-in-a-rush", "envoy_cluster_upstream_"),
+        (
+            "service-hangs-in-a-rush",
+            "envoy_cluster_upstream_rq_ envoy_cluster_upstream_cx_connect_ envoy_cluster_outlier_",
+        ),
         ("primary-deleted", "patroni_primary patroni_sync_standby"),
         ("leader-deleted", "shop_operator_leader"),
     ],
@@ -59,6 +62,10 @@ const GROUPS: &[&[(&str, &str)]] = &[
         ("primary-stopped-in-maintenance", "patroni_"),
         ("standby-loses-primary", "shop_replication_"),
     ],
+    &[(
+        "gateway-refuses",
+        "envoy_http_jwt_ envoy_http_rbac_ envoy_http_local_ envoy_http_ext_ envoy_cluster_upstream_cx_none_",
+    )],
 ];
 
 pub(super) fn round(round: &Round<'_>) -> Result<String> {

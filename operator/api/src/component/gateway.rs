@@ -21,8 +21,8 @@ const HEADER: &str = r"^[A-Za-z0-9-]+$";
     rule::aliases_need_a_hostname(),
 ]))]
 pub struct Gateway {
-    /// Image with Envoy 1.40 or newer (`/usr/bin/envoy`) and a shell; default: the one the operator was installed with. A
-    /// change replaces the gateway's pods gradually.
+    /// Image with Envoy 1.40 or newer (`/usr/bin/envoy`), `shop-gateway-agent` and a shell; default: the one the operator was
+    /// installed with. A change replaces the gateway's pods gradually.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
@@ -37,8 +37,7 @@ pub struct Gateway {
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing,
-    /// unless it changes the default of `tls.http`.
+    /// How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing.
     pub service_type: GatewayServiceType,
     /// Port on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -51,28 +50,66 @@ pub struct Gateway {
     /// `SingleStack` (default): customers come by the cluster's first address family. `PreferDualStack` and
     /// `RequireDualStack`: by IPv4 and IPv6, if the cluster has both. A change restarts nothing.
     pub ip_family_policy: IpFamilyPolicy,
-    /// The name customers call the shop by, such as `shop.example.com`; default: any name is answered. A change replaces
-    /// the gateway's pods gradually.
+    /// The name customers call the shop by, such as `shop.example.com`; default: any name is answered. A change restarts
+    /// nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253), regex(pattern = HOSTNAME))]
     pub hostname: Option<String>,
     /// Further names beside `hostname`, such as `www.example.com`. The certificate has to be for all of them. A change
-    /// replaces the gateway's pods gradually.
+    /// restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 32), inner(length(min = 1, max = 253), regex(pattern = HOSTNAME)))]
     pub aliases: Option<Vec<String>>,
-    /// Which web pages of other origins may call the shop from a browser; default: none. A change replaces the gateway's pods
-    /// gradually.
+    /// Which web pages of other origins may call the shop from a browser; default: none. A change restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cors: Option<Cors>,
-    /// Who may tell the gateway a customer's address; default: nobody. A change replaces the gateway's pods gradually.
+    /// Who may tell the gateway a customer's address; default: nobody. A change restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_address: Option<ClientAddress>,
-    /// What one client may take. A change replaces the gateway's pods gradually.
+    /// What one client may take. A change restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limits: Option<GatewayLimits>,
+    /// Paths that need an access token, beside those of the built-in services. A request has to meet every rule that it
+    /// matches. A change restarts nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 64))]
+    pub authorization: Option<Vec<AuthorizationRule>>,
     /// HTTPS for customers, at port 443 of its Service. Ignored while the shop speaks clear text (`spec.tls`).
     pub tls: GatewayTls,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct AuthorizationRule {
+    /// This path and all below it, in any spelling, such as `/reviews/moderation`.
+    #[schemars(length(min = 2, max = 128), regex(pattern = r"^(/[A-Za-z0-9_.-]*[A-Za-z0-9_-])+$"))]
+    pub path: String,
+    /// Default: all. `GET` includes `HEAD`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 5))]
+    pub methods: Option<Vec<HttpMethod>>,
+    /// The token has to have one of these, or `admin`; default: any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 4))]
+    pub roles: Option<Vec<Role>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "UPPERCASE")]
+pub enum HttpMethod {
+    Get,
+    Post,
+    Put,
+    Patch,
+    Delete,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum Role {
+    Customer,
+    Merchant,
+    Support,
+    Admin,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -151,11 +188,10 @@ pub struct GatewayTls {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub issuer_ref: Option<IssuerRef>,
     /// What customers get at port 80: `Redirect` to HTTPS (default with a LoadBalancer), or `Serve` (default otherwise), for
-    /// an Ingress or a load balancer that has ended TLS. A change replaces the gateway's pods gradually.
+    /// an Ingress or a load balancer that has ended TLS. A change restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub http: Option<GatewayHttp>,
-    /// Port for HTTPS on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing, unless
-    /// redirects lead there.
+    /// Port for HTTPS on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(30000, 32767)]))]
     pub node_port: Option<u16>,

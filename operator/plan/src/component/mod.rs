@@ -67,6 +67,7 @@ pub enum View {
     RabbitMq(rabbitmq::View),
     Storage(storage::View),
     Observability(observability::collector::Status),
+    Gateway(gateway::View),
 }
 
 /// Whom to ask for it.
@@ -78,6 +79,8 @@ pub enum Target {
     Storage(storage::Store),
     /// The URL of the collector's status.
     Observability(String),
+    /// That of each pod's report, by pod.
+    Gateway(BTreeMap<String, String>),
 }
 
 /// Work on a datastore, carried out by its driver.
@@ -200,11 +203,20 @@ impl View {
         }
     }
 
+    pub fn gateway(&self) -> Option<&gateway::View> {
+        match self {
+            View::Gateway(view) => Some(view),
+            _ => None,
+        }
+    }
+
     /// How many bytes each standby is behind its primary, by pod, where it is known: a figure for metrics.
     pub fn lag(&self) -> Vec<(&str, u64)> {
         match self {
             View::Postgres(view) => view.lag(),
-            View::Redis(_) | View::RabbitMq(_) | View::Storage(_) | View::Observability(_) => Vec::new(),
+            View::Redis(_) | View::RabbitMq(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) => {
+                Vec::new()
+            }
         }
     }
 
@@ -213,7 +225,7 @@ impl View {
         match self {
             View::Postgres(view) => view.free_space().into_iter().collect(),
             View::RabbitMq(view) => view.free_space(),
-            View::Redis(_) | View::Storage(_) | View::Observability(_) => Vec::new(),
+            View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) => Vec::new(),
         }
     }
 
@@ -222,7 +234,7 @@ impl View {
         match self {
             View::Postgres(view) => View::Postgres(view.steady()),
             View::RabbitMq(view) => View::RabbitMq(view.steady()),
-            View::Redis(_) | View::Storage(_) | View::Observability(_) => self.clone(),
+            View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) => self.clone(),
         }
     }
 }
@@ -281,7 +293,7 @@ fn provider(uses: Uses) -> Option<(ComponentId, &'static dyn Engine)> {
         .find_map(|engine| Some((engine.provides(uses)?, engine)))
 }
 
-/// Whom to ask how a shop's datastores do, by StatefulSet: follows from the pods that run, whatever the spec says.
+/// Whom to ask how a shop's datastores and its gateway do, by workload: follows from the pods that run, whatever the spec says.
 pub fn targets(shop: &str, seen: &Observed) -> BTreeMap<String, Target> {
     let mut running: BTreeMap<String, Vec<&Pod>> = BTreeMap::new();
     let pods = seen.pods.known().into_iter().flatten();
@@ -294,7 +306,11 @@ pub fn targets(shop: &str, seen: &Observed) -> BTreeMap<String, Target> {
         let target = engine_of(pods.first()?)?.target(shop, &cluster, &pods, seen)?;
         Some((cluster, target))
     };
-    running.into_iter().filter_map(target).collect()
+    running
+        .into_iter()
+        .filter_map(target)
+        .chain(gateway::target(shop, seen))
+        .collect()
 }
 
 pub fn is_of_datastore(pod: &Pod) -> bool {

@@ -137,7 +137,7 @@ fn only_patroni_and_what_watches_pods_get_a_token() {
         let is_patroni = workload["template"]["metadata"]["labels"]["shop-operator.io/scope"].is_string();
         assert_eq!(
             workload["template"]["spec"]["automountServiceAccountToken"],
-            is_patroni || ["demo-collector", "demo-metrics"].contains(&name.as_str()),
+            is_patroni || ["demo-collector", "demo-gateway", "demo-metrics"].contains(&name.as_str()),
             "{name}"
         );
     }

@@ -1,6 +1,7 @@
 //! Migration from the one process of the smallest size to a service each, or back. The gateway sends customers to whoever
-//! serves now until all successors do; the old services go when no gateway that sends to them runs any more.
+//! serves now until all successors do; the old services go when no gateway sends to them any more.
 
+use crate::component::gateway::{NAME as GATEWAY, Programming, programming};
 use crate::health::Health;
 use crate::names;
 use crate::object::{ComponentId, Object, Plan, Waiting};
@@ -11,8 +12,6 @@ use crate::validate::ALL_IN_ONE;
 use k8s_openapi::api::core::v1::Pod;
 use shop_contract::service::ALL;
 use std::collections::BTreeMap;
-
-const GATEWAY: &str = "gateway";
 
 pub fn migrate_services(
     shop: &ValidatedShop,
@@ -41,7 +40,7 @@ pub fn migrate_services(
             plan.keep.push(GATEWAY.into());
             format!("customers are served by {old} until {successor} is ready")
         }
-        _ if is_rolled_out(shop, seen, plan) => return,
+        _ if is_rolled_out(shop, seen, plan) && programming(shop, &plan.objects, seen) == Programming::Done => return,
         _ => format!("{old} is kept until every gateway pod sends to its successors"),
     };
     plan.waiting.push(Waiting {

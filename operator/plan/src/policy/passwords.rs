@@ -3,7 +3,7 @@
 //! Goes out: the step that the Secret in use is to be at. See docs/decisions/passwords.md.
 
 use super::{rotate, template};
-use crate::component::{ENGINES, PREREQUISITES, engine};
+use crate::component::{ENGINES, PREREQUISITES, engine, gateway};
 use crate::health::State;
 use crate::names::{self, key};
 use crate::object::{Body, GeneratedKey, Plan, Waiting};
@@ -221,6 +221,10 @@ fn waits_for(shop: &ValidatedShop, found: &Passwords, seen: &Observed, plan: &Pl
     }
     if let Some(pod) = reads_wanted(seen).or_else(|| behind(seen, found.step).next().map(pod::name)) {
         return Some(format!("pod {pod} to be replaced"));
+    }
+    let is_key_next = found.step.round() == Round::AcceptNext && found.changing.contains(key::TOKEN_SEED);
+    if let Some(pod) = gateway::lacks_next_key(shop, seen).filter(|_| is_key_next) {
+        return Some(format!("pod {pod} to accept the next key for tokens"));
     }
     let waited = shop.now.duration_since(found.updated);
     match found.step.round() {

@@ -5,6 +5,7 @@
 //! See docs/decisions/rolling-restarts.md.
 
 use super::certificates;
+use crate::component::gateway;
 use crate::names;
 use crate::object::{Held, Object};
 use crate::observed::{Observed, Seen};
@@ -51,10 +52,16 @@ pub fn held(shop: &ValidatedShop, objects: &[&Object], seen: &Observed, goes_liv
         let Some(planned) = workload.applied().map(|body| &body["spec"]["template"]) else {
             continue;
         };
-        if goes_live == Some(workload.name()) || !stays(workload, planned, seen) {
+        let stays = goes_live != Some(workload.name()) && stays(workload, planned, seen);
+        // The gateway would take new files while it runs.
+        let is_running_gateway = || {
+            let live = live_of_deployment(seen, workload.name());
+            workload.component.0 == gateway::NAME && live.is_some_and(|live| is_live(live, digest(planned)))
+        };
+        if !stays && !is_running_gateway() {
             continue;
         }
-        held.push(field(workload, "/spec/template"));
+        held.extend(stays.then(|| field(workload, "/spec/template")));
         let read = |object: &&Object| object.kind() == "ConfigMap" && mounts(planned, object.name());
         held.extend(objects.iter().copied().filter(read).map(|files| field(files, "/data")));
     }

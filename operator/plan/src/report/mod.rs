@@ -10,6 +10,7 @@ mod components;
 mod conditions;
 mod degraded;
 mod encrypted;
+mod programmed;
 mod ready;
 mod reconciling;
 mod redundant;
@@ -100,6 +101,7 @@ fn describe(facts: &ready::Facts, conditions: &mut Conditions) -> String {
     degraded::set(facts, &ready, conditions);
     redundant::set(facts, conditions);
     encrypted::set(facts.running, conditions);
+    programmed::set(facts, conditions);
     conditions.generation = newest;
     if facts.refused.is_none() {
         reconciling::set(facts, &ready, conditions);

@@ -2,7 +2,8 @@
 
 use super::conditions::Conditions;
 use super::ready::{Facts, Ready};
-use super::{Running, pod_problems, serves};
+use super::{Running, pod_problems, programmed, serves};
+use crate::component::gateway::Programming;
 use crate::decide::Refused;
 use crate::health::State;
 use crate::pod;
@@ -45,6 +46,9 @@ fn stall(facts: &Facts) -> Option<(&'static str, String)> {
     }
     if !problems.is_empty() {
         return Some(("PodCannotStart", problems.join("; ")));
+    }
+    if let Programming::Refused(why) = programmed::of(facts) {
+        return Some(("ConfigurationRefused", why));
     }
     let pods = facts.seen.pods.known().into_iter().flatten();
     let mut by_cause: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();

@@ -1,12 +1,14 @@
 //! Stories of a shop that grows out of its one process, and back: customers are served all the way.
 
 use super::{applied, everything, planned};
-use crate::fixtures::{pod, shop_of, tiny_shop};
+use crate::component::View;
+use crate::fixtures::{datastores, pod, shop_of, tiny_shop};
 use crate::names;
 use crate::object::Plan;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::Pod;
+use shop_contract::gateway::Report;
 
 fn grown() -> ValidatedShop {
     shop_of("{audience: {dailyActiveUsers: 10k}, services: {user: {replicas: 2}}}")
@@ -41,6 +43,19 @@ fn world(before: &ValidatedShop, after: &ValidatedShop, running: Vec<Pod>) -> Ob
     seen
 }
 
+/// The gateway's pod says that it has the configuration of this plan.
+fn programmed(mut seen: Observed, plan: &Plan) -> Observed {
+    let bodies = plan.objects.iter().filter(|object| object.name() == "demo-gateway");
+    let version = bodies.filter_map(|object| object.applied()?["data"]["version"].as_str());
+    let report = Report {
+        version: version.collect(),
+        ..Report::default()
+    };
+    let view = View::Gateway([("demo-gateway-7d9-x".into(), report)].into());
+    datastores(&mut seen).insert("demo-gateway".into(), Seen::Known(view));
+    seen
+}
+
 fn keeps(plan: &Plan, component: &str) -> bool {
     plan.keep.contains(&component.into())
 }
@@ -69,7 +84,7 @@ fn migrated(before: &ValidatedShop, after: &ValidatedShop, old: &str) {
 
     let services = |id: &str| id.starts_with("service/");
     let both = || serving().into_iter().chain(pods(&then, services)).collect::<Vec<_>>();
-    let serve = planned(after, &world(before, after, both()));
+    let serve = planned(after, &programmed(world(before, after, both()), &first));
     assert!(has_gateway(&serve), "{:?}", serve.waiting);
     assert!(
         keeps(&serve, old) && !serve.waiting.is_empty(),
@@ -84,6 +99,7 @@ fn migrated(before: &ValidatedShop, after: &ValidatedShop, old: &str) {
             .chain(pods(&then, |_| true))
             .collect(),
     );
+    let rolled = programmed(rolled, &then);
     let last = planned(after, &rolled);
     assert!(!keeps(&last, old) && !last.waiting.iter().any(|waiting| waiting.component.0 == "gateway"));
 

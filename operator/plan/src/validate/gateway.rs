@@ -1,6 +1,6 @@
 //! The section `spec.gateway`.
 
-use super::{Context, Problems, compute};
+use super::{Context, Problems, compute, traffic};
 use crate::names;
 use crate::shop::{Bytes, Gateway};
 use ipnet::IpNet;
@@ -62,6 +62,10 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
     }
     let limits = spec.limits.clone().unwrap_or_default();
     let received = limits.request_received_timeout.as_ref();
+    let trusted = spec
+        .client_address
+        .as_ref()
+        .and_then(|all| all.trusted_proxies.as_deref());
     let is_public = spec.service_type == GatewayServiceType::LoadBalancer;
     let redirects = spec.tls.http.map_or(is_public, |http| http == GatewayHttp::Redirect);
     Gateway {
@@ -75,13 +79,15 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
         memory,
         hostnames: hostnames(spec, problems),
         redirects: redirects && context.is_encrypted(),
-        trusted_proxies: trusted_proxies(spec, problems),
+        trusted_proxies: networks("spec.gateway.clientAddress.trustedProxies", trusted, problems),
         max_request_body: max_request_body(&limits, problems),
         request_received_timeout: timeout("requestReceivedTimeout", received, problems)
             .unwrap_or(SignedDuration::from_mins(1)),
         // Longer than clients and load balancers commonly keep one, 60 to 90 s: they close it, and lose no request.
         idle_timeout: timeout("idleTimeout", limits.idle_timeout.as_ref(), problems)
             .unwrap_or(SignedDuration::from_mins(2)),
+        rate_limit: traffic::rate_limit(context.spec, problems),
+        policies: traffic::policies(context.spec, problems),
     }
 }
 
@@ -97,18 +103,17 @@ fn hostnames(spec: &spec::Gateway, problems: &mut Problems) -> Vec<String> {
     names
 }
 
-fn trusted_proxies(spec: &spec::Gateway, problems: &mut Problems) -> Vec<(IpAddr, u8)> {
-    let written = spec.client_address.iter().flat_map(|all| &all.trusted_proxies);
+pub(super) fn networks(field: &str, written: Option<&[Cidr]>, problems: &mut Problems) -> Vec<(IpAddr, u8)> {
     let network = |Cidr(text): &Cidr| {
         let rule = match text.parse::<IpNet>() {
             Ok(network) if network.prefix_len() > 0 => return Some((network.network(), network.prefix_len())),
             Ok(_) => NOT_EVERYBODY,
             Err(_) => "must be a network, such as 10.1.0.0/24 or 2001:db8::/32",
         };
-        problems.add("spec.gateway.clientAddress.trustedProxies", text, rule);
+        problems.add(field, text, rule);
         None
     };
-    written.flatten().filter_map(network).collect()
+    written.into_iter().flatten().filter_map(network).collect()
 }
 
 fn max_request_body(limits: &GatewayLimits, problems: &mut Problems) -> Bytes {

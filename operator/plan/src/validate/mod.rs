@@ -10,6 +10,7 @@ mod pods;
 mod problem;
 mod services;
 mod shape;
+mod traffic;
 
 pub use all_in_one::NAME as ALL_IN_ONE;
 pub(crate) use pods::sections;

@@ -428,3 +428,14 @@ fn what_would_open_the_gateway_or_break_it_is_refused() {
           limits: {maxRequestBody: 1Gi, requestReceivedTimeout: 0s, idleTimeout: soon}";
     insta::assert_snapshot!(problems(spec).join("\n"));
 }
+
+#[test]
+fn policies_that_contradict_each_other_or_the_shop_are_refused() {
+    let spec = "
+        policies:
+          rateLimit: {loginsPerMinute: 0, exempt: [0.0.0.0/0]}
+          services:
+            orders: {}
+            product: {timeout: 1s, retry: {perTryTimeout: 1s, backoff: 0s}, outlierDetection: {panicThreshold: 101}}";
+    insta::assert_snapshot!(problems(spec).join("\n"));
+}

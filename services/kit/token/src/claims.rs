@@ -3,11 +3,10 @@
 use crate::TokenError;
 use serde::{Deserialize, Serialize};
 use shop_contract::api::Role;
+use shop_contract::token::{AUDIENCE, ISSUER};
 use std::time::{SystemTime, UNIX_EPOCH};
 use uuid::Uuid;
 
-pub const ISSUER: &str = "shop";
-pub const AUDIENCE: &str = "shop";
 /// A token cannot be taken back, so it is short; the session behind it can.
 pub const LIFETIME_SECONDS: u64 = 15 * 60;
 /// Clocks of two nodes may differ by this much.

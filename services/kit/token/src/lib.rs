@@ -10,7 +10,7 @@ mod keys;
 mod verify;
 
 pub use caller::Caller;
-pub use claims::{AUDIENCE, Claims, ISSUER, LIFETIME_SECONDS, now};
+pub use claims::{Claims, LIFETIME_SECONDS, now};
 pub use jwks::{Jwk, Jwks};
 pub use keys::{KeyError, Signer};
 pub use verify::{TokenError, Verifier};

@@ -86,6 +86,15 @@
 - what: no time for a request
   change: {gateway: {limits: {requestReceivedTimeout: 0s}}}
   answer: ["spec.gateway.limits.requestReceivedTimeout", "1s"]
+- what: one rate limit for all who come through a node
+  change: {policies: {rateLimit: {}}}
+  answer: ["spec.policies.rateLimit", "clientAddress"]
+- what: a policy for a misspelt service
+  change: {policies: {services: {orders: {timeout: 1s}}}}
+  answer: ["spec.policies.services", "of its name"]
+- what: a try that outlasts its request
+  change: {policies: {services: {order: {timeout: 1s, retry: {perTryTimeout: 2s}}}}}
+  answer: ["spec.policies.services", "retry.perTryTimeout", "shorter than timeout"]
 - what: a custom service without an image
   change: {services: {mine: {port: 8080}}}
   answer: ["spec.services", "image"]

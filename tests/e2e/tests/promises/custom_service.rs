@@ -1,6 +1,6 @@
 //! A custom service runs beside the built-in ones and is reached through the gateway.
 
-use crate::gateway_admits;
+use crate::{gateway_admits, gateway_policies};
 use anyhow::ensure;
 use k8s_openapi::api::apps::v1::Deployment;
 use kube::api::Api;
@@ -32,12 +32,17 @@ async fn a_custom_service_is_routed_and_removed() {
                 anyhow::Ok(())
             })
             .await;
-            gateway_admits::what_its_section_says(&shop, &mine).await;
+            let pods = gateway_policies::Pods::of(&shop, &mine).await;
+            gateway_admits::what_its_section_says(&shop, pods.address).await;
+            gateway_policies::what_they_promise(&shop, &pods).await;
             let storefront = shop.storefront().await;
             let customer = eventually(SOON, "a customer registers beside it", || storefront.register()).await;
             eventually(SOON, "orders go on beside it", || customer.buy()).await;
-            let gateway = json!({"cors": null, "clientAddress": null, "limits": null});
-            shop.edit(json!({"services": {"mine": null}, "gateway": gateway})).await;
+            let gateway =
+                json!({"cors": null, "clientAddress": null, "limits": null, "authorization": null, "replicas": null});
+            let policies = json!({"rateLimit": null, "services": null});
+            shop.edit(json!({"services": {"mine": null}, "gateway": gateway, "policies": policies}))
+                .await;
             eventually(TIMEOUT, format!("Deployment {mine} is removed"), || async {
                 ensure!(deployments.get_opt(&mine).await?.is_none(), "it is still there");
                 anyhow::Ok(())

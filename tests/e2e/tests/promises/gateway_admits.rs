@@ -1,15 +1,12 @@
-//! What the gateway lets in, and what a service gets to see of it. Part of `custom_service`, whose new gateway it shares.
+//! What the gateway lets in, and what a service gets to see of it. Part of `custom_service`, whose shop it shares.
 
 use anyhow::{Context, Result, ensure};
-use axum::Router;
 use axum::body::Bytes;
 use axum::http::HeaderMap;
-use k8s_openapi::api::discovery::v1::EndpointSlice;
-use kube::api::{Api, PostParams};
 use serde_json::{Value, json};
 use shop_contract::port::GATEWAY;
 use shop_e2e::pod::address_of;
-use shop_e2e::{SOON, Shop, TIMEOUT, eventually, receiver};
+use shop_e2e::{SOON, Shop, TIMEOUT, eventually};
 use std::net::IpAddr;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -27,9 +24,8 @@ pub fn section() -> Value {
     })
 }
 
-/// `service` has the route `/mine`, and no pod that is ready.
-pub async fn what_its_section_says(shop: &Shop, service: &str) {
-    let here = echo_as(shop, service).await.expect("a server on this machine");
+/// The route `/mine` leads to [`echo`], which is `here`.
+pub async fn what_its_section_says(shop: &Shop, here: IpAddr) {
     eventually(TIMEOUT, "old clients are served", || old_clients(shop)).await;
     eventually(SOON, "a service learns the client's address", || addresses(shop, here)).await;
     eventually(SOON, "only the named origins are allowed", || origins(shop)).await;
@@ -128,24 +124,10 @@ async fn ask(shop: &Shop, request: &str) -> Result<String> {
     Ok(answer)
 }
 
-/// Makes this machine an endpoint of the Service, which answers with the headers it got. Gives its address.
-async fn echo_as(shop: &Shop, service: &str) -> Result<IpAddr> {
-    let listener = receiver::listen(shop).await?;
-    let address = listener.local_addr()?;
-    let echo = async |headers: HeaderMap, _: Bytes| {
-        let lines = headers
-            .iter()
-            .map(|(name, value)| (name, value.to_str().unwrap_or_default()));
-        String::from_iter(lines.map(|(name, value)| format!("got {name}: {value}\n")))
-    };
-    tokio::spawn(axum::serve(listener, Router::new().fallback(echo)).into_future());
-    let slice = serde_json::from_value(json!({
-        "metadata": {"name": "echo", "labels": {"kubernetes.io/service-name": service}},
-        "addressType": if address.is_ipv4() { "IPv4" } else { "IPv6" },
-        "endpoints": [{"addresses": [address.ip()]}],
-        "ports": [{"name": "http", "port": address.port()}],
-    }))?;
-    let slices: Api<EndpointSlice> = shop.cluster.api(shop.namespace());
-    slices.create(&PostParams::default(), &slice).await?;
-    Ok(address.ip())
+/// Answers with the headers it got.
+pub async fn echo(headers: HeaderMap, _: Bytes) -> String {
+    let lines = headers
+        .iter()
+        .map(|(name, value)| (name, value.to_str().unwrap_or_default()));
+    String::from_iter(lines.map(|(name, value)| format!("got {name}: {value}\n")))
 }

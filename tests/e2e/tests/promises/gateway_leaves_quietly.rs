@@ -23,7 +23,7 @@ async fn a_gateway_that_stops_answers_what_it_has_begun() {
         let gateway = gateway.expect("a gateway");
         let address = format!("{}:{GATEWAY}", address_of(&gateway).expect("an address"));
         let mut client = TcpStream::connect(address).await.expect("a connection");
-        let head = "POST /api/v1/orders HTTP/1.1\r\nhost: shop\r\ncontent-length: 2\r\n\r\n{";
+        let head = "POST /api/v1/products HTTP/1.1\r\nhost: shop\r\ncontent-length: 2\r\n\r\n{";
         client.write_all(head.as_bytes()).await.expect("it listens");
 
         let pods: Api<Pod> = demo.cluster.api(demo.namespace());

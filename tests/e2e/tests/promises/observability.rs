@@ -4,8 +4,7 @@
 use anyhow::{Context, Result, bail, ensure};
 use axum::Router;
 use axum::http::HeaderMap;
-use k8s_openapi::api::core::v1::{Secret, Service};
-use k8s_openapi::api::discovery::v1::EndpointSlice;
+use k8s_openapi::api::core::v1::Secret;
 use kube::api::{Api, DeleteParams, Patch, PatchParams};
 use serde_json::{Value, json};
 use shop_api::condition::DEGRADED;
@@ -16,7 +15,7 @@ use shop_contract::request_id::root_span;
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::with_demo_shop;
 use shop_e2e::pod::address_of;
-use shop_e2e::receiver::{listen, receive, receive_mails};
+use shop_e2e::receiver::{receive, receive_mails, serve_as};
 use shop_e2e::{SOON, Shop, eventually, postgres};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -269,26 +268,8 @@ async fn external_mode_forwards_traces_and_names_missing_crds() {
 
 /// This machine takes the place of the pods of `mine`, and answers with the header.
 async fn gets_traceparent(shop: &Shop) -> Result<()> {
-    let service: Service = shop.cluster.api(shop.namespace()).get("demo-mine").await?;
-    let listener = listen(shop).await?;
-    let address = listener.local_addr()?;
     let echo = async |headers: HeaderMap| format!("{:?}", headers.get("traceparent"));
-    tokio::spawn(axum::serve(listener, Router::new().fallback(echo)).into_future());
-    let owner = json!({"apiVersion": "v1", "kind": "Service", "name": "demo-mine", "uid": service.metadata.uid});
-    let slice = Patch::Apply(json!({
-        "apiVersion": "discovery.k8s.io/v1",
-        "kind": "EndpointSlice",
-        "metadata": {
-            "name": "e2e-mine",
-            "labels": {"kubernetes.io/service-name": "demo-mine"},
-            "ownerReferences": [owner],
-        },
-        "addressType": if address.is_ipv6() { "IPv6" } else { "IPv4" },
-        "endpoints": [{"addresses": [address.ip()]}],
-        "ports": [{"name": "http", "port": address.port()}],
-    }));
-    let slices: Api<EndpointSlice> = shop.cluster.api(shop.namespace());
-    slices.patch("e2e-mine", &PatchParams::apply("e2e"), &slice).await?;
+    serve_as(shop, "demo-mine", "e2e-mine", Router::new().fallback(echo)).await?;
     let gateway = self::address(shop, "gateway", shop_contract::port::GATEWAY).await?;
     let answer = shop_kit_tls::plain_http_client()
         .get(format!("{gateway}/mine"))

@@ -54,6 +54,7 @@ pub const GROUPS: &[&[Rehearsal]] = &[
         idle("ShopContainerRestarts").about("part", "inventory-work"),
     ],
     &[idle("ShopRequestsFail")],
+    &[idle("ShopRateLimitRefusesMany")],
     &[loaded("ShopReadErrorBudgetBurn"), idle("ShopStalled")],
     &[
         loaded("ShopLatencyBudgetBurn").about("journey", "checkout"),

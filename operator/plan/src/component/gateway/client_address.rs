@@ -1,5 +1,6 @@
 //! Whose request it is. Services get that one address in the usual headers. See docs/gateway.md.
 
+use super::{authorization, rate_limit};
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
 
@@ -11,6 +12,14 @@ const NOT_FROM_CLIENTS: [&str; 5] = [
     "x-envoy-downstream-service-cluster",
     "x-envoy-downstream-service-node",
     "x-envoy-original-path",
+];
+
+/// What the gateway's filters find out themselves.
+const OWN: [&str; 4] = [
+    authorization::USER,
+    authorization::ROLE,
+    rate_limit::EXEMPT,
+    rate_limit::UNANSWERED,
 ];
 
 pub fn find(manager: &mut Value, shop: &ValidatedShop) {
@@ -26,6 +35,14 @@ pub fn find(manager: &mut Value, shop: &ValidatedShop) {
     let mut cidrs =
         Vec::from_iter(trusted.map(|(first, length)| json!({"address_prefix": first, "prefix_len": length})));
     manager["use_remote_address"] = json!(cidrs.is_empty());
+    let removed = NOT_FROM_CLIENTS.iter().filter(|_| !cidrs.is_empty()).chain(&OWN);
+    manager["early_header_mutation_extensions"] = json!([{
+        "name": "envoy.http.early_header_mutation.header_mutation",
+        "typed_config": {
+            "@type": format!("{TYPES}.http.early_header_mutation.header_mutation.v3.HeaderMutation"),
+            "mutations": Vec::from_iter(removed.map(|header| json!({"remove": header}))),
+        },
+    }]);
     if cidrs.is_empty() {
         return;
     }
@@ -36,13 +53,6 @@ pub fn find(manager: &mut Value, shop: &ValidatedShop) {
         "typed_config": {
             "@type": format!("{TYPES}.http.original_ip_detection.xff.v3.XffConfig"),
             "xff_trusted_cidrs": {"cidrs": cidrs},
-        },
-    }]);
-    manager["early_header_mutation_extensions"] = json!([{
-        "name": "envoy.http.early_header_mutation.header_mutation",
-        "typed_config": {
-            "@type": format!("{TYPES}.http.early_header_mutation.header_mutation.v3.HeaderMutation"),
-            "mutations": NOT_FROM_CLIENTS.map(|header| json!({"remove": header})),
         },
     }]);
 }

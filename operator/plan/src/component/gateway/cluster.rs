@@ -2,23 +2,52 @@
 //! which tier was at fault.
 //! See docs/decisions/gateway.md.
 
+use super::config::{self, seconds};
 use crate::names;
-use crate::shop::{Service, ValidatedShop};
+use crate::shop::{Service, ServicePolicy, ValidatedShop};
+use crate::validate::ALL_IN_ONE;
 use serde_json::{Value, json};
-use shop_contract::port::GATEWAY_ADMIN;
+use shop_contract::gateway::Endpoints;
+use shop_contract::service::ALL;
 
-/// Requests at once on one connection. Few, so that connections grow with the load: the Service's address spreads
-/// connections over the pods, not requests.
+/// Requests at once on one connection.
 const MAX_STREAMS: u32 = 16;
 
 /// For so long a pod's kernel may leave data unacknowledged: as in `shop_kit_network`.
 const PEER_LOST_MILLISECONDS: u32 = 2500;
 
-/// Envoy's own admin interface.
-pub const ADMIN: &str = "admin";
+const HTTP_OPTIONS: &str = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
 
-pub fn admin() -> Value {
-    json!({"name": ADMIN, "type": "STATIC", "load_assignment": endpoint(ADMIN, "127.0.0.1", GATEWAY_ADMIN)})
+/// Routes that share a policy, and the service that answers them.
+pub struct Upstream<'a> {
+    /// Of its cluster.
+    pub name: String,
+    pub service: &'a Service,
+    pub routes: Vec<&'a str>,
+    pub policy: ServicePolicy,
+}
+
+/// One for each service. Where all built-in ones are one process, those that have a policy are apart from the rest.
+pub fn upstreams(shop: &ValidatedShop) -> Vec<Upstream<'_>> {
+    let (policies, mut upstreams) = (&shop.gateway.policies, Vec::new());
+    for service in &shop.services {
+        let upstream = |name: &str, routes| Upstream {
+            name: format!("service/{name}"),
+            service,
+            routes,
+            policy: policies.get(name).copied().unwrap_or_default(),
+        };
+        let mut routes = Vec::from_iter(service.routes.iter().map(String::as_str));
+        for part in ALL
+            .iter()
+            .filter(|part| service.name == ALL_IN_ONE && policies.contains_key(part.name))
+        {
+            routes.retain(|route| !part.routes.contains(route));
+            upstreams.push(upstream(part.name, part.routes.to_vec()));
+        }
+        upstreams.push(upstream(&service.name, routes));
+    }
+    upstreams
 }
 
 /// The one address of a cluster.
@@ -27,57 +56,78 @@ pub fn endpoint(cluster: &str, host: &str, port: u16) -> Value {
     json!({"cluster_name": cluster, "endpoints": [{"lb_endpoints": [{"endpoint": {"address": address}}]}]})
 }
 
-pub fn name(service: &Service) -> String {
-    format!("service/{}", service.name)
-}
-
-pub fn cluster(shop: &ValidatedShop, service: &Service) -> Value {
-    let host = names::host(&shop.namespace, &names::service(&shop.name, &service.name));
-    // Checkouts count apart: repeated reads must not use up their retries.
-    let thresholds = ["DEFAULT", "HIGH"].map(|priority| {
-        json!({
-            "priority": priority,
-            "max_connections": 512,
-            "max_pending_requests": 256,
-            "max_requests": 1024,
-            "max_retries": 16,
-        })
-    });
-    let mut cluster = json!({
-        "name": name(service),
-        "type": "STRICT_DNS",
-        "dns_lookup_family": "V4_PREFERRED",
-        // The Service leads to the pods of a lost node until Kubernetes has given that up: the next attempt may fare better.
+/// A cluster of the pods that the agent names.
+pub fn of_pods(name: &str, endpoints: Endpoints<'_>, mut http: Value) -> Value {
+    http["@type"] = json!(format!("type.googleapis.com/{HTTP_OPTIONS}"));
+    json!({
+        "name": name,
+        "type": "EDS",
+        "eds_cluster_config": {"service_name": endpoints.to_string(), "eds_config": config::agent()},
+        // The pods of a lost node are named until Kubernetes has given that up: the next attempt may fare better.
         "connect_timeout": "0.5s",
-        "load_assignment": endpoint(&name(service), &host, service.port),
-        "circuit_breakers": {"thresholds": thresholds},
-        "outlier_detection": {
-            "consecutive_5xx": 10,
-            "consecutive_gateway_failure": 5,
-            "enforcing_consecutive_gateway_failure": 100,
-            "interval": "5s",
-            "base_ejection_time": "10s",
-            "max_ejection_percent": 50,
-        },
         "upstream_connection_options": {
             "tcp_keepalive": {"keepalive_probes": 3, "keepalive_time": 1, "keepalive_interval": 1},
         },
         "upstream_bind_config": {"socket_options": [
             {"description": "TCP_USER_TIMEOUT", "level": 6, "name": 18, "int_value": PEER_LOST_MILLISECONDS},
         ]},
-        "typed_extension_protocol_options": {
-            "envoy.extensions.upstreams.http.v3.HttpProtocolOptions": {
-                "@type": "type.googleapis.com/envoy.extensions.upstreams.http.v3.HttpProtocolOptions",
-                // A connection stays with the pod it was opened to, so it ends now and then: new pods get their share.
-                "common_http_protocol_options": {"idle_timeout": "30s", "max_connection_duration": "60s"},
-                "explicit_http_config": protocol(service),
-            },
-        },
+        "typed_extension_protocol_options": {HTTP_OPTIONS: http},
+    })
+}
+
+pub fn cluster(shop: &ValidatedShop, upstream: &Upstream<'_>) -> Value {
+    let Upstream { service, policy, .. } = upstream;
+    let (name, port) = (&names::service(&shop.name, &service.name), service.port);
+    let http = json!({
+        // At the Service's own address a connection stays with one pod, so it ends now and then: new pods get their share.
+        "common_http_protocol_options": {"idle_timeout": "30s", "max_connection_duration": "60s"},
+        "explicit_http_config": protocol(service),
+        "outlier_detection": {"error_matcher": own_fault(service)},
     });
+    let mut cluster = of_pods(&upstream.name, Endpoints::Service { name, port }, http);
+    cluster["lb_policy"] = json!("LEAST_REQUEST");
+    cluster["circuit_breakers"] = circuit_breakers(policy);
+    cluster["outlier_detection"] = outlier_detection(policy);
+    cluster["common_lb_config"] = json!({"healthy_panic_threshold": {"value": policy.panic_threshold}});
     if shop.scheme_of(service) == "https" {
-        cluster["transport_socket"] = super::tls::upstream(&host, service.built_in.map_or("http/1.1", |_| "h2"));
+        let protocol = service.built_in.map_or("http/1.1", |_| "h2");
+        cluster["transport_socket"] = super::tls::upstream(&names::host(&shop.namespace, name), protocol);
     }
     cluster
+}
+
+/// Checkouts count apart: repeated reads must not use up their retries.
+fn circuit_breakers(policy: &ServicePolicy) -> Value {
+    let thresholds = ["DEFAULT", "HIGH"].map(|priority| {
+        json!({
+            "priority": priority,
+            "max_connections": policy.max_connections,
+            "max_pending_requests": policy.max_pending_requests,
+            "max_requests": policy.max_parallel_requests,
+            "retry_budget": {
+                "budget_percent": {"value": policy.retry_budget_percent},
+                "min_retry_concurrency": policy.min_concurrent_retries,
+            },
+        })
+    });
+    json!({"thresholds": thresholds})
+}
+
+fn outlier_detection(policy: &ServicePolicy) -> Value {
+    json!({
+        "consecutive_5xx": policy.consecutive_errors,
+        "enforcing_success_rate": 0,
+        "interval": "1s",
+        "base_ejection_time": seconds(policy.base_ejection_time),
+        // With a cap, a pod that has long recovered could keep a dead one from being ejected. The panic threshold guards instead.
+        "max_ejection_percent": 100,
+    })
+}
+
+/// With 503 and 504 a built-in service tells of its datastores, which its other pods share.
+fn own_fault(service: &Service) -> Value {
+    let end = service.built_in.map_or(600, |_| 503);
+    json!({"http_response_headers_match": {"headers": [{"name": ":status", "range_match": {"start": 500, "end": end}}]}})
 }
 
 /// Built-in services speak HTTP/2: many requests travel in one packet, which halves what a small read costs. A

@@ -1,39 +1,67 @@
-//! Envoy's bootstrap: listeners for customers and one for metrics, one cluster per service. JSON, built as values;
-//! nothing is read from outside.
+//! Envoy's configuration: the bootstrap, with which a pod starts, and the resources, which change while it runs. JSON, built
+//! as values.
 
-use super::{client_address, cluster, cors, host, overload, reply, telemetry, tls};
+use super::{authorization, client_address, cluster, cors, host, overload, rate_limit, reply, route, telemetry, tls};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
 use serde_json::{Value, json};
-use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_TLS, SERVICE_ADMIN};
+use shop_contract::gateway::{LONGEST_POLL, REPORT};
+use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_AGENT, GATEWAY_TLS, SERVICE_ADMIN};
 use shop_contract::probe::METRICS;
 
-pub const FILE: &str = "envoy.json";
+pub const BOOTSTRAP: &str = "bootstrap.json";
 /// Also the size up to which the body of a request is kept for another attempt.
 const CONNECTION_BUFFER: u32 = 1 << 20;
 const CONNECTION_MANAGER: &str =
     "type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager";
+/// Clusters within the pod: Envoy's own admin interface, and the agent.
+const ADMIN: &str = "admin";
+const AGENT: &str = "agent";
 
-pub fn file(shop: &ValidatedShop) -> String {
-    serde_json::to_string_pretty(&bootstrap(shop)).expect("a JSON value is JSON")
+/// As in a static configuration; the agent takes them apart.
+pub fn resources(shop: &ValidatedShop) -> Value {
+    let services = cluster::upstreams(shop)
+        .into_iter()
+        .map(|upstream| cluster::cluster(shop, &upstream));
+    let collector = sampling(shop).map(|_| telemetry::collector(shop));
+    let listeners = [
+        Some(http(shop)),
+        shop.is_encrypted.then(|| https(shop)),
+        rate_limit::listener(shop),
+    ];
+    json!({
+        "clusters": Vec::from_iter(services.chain(collector).chain(rate_limit::cluster(shop))),
+        "listeners": Vec::from_iter(listeners.into_iter().flatten()),
+    })
 }
 
-fn bootstrap(shop: &ValidatedShop) -> Value {
-    let services = shop.services.iter().map(|service| cluster::cluster(shop, service));
-    let collector = sampling(shop).map(|_| telemetry::collector(shop));
-    let clusters: Vec<Value> = services.chain([cluster::admin()]).chain(collector).collect();
-    let listeners = Vec::from_iter(
-        [http(shop), metrics()]
-            .into_iter()
-            .chain(shop.is_encrypted.then(|| https(shop))),
-    );
+/// Where Envoy asks for what changes.
+pub fn agent() -> Value {
+    json!({"api_config_source": {
+        "api_type": "REST",
+        "cluster_names": [AGENT],
+        "refresh_delay": "0.2s",
+        "request_timeout": format!("{}s", LONGEST_POLL.as_secs() + 10),
+    }})
+}
+
+pub fn seconds(duration: SignedDuration) -> String {
+    format!("{:.3}s", duration.as_secs_f64())
+}
+
+pub fn bootstrap(shop: &ValidatedShop) -> Value {
+    let local = |name, port| json!({"name": name, "type": "STATIC", "load_assignment": cluster::endpoint(name, "127.0.0.1", port)});
+    // No listener opens without its routes and filters, however long they take.
+    let mut agent = agent();
+    agent["initial_fetch_timeout"] = json!("0s");
     json!({
         "node": {"id": format!("{}-gateway", shop.name), "cluster": shop.name},
         "admin": {"address": {"socket_address": {"address": "127.0.0.1", "port_value": GATEWAY_ADMIN}}},
-        "static_resources": {"listeners": listeners, "clusters": clusters},
-        // Else Envoy refuses the pattern of a long origin.
-        "layered_runtime": {"layers": [{"name": "shop", "static_layer": {"re2.max_program_size.error_level": 1000}}]},
+        "static_resources": {"listeners": [metrics()], "clusters": [local(ADMIN, GATEWAY_ADMIN), local(AGENT, GATEWAY_AGENT)]},
+        "dynamic_resources": {"cds_config": agent, "lds_config": agent},
+        // Else Envoy refuses the pattern of a long origin or path.
+        "layered_runtime": {"layers": [{"name": "shop", "static_layer": {"re2.max_program_size.error_level": 10_000}}]},
         // A socket for each query. Envoy 1.40 crashes when the kernel refuses to send on one that other queries share, as it
         // does for a firewall in the pod's network. A new source port also gets a query past a DNS server that is lost.
         "typed_dns_resolver_config": {
@@ -66,6 +94,7 @@ fn https(shop: &ValidatedShop) -> Value {
 fn public(shop: &ValidatedShop, name: &str, port: u16, routes: Value) -> Value {
     let mut manager = connection_manager(shop, routes);
     client_address::find(&mut manager, shop);
+    rate_limit::apply(&mut manager, shop);
     if let Some(cors) = &shop.spec.gateway.cors {
         cors::allow(&mut manager, cors);
     }
@@ -78,23 +107,28 @@ fn public(shop: &ValidatedShop, name: &str, port: u16, routes: Value) -> Value {
     listener
 }
 
-/// Of all that Envoy's admin interface can do, others may only read its metrics.
+/// Of all that Envoy's admin interface and the agent can do, others may only read the metrics and the report.
 fn metrics() -> Value {
-    let route = json!({
-        "match": {"path": METRICS},
-        "route": {"cluster": cluster::ADMIN, "prefix_rewrite": "/stats/prometheus"},
-    });
-    let manager = json!({
-        "@type": CONNECTION_MANAGER,
-        "stat_prefix": "metrics",
-        "http_filters": [filter("router", &json!({}))],
-        "route_config": {"virtual_hosts": [{"name": "metrics", "domains": ["*"], "routes": [route]}]},
-    });
-    let mut listener = listener("metrics", SERVICE_ADMIN, manager);
+    let routes = json!([
+        {"match": {"path": METRICS}, "route": {"cluster": ADMIN, "prefix_rewrite": "/stats/prometheus"}},
+        {"match": {"path": REPORT}, "route": {"cluster": AGENT}},
+    ]);
+    let mut listener = inner("metrics", SERVICE_ADMIN, None, routes);
     // Neither takes connections from the other.
     listener["ignore_global_conn_limit"] = json!(true);
     listener["bypass_overload_manager"] = json!(true);
     listener
+}
+
+/// A listener that customers do not reach.
+pub fn inner(name: &str, port: u16, filter: Option<Value>, routes: Value) -> Value {
+    let manager = json!({
+        "@type": CONNECTION_MANAGER,
+        "stat_prefix": name,
+        "http_filters": Vec::from_iter(filter.into_iter().chain([router()])),
+        "route_config": {"virtual_hosts": [{"name": name, "domains": ["*"], "routes": routes}]},
+    });
+    listener(name, port, manager)
 }
 
 fn listener(name: &str, port: u16, connection_manager: Value) -> Value {
@@ -111,7 +145,6 @@ fn listener(name: &str, port: u16, connection_manager: Value) -> Value {
 
 fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
     let gateway = &shop.gateway;
-    let seconds = |duration: SignedDuration| format!("{:.3}s", duration.as_secs_f64());
     json!({
         "@type": CONNECTION_MANAGER,
         "stat_prefix": "public",
@@ -121,7 +154,7 @@ fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
         "path_with_escaped_slashes_action": "REJECT_REQUEST",
         "request_headers_timeout": "10s",
         "request_timeout": seconds(gateway.request_received_timeout),
-        "stream_idle_timeout": "30s",
+        "stream_idle_timeout": seconds(route::LONGEST_SILENCE),
         "common_http_protocol_options": {
             "idle_timeout": seconds(gateway.idle_timeout),
             // Long-lived connections move to new pods now and then.
@@ -137,20 +170,23 @@ fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
         "access_log": [access_log(), telemetry::count_abandoned()],
         "local_reply_config": reply::local_replies(),
         "http_filters": [
-            filter("buffer", &json!({"max_request_bytes": gateway.max_request_body.0})),
-            filter("router", &json!({})),
+            authorization::tokens(shop),
+            authorization::roles(shop),
+            filter("buffer", "buffer.v3.Buffer", json!({"max_request_bytes": gateway.max_request_body.0})),
+            router(),
         ],
         "route_config": routes,
     })
 }
 
-fn filter(kind: &str, settings: &Value) -> Value {
-    let message = if kind == "buffer" { "Buffer" } else { "Router" };
-    let mut config = settings.clone();
-    config["@type"] = json!(format!(
-        "type.googleapis.com/envoy.extensions.filters.http.{kind}.v3.{message}"
-    ));
-    json!({"name": format!("envoy.filters.http.{kind}"), "typed_config": config})
+/// One name is one filter, with the same settings in every listener.
+pub fn filter(name: &str, message: &str, mut settings: Value) -> Value {
+    settings["@type"] = json!(format!("type.googleapis.com/envoy.extensions.filters.http.{message}"));
+    json!({"name": name, "typed_config": settings})
+}
+
+fn router() -> Value {
+    filter("router", "router.v3.Router", json!({}))
 }
 
 /// Failed requests only, one JSON line each.

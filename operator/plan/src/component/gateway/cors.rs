@@ -7,11 +7,14 @@ const FILTER: &str = "envoy.filters.http.cors";
 const TYPES: &str = "type.googleapis.com/envoy.extensions.filters.http.cors.v3";
 /// What the built-in services read and write, as far as a browser does not allow it anyway.
 const READ: [&str; 3] = ["authorization", "content-type", "idempotency-key"];
-const WRITTEN: [&str; 5] = [
+const WRITTEN: [&str; 8] = [
     "idempotency-replayed",
     "location",
     "retry-after",
     "www-authenticate",
+    "x-ratelimit-limit",
+    "x-ratelimit-remaining",
+    "x-ratelimit-reset",
     "x-request-id",
 ];
 
@@ -28,7 +31,7 @@ pub fn allow(manager: &mut Value, cors: &Cors) {
         Vec::from_iter(own.iter().copied().chain(more)).join(", ")
     };
     let routes = &mut manager["route_config"];
-    routes["typed_per_filter_config"] = json!({FILTER: {
+    routes["typed_per_filter_config"][FILTER] = json!({
         "@type": format!("{TYPES}.CorsPolicy"),
         "allow_origin_string_match": Vec::from_iter(cors.allow_origins.iter().map(|origin| matcher(origin))),
         "allow_methods": "GET, HEAD, POST, PUT, PATCH, DELETE",
@@ -37,7 +40,7 @@ pub fn allow(manager: &mut Value, cors: &Cors) {
         "allow_credentials": cors.allow_credentials,
         "max_age": "3600",
         "forward_not_matching_preflights": false,
-    }});
+    });
     // Also without an origin: a cache must not give that answer to a page.
     routes["response_headers_to_add"] = json!([{"header": {"key": "vary", "value": "Origin"}}]);
 }

@@ -1,6 +1,7 @@
-//! The gateway: Envoy with a static configuration, the public entry point.
-//! Comes in: the services and their routes. Goes out: objects and health; it has no tasks.
+//! The gateway: Envoy, the public entry point, with an agent that puts changes in force while it runs.
+//! Comes in: the services, their routes and policies. Goes out: objects and health; it has no tasks.
 
+mod authorization;
 mod client_address;
 mod cluster;
 mod config;
@@ -8,6 +9,8 @@ mod cors;
 mod host;
 mod overload;
 mod pod;
+mod programming;
+mod rate_limit;
 mod reply;
 mod route;
 mod telemetry;
@@ -19,15 +22,19 @@ use super::common_objects::{self, Backends, Owner};
 use super::workload::deployment;
 use super::workload_status::stateless;
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
-use crate::health::Health;
+use crate::digest::digest_of;
+use crate::health::{Health, State};
 use crate::names;
-use crate::object::{ComponentId, Object};
+use crate::object::{ComponentId, Object, Waiting};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
+use k8s_openapi::api::rbac::v1::PolicyRule;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+pub use programming::{Programming, View, lacks_next_key, programming, target};
 use shop_api::spec::{GatewayServiceType, IpFamilyPolicy};
-use shop_contract::port::{GATEWAY, GATEWAY_TLS, SERVICE_ADMIN};
+use shop_contract::gateway::{MADE_FOR, RESOURCES, VERSION};
+use shop_contract::port::{GATEWAY, GATEWAY_RATE_LIMIT, GATEWAY_TLS, SERVICE_ADMIN};
 pub use tls::{PUBLIC_CERTIFICATE, PUBLIC_KEY};
 
 pub const NAME: &str = "gateway";
@@ -44,15 +51,22 @@ impl Component for Gateway {
         Vec::new()
     }
 
-    fn plan(&self, shop: &ValidatedShop, _seen: &Observed) -> Result<ComponentPlan, PlanError> {
+    fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
         let owner = Owner {
             shop,
             id: self.id(),
             component: NAME,
             name: NAME.into(),
         };
+        let objects = objects(&owner);
+        let reason = match programming(shop, &objects, seen) {
+            Programming::Pending(reason) | Programming::Silent(reason) => Some(reason),
+            Programming::Done | Programming::Refused(_) | Programming::Held | Programming::Unasked => None,
+        };
+        let component = self.id();
         Ok(ComponentPlan {
-            objects: objects(&owner),
+            objects,
+            waiting: Vec::from_iter(reason.map(|reason| Waiting { component, reason })),
             ..ComponentPlan::default()
         })
     }
@@ -66,9 +80,11 @@ impl Component for Gateway {
         ];
         let ports = [GATEWAY].into_iter().chain(shop.is_encrypted.then_some(GATEWAY_TLS));
         let public = ports.map(|port| Listener::new(NAME, port, callers.clone()));
-        public
-            .chain([Listener::new(NAME, SERVICE_ADMIN, [Caller::Monitoring])])
-            .collect()
+        let inner = [
+            Listener::new(NAME, SERVICE_ADMIN, [Caller::Monitoring, Caller::Operator]),
+            Listener::new(NAME, GATEWAY_RATE_LIMIT, [Caller::Gateway]),
+        ];
+        public.chain(inner).collect()
     }
 
     fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
@@ -78,26 +94,53 @@ impl Component for Gateway {
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
         let wanted = u32::from(shop.gateway.replicas);
-        stateless(seen, NAME, NAME, &names::gateway(&shop.name), wanted)
+        let health = stateless(seen, NAME, NAME, &names::gateway(&shop.name), wanted);
+        match programming::refusal(shop, seen) {
+            Some(why) if health.serves() => Health::new(State::Degraded, why, health.ready, wanted),
+            _ => health,
+        }
     }
 }
 
 fn objects(owner: &Owner<'_>) -> Vec<Object> {
     let (shop, name) = (owner.shop, names::gateway(&owner.shop.name));
-    let file = config::file(shop);
-    let pod = pod::pod(owner, &file);
-    let mut files = vec![(config::FILE, file)];
+    let (bootstrap, resources) = (
+        format!("{:#}", config::bootstrap(shop)),
+        format!("{:#}", config::resources(shop)),
+    );
+    // A pod takes no configuration that may need another's files or programs.
+    let made_for = digest_of(&(&bootstrap, &shop.gateway.image, shop.is_encrypted));
+    let pod = pod::pod(owner, &made_for);
+    let mut files = vec![
+        (config::BOOTSTRAP, bootstrap),
+        (VERSION, digest_of(&resources)),
+        (RESOURCES, resources),
+        (MADE_FOR, made_for),
+    ];
     files.extend(tls::files().into_iter().filter(|_| shop.is_encrypted));
     let mut objects = vec![
         owner.account(&name),
         owner.config_map(&name, &files),
         owner.service_of(&name, service_spec(owner)),
     ];
+    objects.extend(owner.role(&name, rules(&name)));
     if shop.gateway.replicas > 1 {
         objects.push(owner.budget(&name));
     }
     objects.push(deployment(owner, &name, Some(shop.gateway.replicas), pod));
     objects
+}
+
+/// Of the agent. `name` is that of its ConfigMap.
+fn rules(name: &str) -> Vec<PolicyRule> {
+    let own = PolicyRule {
+        resource_names: Some(vec![name.into()]),
+        ..common_objects::rule("", "configmaps", &["list", "watch"])
+    };
+    vec![
+        own,
+        common_objects::rule("discovery.k8s.io", "endpointslices", &["list", "watch"]),
+    ]
 }
 
 fn service_spec(owner: &Owner<'_>) -> ServiceSpec {

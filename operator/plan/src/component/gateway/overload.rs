@@ -9,6 +9,8 @@ const HEAP: &str = "envoy.resource_monitors.fixed_heap";
 const MAX_CONNECTIONS: u32 = 10_000;
 /// With less, a gateway at rest might count as overloaded.
 const LEAST_MEMORY: Bytes = Bytes(128 << 20);
+/// For the agent, and the second Envoy with which it validates a change.
+const BESIDE: Bytes = Bytes(32 << 20);
 
 /// The shares are of `memory`, which also has to hold the program and the kernel's buffers.
 pub fn manager(memory: Bytes) -> Value {
@@ -33,7 +35,7 @@ pub fn manager(memory: Bytes) -> Value {
             }},
             {"name": HEAP, "typed_config": {
                 "@type": format!("{MONITORS}.fixed_heap.v3.FixedHeapConfig"),
-                "max_heap_size_bytes": memory.max(LEAST_MEMORY).0,
+                "max_heap_size_bytes": memory.max(LEAST_MEMORY).0 - BESIDE.0,
             }},
         ],
         "actions": [action("shrink_heap", 0.5), impatient, action("reset_high_memory_stream", 0.65)],

@@ -1,25 +1,28 @@
 //! The pod of one Envoy.
 
-use super::config::FILE;
+use super::config::BOOTSTRAP;
 use super::{NAME, route};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready};
 use crate::component::fragment::volume::PodVolumes;
-use crate::component::fragment::{env, security};
+use crate::component::fragment::{env, passwords, security};
+use crate::component::service;
 use crate::component::workload::Pod;
-use crate::names;
+use crate::names::{self, key};
 use crate::topology::placement;
-use k8s_openapi::api::core::v1::{Container, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
-use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_TLS, SERVICE_ADMIN};
+use k8s_openapi::api::core::v1::{Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
+use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_RATE_LIMIT, GATEWAY_TLS, SERVICE_ADMIN};
 
 pub const CONFIG: &str = "/etc/envoy";
 /// Where the kernel has no IPv6, Envoy would not start.
 const START_SCRIPT: &str = r#"if [ ! -e /proc/net/if_inet6 ]; then
-  sed 's/"::"/"0.0.0.0"/; s/"ipv4_compat": true/"ipv4_compat": false/' "$CONFIG" > /tmp/envoy.json
-  CONFIG=/tmp/envoy.json
+  sed 's/"::"/"0.0.0.0"/; s/"ipv4_compat": true/"ipv4_compat": false/' "$BOOTSTRAP" > /tmp/bootstrap.json
+  BOOTSTRAP=/tmp/bootstrap.json
 fi
-exec /usr/bin/envoy -c "$CONFIG" "$@"
+command -v shop-gateway-agent > /dev/null || { echo "this image lacks shop-gateway-agent" >&2; exit 1; }
+while :; do shop-gateway-agent || sleep 1; done &
+exec /usr/bin/envoy -c "$BOOTSTRAP" "$@"
 "#;
 
 /// Envoy ends at once when it is told to. So first every answer closes its connection, while the Service stops sending new
@@ -34,25 +37,49 @@ sleep "$2"
 while ((SECONDS < $2 + 17)) && [[ $(ask 'GET /stats?filter=public.downstream_rq_active') =~ active:\ [1-9] ]]; do sleep 0.2; done
 "#;
 
-/// `config` is Envoy's.
-pub fn pod(owner: &Owner<'_>, config: &str) -> Pod {
+/// `made_for` changes with what a running pod cannot take over.
+pub fn pod(owner: &Owner<'_>, made_for: &str) -> Pod {
     let name = names::gateway(&owner.shop.name);
     let volumes = PodVolumes::default()
         .config("config", &name, CONFIG)
-        .empty_dir("tmp", "/tmp");
+        .passwords(owner.shop, &[key::TOKEN_PUBLIC_KEY, &synthetic_keys()])
+        // A full disk must not keep the agent from its work.
+        .memory("tmp", "/tmp", "8Mi");
     let spec = PodSpec {
         service_account_name: Some(name),
-        automount_service_account_token: Some(false),
+        automount_service_account_token: Some(true),
         enable_service_links: Some(false),
         security_context: Some(security::pod(security::USER)),
         termination_grace_period_seconds: Some(i64::from(notice(owner)) + 25),
-        containers: vec![container(owner, &volumes)],
+        containers: vec![container(owner, &volumes, made_for)],
         volumes: Some(volumes.volumes),
         ..placement::stateless(&owner.selector())
     };
-    Pod::new(spec)
-        .with_config_digest(&config)
-        .with_certificate(owner.shop, NAME)
+    Pod::new(spec).with_certificate(owner.shop, NAME)
+}
+
+fn synthetic_keys() -> String {
+    format!("{}{}", key::SYNTHETIC_KEY, key::ACCEPTED)
+}
+
+fn environment(owner: &Owner<'_>, made_for: &str) -> Vec<EnvVar> {
+    let shop = &owner.shop.name;
+    // An EndpointSlice has the labels of its Service.
+    let slices = format!(
+        "{}={shop},{} in ({NAME},{})",
+        names::INSTANCE,
+        names::COMPONENT,
+        service::NAME
+    );
+    vec![
+        env::plain("BOOTSTRAP", format!("{CONFIG}/{BOOTSTRAP}")),
+        env::plain("CONFIG", CONFIG),
+        env::plain("CONFIG_MAP", names::gateway(shop)),
+        env::plain("MADE_FOR", made_for),
+        env::plain("SLICES", slices),
+        env::plain("TOKEN_KEYS_FILE", passwords::path(key::TOKEN_PUBLIC_KEY)),
+        env::plain("SYNTHETIC_KEYS_FILE", passwords::path(&synthetic_keys())),
+    ]
 }
 
 /// For so many seconds a pod that stops still takes connections. A load balancer needs several health checks to leave a node
@@ -61,10 +88,11 @@ fn notice(owner: &Owner<'_>) -> u16 {
     if owner.shop.gateway.is_local { 45 } else { 5 }
 }
 
-fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
+fn container(owner: &Owner<'_>, volumes: &PodVolumes, made_for: &str) -> Container {
     let gateway = &owner.shop.gateway;
     let health = ProbeAction::Http(route::HEALTH, GATEWAY);
-    let args = ["--concurrency", "2", "--disable-hot-restart", "--log-level", "warning"];
+    // A listener that is replaced has each of its connections end with the next answer.
+    let args = "--concurrency 2 --disable-hot-restart --drain-strategy immediate --log-level warning";
     let [port, notice] = [GATEWAY_ADMIN, notice(owner)].map(|number| number.to_string());
     let stop = ["/bin/bash", "-c", STOP_SCRIPT, "stop", &port, &notice].map(str::to_owned);
     let drain = LifecycleHandler {
@@ -73,14 +101,19 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
         }),
         ..LifecycleHandler::default()
     };
-    let named = [("http", GATEWAY), ("admin", SERVICE_ADMIN), ("https", GATEWAY_TLS)];
+    let named = [
+        ("http", GATEWAY),
+        ("admin", SERVICE_ADMIN),
+        ("rate-limit", GATEWAY_RATE_LIMIT),
+        ("https", GATEWAY_TLS),
+    ];
     Container {
         name: NAME.into(),
         image: Some(gateway.image.clone()),
         command: Some(["/bin/sh", "-ec", START_SCRIPT, "start"].map(str::to_owned).into()),
-        args: Some(args.map(str::to_owned).into()),
-        env: Some(vec![env::plain("CONFIG", format!("{CONFIG}/{FILE}"))]),
-        ports: ports(if owner.shop.is_encrypted { &named } else { &named[..2] }),
+        args: Some(args.split(' ').map(str::to_owned).collect()),
+        env: Some(environment(owner, made_for)),
+        ports: ports(if owner.shop.is_encrypted { &named } else { &named[..3] }),
         readiness_probe: Some(ready(&health)),
         liveness_probe: Some(live(&health)),
         lifecycle: Some(Lifecycle {

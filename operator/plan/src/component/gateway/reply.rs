@@ -8,7 +8,6 @@ const TITLES: &[(u16, &str, bool)] = &[
     (404, "Not found", false),
     (408, "Request timeout", false),
     (413, "Content too large", false),
-    (429, "Too many requests", false),
     (502, "Bad gateway", true),
     (503, "Service unavailable", true),
     (504, "Gateway timeout", true),
@@ -20,7 +19,32 @@ pub fn local_replies() -> Value {
         .map(|(status, title, upstream)| mapper("EQ", *status, title, *upstream));
     // The first that fits is taken. Answers that are no error, such as the health's, stay as they are.
     let other = mapper("GE", 400, "Request refused", false);
-    json!({"mappers": titled.chain([other]).collect::<Vec<Value>>()})
+    json!({"mappers": refusals().into_iter().chain(titled).chain([other]).collect::<Vec<Value>>()})
+}
+
+/// Of the same types as those of the services.
+fn refusals() -> [Value; 3] {
+    [
+        (401, "Unauthorized", "unauthorized", "gateway: %LOCAL_REPLY_BODY%"),
+        (
+            403,
+            "Forbidden",
+            "role",
+            "gateway: your access token has not the role that this takes",
+        ),
+        (
+            429,
+            "Too Many Requests",
+            "rate-limit",
+            "gateway: wait for as many seconds as `retry-after` says",
+        ),
+    ]
+    .map(|(status, title, kind, detail)| {
+        let mut mapper = mapper("EQ", status, title, false);
+        let problem = &mut mapper["body_format_override"]["json_format"];
+        (problem["type"], problem["detail"]) = (json!(format!("urn:shop:problem:{kind}")), json!(detail));
+        mapper
+    })
 }
 
 fn mapper(comparison: &str, status: u16, title: &str, upstream: bool) -> Value {

@@ -1,19 +1,20 @@
 //! Which path goes to which service, and what may be tried again. A request that may have been acted upon is repeated
 //! only when it is a GET or a checkout with an `Idempotency-Key`; one that never reached a service always may be.
 
-use super::cluster;
+use super::cluster::{self, Upstream};
+use super::config::seconds;
 use super::telemetry::{self, CHECKOUT};
 use crate::component::observability::sampling;
-use crate::shop::{Service, ValidatedShop};
+use crate::shop::ValidatedShop;
+use jiff::SignedDuration;
 use serde_json::{Value, json};
 use shop_contract::api::INTERNAL;
 
 /// Where the gateway itself says that it lives.
 pub const HEALTH: &str = "/healthz";
-const TIMEOUT: &str = "15s";
 const NOT_SENT: &str = "connect-failure,refused-stream";
-/// While one of two pods is on a lost node, every second attempt to connect fails.
-const RETRIES: u32 = 5;
+/// Of a request, unless its answer may take longer.
+pub const LONGEST_SILENCE: SignedDuration = SignedDuration::from_secs(30);
 
 pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
     // Before every prefix, so that none can let it in.
@@ -21,18 +22,19 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
         "match": {"path_separated_prefix": INTERNAL},
         "direct_response": {"status": 404},
     });
-    let mut prefixes: Vec<(&str, &Service)> = Vec::new();
-    for service in &shop.services {
-        prefixes.extend(service.routes.iter().map(|route| (route.as_str(), service)));
+    let (upstreams, mut prefixes) = (cluster::upstreams(shop), Vec::new());
+    for upstream in &upstreams {
+        prefixes.extend(upstream.routes.iter().map(|route| (*route, upstream)));
     }
     // Envoy takes the first match: the longest prefix has to come first.
     prefixes.sort_by(|(a, _), (b, _)| b.len().cmp(&a.len()).then(a.cmp(b)));
-    let both = |(prefix, service)| {
-        [get(prefix, service), other(prefix, service)].map(|route| telemetry::propagating(route, shop, service))
+    let both = |(prefix, upstream)| {
+        [get(prefix, upstream), other(prefix, upstream)]
+            .map(|route| telemetry::propagating(route, shop, upstream.service))
     };
     [health(), internal]
         .into_iter()
-        .chain(checkouts(shop))
+        .chain(checkouts(shop, &upstreams))
         .chain(prefixes.into_iter().flat_map(both))
         .collect()
 }
@@ -46,21 +48,20 @@ pub fn health() -> Value {
 }
 
 /// Routes of their own, because checkouts are sampled at a rate of their own, and take effect once under a key.
-fn checkouts(shop: &ValidatedShop) -> Vec<Value> {
-    let is_its = |service: &&Service| service.routes.iter().any(|route| route == CHECKOUT);
-    let Some(service) = shop.services.iter().find(is_its) else {
+fn checkouts(shop: &ValidatedShop, upstreams: &[Upstream<'_>]) -> Vec<Value> {
+    let Some(upstream) = upstreams.iter().find(|upstream| upstream.routes.contains(&CHECKOUT)) else {
         return Vec::new();
     };
     let is_post = json!({"name": ":method", "string_match": {"exact": "POST"}});
     let has = |header| json!({"name": header, "present_match": true});
     let checkout = |headers: Value, retry_on| {
-        let mut route = route(matches(CHECKOUT), service, retry_on);
+        let mut route = route(matches(CHECKOUT), upstream, retry_on);
         route["match"] = json!({"path": CHECKOUT, "headers": headers});
         route["route"]["priority"] = "HIGH".into();
         if let Some(sampling) = sampling(shop) {
             route["tracing"] = telemetry::sampled(sampling.checkouts);
         }
-        telemetry::propagating(route, shop, service)
+        telemetry::propagating(route, shop, upstream.service)
     };
     let with_key = json!([is_post, has("authorization"), has("idempotency-key")]);
     vec![
@@ -69,15 +70,19 @@ fn checkouts(shop: &ValidatedShop) -> Vec<Value> {
     ]
 }
 
-fn get(prefix: &str, service: &Service) -> Value {
+fn get(prefix: &str, upstream: &Upstream<'_>) -> Value {
     let mut when = matches(prefix);
     // One word, no pattern: every request is held against this for every prefix.
     when["headers"] = json!([{"name": ":method", "string_match": {"exact": "GET"}}]);
-    route(when, service, &format!("{NOT_SENT},reset,retriable-status-codes"))
+    let mut route = route(when, upstream, &format!("{NOT_SENT},reset,retriable-status-codes"));
+    if let Some(timeout) = upstream.policy.per_try_timeout {
+        route["route"]["retry_policy"]["per_try_timeout"] = json!(seconds(timeout));
+    }
+    route
 }
 
-fn other(prefix: &str, service: &Service) -> Value {
-    route(matches(prefix), service, NOT_SENT)
+fn other(prefix: &str, upstream: &Upstream<'_>) -> Value {
+    route(matches(prefix), upstream, NOT_SENT)
 }
 
 /// The prefix itself and what lies below it: `/api/v1/users`, not `/api/v1/users-of-old`.
@@ -88,20 +93,28 @@ fn matches(prefix: &str) -> Value {
     }
 }
 
-fn route(when: Value, service: &Service, retry_on: &str) -> Value {
+fn route(when: Value, upstream: &Upstream<'_>, retry_on: &str) -> Value {
     // For its log lines and its spans.
     let name = when["path_separated_prefix"].as_str().unwrap_or("/");
+    let policy = upstream.policy;
+    let other_pod = json!({
+        "name": "envoy.retry_host_predicates.previous_hosts",
+        "typed_config": {"@type": "type.googleapis.com/envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate"},
+    });
     json!({
         "name": name,
         "match": when,
         "route": {
-            "cluster": cluster::name(service),
-            "timeout": TIMEOUT,
+            "cluster": upstream.name,
+            "timeout": seconds(policy.timeout),
+            "idle_timeout": seconds(LONGEST_SILENCE.max(policy.timeout + SignedDuration::from_secs(1))),
             "retry_policy": {
                 "retry_on": retry_on,
-                "num_retries": RETRIES,
+                "num_retries": policy.retries,
                 "retriable_status_codes": [503],
-                "retry_back_off": {"base_interval": "0.05s", "max_interval": "0.1s"},
+                "retry_back_off": {"base_interval": seconds(policy.backoff), "max_interval": seconds(policy.backoff * 2)},
+                "retry_host_predicate": [other_pod],
+                "host_selection_retry_max_attempts": 5,
             },
         },
     })

@@ -1,5 +1,7 @@
 //! Routes: order, retries, and answers of the gateway's own.
 
+mod policies;
+
 use super::{Gateway, config, route};
 use crate::contract::Component;
 use crate::fixtures::{empty_world, shop, shop_of};
@@ -9,7 +11,7 @@ use shop_contract::api::{INTERNAL, RESERVATIONS};
 use shop_contract::service::ALL;
 
 fn configuration(shop: &crate::shop::ValidatedShop) -> Value {
-    serde_json::from_str(&config::file(shop)).unwrap()
+    config::resources(shop)
 }
 
 #[test]
@@ -25,7 +27,7 @@ fn every_route_has_its_cluster_and_longer_prefixes_come_first() {
     }
     assert_eq!(prefixes.last(), Some(&"/api/v1/a"));
     let all = configuration(&shop);
-    let clusters = all["static_resources"]["clusters"].as_array().unwrap();
+    let clusters = all["clusters"].as_array().unwrap();
     for target in routes.iter().filter_map(|route| route["route"]["cluster"].as_str()) {
         assert!(clusters.iter().any(|cluster| cluster["name"] == target), "{target}");
     }
@@ -37,7 +39,7 @@ fn a_custom_service_is_spoken_to_in_tls_if_it_says_so() {
         let shop = shop_of(&format!(
             "{{{rest} services: {{mine: {{image: a, port: 3000, tls: {tls}}}}}}}"
         ));
-        let cluster = super::cluster::cluster(&shop, shop.services.last().unwrap());
+        let cluster = super::cluster::cluster(&shop, super::cluster::upstreams(&shop).last().unwrap());
         cluster["transport_socket"]["typed_config"]["common_tls_context"]["alpn_protocols"].to_string()
     };
     assert_eq!(protocols("", true), r#"["http/1.1"]"#);
@@ -49,12 +51,9 @@ fn a_custom_service_is_spoken_to_in_tls_if_it_says_so() {
 fn only_the_shop_s_own_services_are_spoken_to_in_http_2() {
     let shop = shop_of("services: {mine: {image: 'registry.example/mine:1', port: 3000, route: /api/v1/mine}}");
     let all = configuration(&shop);
-    let clusters = all["static_resources"]["clusters"].as_array().unwrap();
+    let clusters = all["clusters"].as_array().unwrap();
     let options = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
-    for cluster in clusters
-        .iter()
-        .filter(|cluster| cluster["name"] != super::cluster::ADMIN)
-    {
+    for cluster in clusters {
         let protocol = &cluster["typed_extension_protocol_options"][options]["explicit_http_config"];
         let own = cluster["name"] == "service/mine";
         assert_eq!(protocol["http_protocol_options"].is_object(), own, "{cluster}");
@@ -101,7 +100,7 @@ fn a_down_tier_is_named() {
 }
 
 fn virtual_hosts(shop: &crate::shop::ValidatedShop) -> (Value, Vec<Value>) {
-    let listener = configuration(shop)["static_resources"]["listeners"][0].clone();
+    let listener = configuration(shop)["listeners"][0].clone();
     let routes = listener["filter_chains"][0]["filters"][0]["typed_config"]["route_config"].clone();
     let hosts = routes["virtual_hosts"].as_array().unwrap().clone();
     (routes, hosts)
@@ -110,20 +109,18 @@ fn virtual_hosts(shop: &crate::shop::ValidatedShop) -> (Value, Vec<Value>) {
 /// The admin interface can also end the gateway.
 #[test]
 fn others_reach_nothing_of_the_admin_interface_but_the_metrics() {
-    let all = configuration(&shop());
-    let resources = &all["static_resources"];
-    let listener = &resources["listeners"][1];
+    let listener = &config::bootstrap(&shop())["static_resources"]["listeners"][0];
     assert_eq!(listener["address"]["socket_address"]["port_value"], 8081);
     let manager = &listener["filter_chains"][0]["filters"][0]["typed_config"];
     let host = &manager["route_config"]["virtual_hosts"][0];
     assert_eq!(
         host["routes"],
-        json!([{
-            "match": {"path": "/metrics"},
-            "route": {"cluster": "admin", "prefix_rewrite": "/stats/prometheus"},
-        }])
+        json!([
+            {"match": {"path": "/metrics"}, "route": {"cluster": "admin", "prefix_rewrite": "/stats/prometheus"}},
+            {"match": {"path": "/configuration"}, "route": {"cluster": "agent"}},
+        ])
     );
-    let public = resources["listeners"][0].to_string();
+    let public = configuration(&shop()).to_string();
     assert!(!public.contains(r#""cluster":"admin""#), "{public}");
 }
 
@@ -207,15 +204,15 @@ fn customers_come_by_both_address_families_on_request() {
     let ((one, listens), (both, as_before)) = (of(""), of("ipFamilyPolicy: PreferDualStack"));
     assert_eq!((one, both), (json!("SingleStack"), json!("PreferDualStack")));
     assert_eq!(listens, as_before, "no pod is replaced");
-    // The start script looks for it.
+    // The agent looks for it.
     let address = json!({"address": "::", "ipv4_compat": true, "port_value": 8080});
-    let listener = &listens["static_resources"]["listeners"][0];
+    let listener = &listens["listeners"][0];
     assert_eq!(listener["address"]["socket_address"], address);
 }
 
 #[test]
 fn no_proxy_is_believed_unless_it_is_named() {
-    let listener = &configuration(&shop())["static_resources"]["listeners"][0];
+    let listener = &configuration(&shop())["listeners"][0];
     let manager = &listener["filter_chains"][0]["filters"][0]["typed_config"];
     assert_eq!(manager["use_remote_address"], true);
     assert_eq!(listener["listener_filters"], json!([]));
@@ -224,7 +221,7 @@ fn no_proxy_is_believed_unless_it_is_named() {
 #[test]
 fn the_proxy_protocol_comes_before_the_handshake() {
     let all = configuration(&shop_of("gateway: {clientAddress: {proxyProtocol: true}}"));
-    let filters = &all["static_resources"]["listeners"][2]["listener_filters"];
+    let filters = &all["listeners"][1]["listener_filters"];
     assert_eq!(filters[0]["name"], "envoy.filters.listener.proxy_protocol");
     assert_eq!(filters[1]["name"], "envoy.filters.listener.tls_inspector");
 }

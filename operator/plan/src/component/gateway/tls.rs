@@ -56,9 +56,20 @@ fn downstream(certificate: &str) -> Value {
     socket(json!({"@type": format!("{TYPES}.DownstreamTlsContext"), "common_tls_context": context}))
 }
 
+/// Admits only who has a certificate of the shop for this name.
+pub fn only_from(host: &str) -> Value {
+    let (kind, context) = (format!("{TYPES}.DownstreamTlsContext"), mutual(host, "h2"));
+    socket(json!({"@type": kind, "require_client_certificate": true, "common_tls_context": context}))
+}
+
 pub fn upstream(host: &str, protocol: &str) -> Value {
-    let name = json!({"san_type": "DNS", "matcher": {"exact": host}});
-    let context = json!({
+    let context = mutual(host, protocol);
+    socket(json!({"@type": format!("{TYPES}.UpstreamTlsContext"), "sni": host, "common_tls_context": context}))
+}
+
+fn mutual(peer: &str, protocol: &str) -> Value {
+    let name = json!({"san_type": "DNS", "matcher": {"exact": peer}});
+    json!({
         "tls_params": {"tls_maximum_protocol_version": "TLSv1_3"},
         "tls_certificate_sds_secret_configs": [secret(OWN)],
         "combined_validation_context": {
@@ -66,8 +77,7 @@ pub fn upstream(host: &str, protocol: &str) -> Value {
             "validation_context_sds_secret_config": secret(TRUSTED),
         },
         "alpn_protocols": [protocol],
-    });
-    socket(json!({"@type": format!("{TYPES}.UpstreamTlsContext"), "sni": host, "common_tls_context": context}))
+    })
 }
 
 fn secret(name: &str) -> Value {

@@ -135,3 +135,19 @@ fn two_deployments_are_replaced_at_a_time() {
     assert_eq!(awaiting([(1, 0), (1, 0), (0, 0), (0, 0)]), "cd");
     assert_eq!(awaiting([(1, 1), (1, 0), (0, 0), (0, 0)]), "d");
 }
+
+#[test]
+fn no_token_is_signed_with_a_key_that_a_gateway_lacks() {
+    let after = |token_keys| {
+        let mut seen = world(1, 60, key::TOKEN_SEED);
+        seen.pods = Seen::Known(vec![made_for(1), pod("demo", "gateway", "gateway", "a")]);
+        let report = shop_contract::gateway::Report {
+            token_keys,
+            ..Default::default()
+        };
+        let view = crate::component::View::Gateway([("a".into(), report)].into());
+        crate::fixtures::datastores(&mut seen).insert("demo-gateway".into(), Seen::Known(view));
+        next(&shop(), &seen, |_| ()).0.step.0
+    };
+    assert_eq!([1, 2].map(after), [1, 2]);
+}

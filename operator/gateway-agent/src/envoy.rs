@@ -1,0 +1,36 @@
+//! The Envoy beside it, and a second one that only checks a configuration.
+
+use anyhow::{Context, Result, bail};
+use serde_json::Value;
+use shop_contract::port::GATEWAY_ADMIN;
+use std::time::Duration;
+use tokio::process::Command;
+
+const WARMING: &str = r"^(cluster_manager\.warming_clusters|listener_manager\.total_listeners_warming)$";
+const INTERVAL: Duration = Duration::from_millis(100);
+
+pub async fn validate(configuration: &Value) -> Result<()> {
+    let file = std::env::temp_dir().join("validated.json");
+    std::fs::write(&file, configuration.to_string())?;
+    let mut envoy = Command::new("envoy");
+    envoy.args(["--mode", "validate", "--log-level", "critical", "--config-path"]);
+    let ended = envoy.arg(file).kill_on_drop(true).output().await;
+    let ended = ended.context("Envoy cannot be started")?;
+    if !ended.status.success() {
+        bail!("{} ({})", String::from_utf8_lossy(&ended.stderr).trim(), ended.status);
+    }
+    Ok(())
+}
+
+/// Until what it has accepted is in use.
+pub async fn until_warm() {
+    let client = shop_kit_tls::plain_http_client();
+    let is_warm = async || {
+        let request = client.get(format!("http://127.0.0.1:{GATEWAY_ADMIN}/stats"));
+        let gauges = request.query(&[("filter", WARMING)]).send().await?.text().await?;
+        reqwest::Result::Ok(gauges.lines().all(|line| line.ends_with(": 0")))
+    };
+    while !is_warm().await.unwrap_or(false) {
+        tokio::time::sleep(INTERVAL).await;
+    }
+}

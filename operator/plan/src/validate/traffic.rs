@@ -1,0 +1,117 @@
+//! The sections of `spec.policies` that the gateway carries out.
+
+use super::{Problems, gateway};
+use crate::shop::{RateLimit, ServicePolicy};
+use jiff::SignedDuration;
+use shop_api::ShopDeploymentSpec;
+use shop_api::rule::{self, Bounds, DEFAULT_TIMEOUT_SECONDS, NEEDS_ADDRESSES, NO_SUCH_SERVICE, SHORTER_THAN_TIMEOUT};
+use shop_api::spec::{self, ExternalTrafficPolicy, RateLimitScope};
+use shop_contract::service::ALL;
+use std::collections::BTreeMap;
+
+const COUNT: (u16, u16) = (1, 60_000);
+
+pub(super) fn rate_limit(spec: &ShopDeploymentSpec, problems: &mut Problems) -> Option<RateLimit> {
+    let (field, limit) = ("spec.policies.rateLimit", spec.policies.rate_limit.as_ref()?);
+    let is_local = spec.gateway.external_traffic_policy == Some(ExternalTrafficPolicy::Local);
+    if !limit.shadow_mode && !is_local && spec.gateway.client_address.is_none() {
+        problems.add(field, "enforced", NEEDS_ADDRESSES);
+    }
+    let mut per_minute =
+        |name, written, default| problems.between(&format!("{field}.{name}PerMinute"), written, default, COUNT);
+    Some(RateLimit {
+        requests: per_minute("requests", limit.requests_per_minute, 100),
+        logins: per_minute("logins", limit.logins_per_minute, 10),
+        registrations: per_minute("registrations", limit.registrations_per_minute, 5),
+        checkouts: per_minute("checkouts", limit.checkouts_per_minute, 10),
+        is_global: limit.scope == RateLimitScope::Global,
+        is_enforced: !limit.shadow_mode,
+        exempt: gateway::networks(&format!("{field}.exempt"), limit.exempt.as_deref(), problems),
+    })
+}
+
+pub(super) fn policies(spec: &ShopDeploymentSpec, problems: &mut Problems) -> BTreeMap<String, ServicePolicy> {
+    let valid = |(name, written): (&String, &spec::ServicePolicy)| {
+        let field = format!("spec.policies.services.{name}");
+        if !spec.services.contains_key(name) && ALL.iter().all(|known| known.name != name) {
+            problems.add(&field, name, NO_SUCH_SERVICE);
+        }
+        (name.clone(), policy(&field, written, problems))
+    };
+    spec.policies.services.iter().flatten().map(valid).collect()
+}
+
+impl Default for ServicePolicy {
+    fn default() -> Self {
+        policy("", &spec::ServicePolicy::default(), &mut Problems::default())
+    }
+}
+
+fn policy(field: &str, written: &spec::ServicePolicy, problems: &mut Problems) -> ServicePolicy {
+    let (retry, breaker, outliers) = (&written.retry, &written.circuit_breaker, &written.outlier_detection);
+    let mut lasts = |name, written: &Option<String>, bounds| {
+        duration(format!("{field}.{name}"), written.as_ref()?, bounds, problems)
+    };
+    let timeout = lasts("timeout", &written.timeout, rule::TIMEOUT);
+    let timeout = timeout.unwrap_or(SignedDuration::from_secs(DEFAULT_TIMEOUT_SECONDS.into()));
+    let per_try_timeout = lasts("retry.perTryTimeout", &retry.per_try_timeout, rule::TIMEOUT);
+    let backoff = lasts("retry.backoff", &retry.backoff, rule::BACKOFF);
+    let ejection = lasts(
+        "outlierDetection.baseEjectionTime",
+        &outliers.base_ejection_time,
+        rule::EJECTION,
+    );
+    if let Some(written) = retry
+        .per_try_timeout
+        .as_ref()
+        .filter(|_| per_try_timeout >= Some(timeout))
+    {
+        problems.add(format!("{field}.retry.perTryTimeout"), written, SHORTER_THAN_TIMEOUT);
+    }
+    let mut number =
+        |name, written, default, bounds| problems.between(&format!("{field}.{name}"), written, default, bounds);
+    ServicePolicy {
+        timeout,
+        // At the Service's own address every second attempt fails while one of two pods is on a lost node.
+        retries: number("retry.attempts", retry.attempts, 5, (0, 10)),
+        per_try_timeout,
+        backoff: backoff.unwrap_or(SignedDuration::from_millis(50)),
+        retry_budget_percent: number("retry.budgetPercent", retry.budget_percent, 20, (0, 100)),
+        min_concurrent_retries: number("retry.minConcurrent", retry.min_concurrent, 16, (0, 1000)),
+        max_connections: number("circuitBreaker.maxConnections", breaker.max_connections, 512, COUNT),
+        max_pending_requests: number(
+            "circuitBreaker.maxPendingRequests",
+            breaker.max_pending_requests,
+            256,
+            COUNT,
+        ),
+        max_parallel_requests: number(
+            "circuitBreaker.maxParallelRequests",
+            breaker.max_parallel_requests,
+            1024,
+            COUNT,
+        ),
+        consecutive_errors: number(
+            "outlierDetection.consecutiveErrors",
+            outliers.consecutive_errors,
+            5,
+            (1, 1000),
+        ),
+        base_ejection_time: ejection.unwrap_or(SignedDuration::from_secs(30)),
+        panic_threshold: number(
+            "outlierDetection.panicThreshold",
+            outliers.panic_threshold,
+            50,
+            (0, 100),
+        ),
+    }
+}
+
+fn duration(field: String, written: &str, [least, most]: Bounds, problems: &mut Problems) -> Option<SignedDuration> {
+    let read = |text: &str| text.parse::<SignedDuration>().ok();
+    let duration = read(written).filter(|_| (read(least)..=read(most)).contains(&read(written)));
+    if duration.is_none() {
+        problems.add(field, written, format!("must be between {least} and {most}"));
+    }
+    duration
+}
