@@ -207,7 +207,9 @@ spec:
                           minItems: 1
                           type: array
                         path:
-                          description: This path and all below it, in any spelling, such as `/reviews/moderation`.
+                          description: >-
+                            This path and all below it, in any spelling, such as `/api/v1/products` or
+                            `/reviews/moderation`. No wildcards.
                           maxLength: 128
                           minLength: 2
                           pattern: ^(/[A-Za-z0-9_.-]*[A-Za-z0-9_-])+$
@@ -5433,10 +5435,12 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .policies.services
-              message: a policy needs a built-in service, or one of spec.services, of its name
+              message: >-
+                a policy needs a built-in service, or one of spec.services, of its name (built
+                in are user, product, order, inventory, payment, recommendation, reconciliation)
               rule: "!has(self.policies) || !has(self.policies.services) || self.policies.services.all(name, name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation'] || (has(self.services) && name in self.services))"
             - fieldPath: .policies.rateLimit
-              message: "needs the customers' addresses, or all who have not logged in would share one limit: set spec.gateway.clientAddress ({} if they arrive as they are), externalTrafficPolicy: Local, or shadowMode"
+              message: "needs the customers' addresses, or all who have not logged in would share one limit: set spec.gateway.externalTrafficPolicy to Local, name your proxies in spec.gateway.clientAddress, or set shadowMode"
               rule: "!has(self.policies) || !has(self.policies.rateLimit) || self.policies.rateLimit.shadowMode || has(self.gateway) && (has(self.gateway.clientAddress) || has(self.gateway.externalTrafficPolicy) && self.gateway.externalTrafficPolicy == 'Local')"
           status:
             properties:

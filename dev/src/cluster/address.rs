@@ -41,9 +41,9 @@ impl Family {
         self.pick(HOST, "fd53:686f:7000::1")
     }
 
-    /// The range of all nodes' pods.
+    /// The range of all nodes' pods. Without this machine, which kube-proxy would not treat as a customer from outside.
     pub fn pods(self) -> &'static str {
-        self.pick("198.18.0.0/16", "fd53:686f:7000:110::/60")
+        self.pick("198.18.96.0/19", "fd53:686f:7000:110::/60")
     }
 
     pub fn services(self) -> &'static str {

@@ -80,7 +80,7 @@ pub struct Gateway {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct AuthorizationRule {
-    /// This path and all below it, in any spelling, such as `/reviews/moderation`.
+    /// This path and all below it, in any spelling, such as `/api/v1/products` or `/reviews/moderation`. No wildcards.
     #[schemars(length(min = 2, max = 128), regex(pattern = r"^(/[A-Za-z0-9_.-]*[A-Za-z0-9_-])+$"))]
     pub path: String,
     /// Default: all. `GET` includes `HEAD`.

@@ -13,7 +13,7 @@ pub const DEFAULT_TIMEOUT_SECONDS: u16 = 15;
 pub const SHORTER_THAN_TIMEOUT: &str = "must be shorter than timeout, or no time is left for another try";
 pub const NO_SUCH_SERVICE: &str = "a policy needs a built-in service, or one of spec.services, of its name";
 pub const NEEDS_ADDRESSES: &str = "needs the customers' addresses, or all who have not logged in would share one limit: set \
-    spec.gateway.clientAddress ({} if they arrive as they are), externalTrafficPolicy: Local, or shadowMode";
+    spec.gateway.externalTrafficPolicy to Local, name your proxies in spec.gateway.clientAddress, or set shadowMode";
 
 pub fn a_try_ends_before_the_request() -> Rule {
     let timeout = format!("duration(has(self.timeout) ? self.timeout : '{DEFAULT_TIMEOUT_SECONDS}s')");
@@ -29,7 +29,7 @@ pub fn policies_have_a_service() -> Rule {
     );
     let holds =
         format!("!has(self.policies) || !has(self.policies.services) || self.policies.services.all(name, {is_known})");
-    rule(holds, NO_SUCH_SERVICE).field_path(".policies.services")
+    rule(holds, format!("{NO_SUCH_SERVICE} (built in are {})", built_in(""))).field_path(".policies.services")
 }
 
 pub fn rate_limit_needs_addresses() -> Rule {

@@ -5,10 +5,13 @@ use crate::names;
 use crate::shop::{Bytes, Gateway};
 use ipnet::IpNet;
 use jiff::SignedDuration;
+use shop_api::ShopDeploymentSpec;
 use shop_api::rule::{
     A_SECOND_TO_AN_HOUR, BODY_SIZE, NEEDS_A_HOSTNAME, NEEDS_NAMED_ORIGINS, NEEDS_NODE_PORTS, NOT_EVERYBODY,
 };
-use shop_api::spec::{self, Cidr, ExternalTrafficPolicy, GatewayHttp, GatewayLimits, GatewayServiceType};
+use shop_api::spec::{self, Cidr, ExternalTrafficPolicy, GatewayHttp, GatewayLimits, GatewayServiceType, HttpMethod};
+use shop_contract::api::SESSIONS;
+use shop_contract::service::ALL;
 use std::net::IpAddr;
 
 pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
@@ -60,6 +63,7 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
     {
         problems.add("spec.gateway.cors.allowCredentials", true, NEEDS_NAMED_ORIGINS);
     }
+    check_authorization(context.spec, problems);
     let limits = spec.limits.clone().unwrap_or_default();
     let received = limits.request_received_timeout.as_ref();
     let trusted = spec
@@ -88,6 +92,34 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
             .unwrap_or(SignedDuration::from_mins(2)),
         rate_limit: traffic::rate_limit(context.spec, problems),
         policies: traffic::policies(context.spec, problems),
+    }
+}
+
+/// A rule with a misspelt path would protect nothing.
+fn check_authorization(spec: &ShopDeploymentSpec, problems: &mut Problems) {
+    let lies_in = |inner: &str, outer: &str| {
+        format!("{inner}/")
+            .to_lowercase()
+            .starts_with(&format!("{outer}/").to_lowercase())
+    };
+    let custom = spec.services.values().filter_map(|service| service.route.as_deref());
+    let routes = Vec::from_iter(ALL.iter().flat_map(|service| service.routes).copied().chain(custom));
+    for (index, rule) in spec.gateway.authorization.iter().flatten().enumerate() {
+        let (field, path) = (format!("spec.gateway.authorization[{index}].path"), &rule.path);
+        let is_for_post = rule.methods.as_ref().is_none_or(|all| all.contains(&HttpMethod::Post));
+        if !routes.iter().any(|route| lies_in(path, route) || lies_in(route, path)) {
+            problems.add(
+                field,
+                path,
+                format!("no service answers there; they do at {}", routes.join(", ")),
+            );
+        } else if is_for_post && lies_in(SESSIONS, path) {
+            problems.add(
+                field,
+                path,
+                format!("nobody could log in: POST {SESSIONS} has to do without a token"),
+            );
+        }
     }
 }
 

@@ -439,3 +439,16 @@ fn policies_that_contradict_each_other_or_the_shop_are_refused() {
             product: {timeout: 1s, retry: {perTryTimeout: 1s, backoff: 0s}, outlierDetection: {panicThreshold: 101}}";
     insta::assert_snapshot!(problems(spec).join("\n"));
 }
+
+#[test]
+fn a_rule_that_protects_nothing_or_locks_everybody_out_is_refused() {
+    let rules = "[{path: /products}, {path: /api}, {path: /api/v1, methods: [GET]}, {path: /api/v1/products/1}, {path: /api/v1/cartoons}]";
+    let found = problems(&format!("gateway: {{authorization: {rules}}}"));
+    let [first, second, last] = &found[..] else {
+        panic!("{found:?}")
+    };
+    assert!(
+        first.contains("[0].path") && last.contains("[4].path") && second.contains("log in"),
+        "{found:?}"
+    );
+}

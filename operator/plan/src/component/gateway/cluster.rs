@@ -86,6 +86,8 @@ pub fn cluster(shop: &ValidatedShop, upstream: &Upstream<'_>) -> Value {
     });
     let mut cluster = of_pods(&upstream.name, Endpoints::Service { name, port }, http);
     cluster["lb_policy"] = json!("LEAST_REQUEST");
+    // A new pod has no connections to its datastores yet, and its node may be busy starting others.
+    cluster["least_request_lb_config"] = json!({"slow_start_config": {"slow_start_window": "30s"}});
     cluster["circuit_breakers"] = circuit_breakers(policy);
     cluster["outlier_detection"] = outlier_detection(policy);
     cluster["common_lb_config"] = json!({"healthy_panic_threshold": {"value": policy.panic_threshold}});
