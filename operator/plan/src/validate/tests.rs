@@ -448,7 +448,7 @@ fn a_rule_that_protects_nothing_or_locks_everybody_out_is_refused() {
         panic!("{found:?}")
     };
     assert!(
-        first.contains("[0].path") && last.contains("[4].path") && second.contains("log in"),
+        first.contains("[0].path") && last.contains("[4].path") && second.contains("[1].path"),
         "{found:?}"
     );
 }
