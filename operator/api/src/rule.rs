@@ -249,7 +249,7 @@ pub const NEEDS_A_HOSTNAME: &str = "needs spec.gateway.hostname";
 pub const NEEDS_NAMED_ORIGINS: &str = "needs named origins: with * any web page could act with a customer's cookies";
 pub const NOT_EVERYBODY: &str = "must not be all addresses: that would be every customer";
 pub const BODY_SIZE: &str = "must be between 64Ki and 16Mi";
-pub const A_SECOND_TO_AN_HOUR: &str = "must be between 1s and 1h";
+pub const A_SECOND_TO_AN_HOUR: Bounds = ["1s", "1h"];
 
 pub fn node_port_needs_its_type() -> Rule {
     let holds = "!has(self.nodePort) || self.serviceType != 'ClusterIP'";
@@ -280,11 +280,6 @@ pub fn body_size() -> Rule {
     let size = "quantity(string(self))";
     let is_within = format!("{size}.compareTo(quantity('64Ki')) >= 0 && {size}.compareTo(quantity('16Mi')) <= 0");
     rule(format!("!isQuantity(string(self)) || {is_within}"), BODY_SIZE)
-}
-
-pub fn a_second_to_an_hour() -> Rule {
-    let holds = "duration(self) >= duration('1s') && duration(self) <= duration('1h')";
-    rule(holds, A_SECOND_TO_AN_HOUR)
 }
 
 pub fn one_or_a_cluster() -> Rule {

@@ -160,13 +160,13 @@ pub struct GatewayLimits {
     /// A request that has not arrived whole after this gets 408: from `1s` to `1h`; default `1m`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
-    #[schemars(extend("x-kubernetes-validations" = [rule::a_second_to_an_hour()]))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::A_SECOND_TO_AN_HOUR)]))]
     pub request_received_timeout: Option<String>,
     /// A connection without requests is closed after this: from `1s` to `1h`; default `2m`. It has to be longer than your load
     /// balancer keeps one, or a request is lost now and then.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
-    #[schemars(extend("x-kubernetes-validations" = [rule::a_second_to_an_hour()]))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::A_SECOND_TO_AN_HOUR)]))]
     pub idle_timeout: Option<String>,
 }
 

@@ -158,10 +158,10 @@ fn max_request_body(limits: &GatewayLimits, problems: &mut Problems) -> Bytes {
 }
 
 fn timeout(name: &str, written: Option<&String>, problems: &mut Problems) -> Option<SignedDuration> {
-    let (written, bounds) = (written?, SignedDuration::from_secs(1)..=SignedDuration::from_hours(1));
-    let timeout = written.parse().ok().filter(|timeout| bounds.contains(timeout));
-    if timeout.is_none() {
-        problems.add(format!("spec.gateway.limits.{name}"), written, A_SECOND_TO_AN_HOUR);
-    }
-    timeout
+    traffic::duration(
+        format!("spec.gateway.limits.{name}"),
+        written?,
+        A_SECOND_TO_AN_HOUR,
+        problems,
+    )
 }

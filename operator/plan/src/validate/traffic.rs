@@ -107,7 +107,12 @@ fn policy(field: &str, written: &spec::ServicePolicy, problems: &mut Problems) -
     }
 }
 
-fn duration(field: String, written: &str, [least, most]: Bounds, problems: &mut Problems) -> Option<SignedDuration> {
+pub(super) fn duration(
+    field: String,
+    written: &str,
+    [least, most]: Bounds,
+    problems: &mut Problems,
+) -> Option<SignedDuration> {
     let read = |text: &str| text.parse::<SignedDuration>().ok();
     let duration = read(written).filter(|_| (read(least)..=read(most)).contains(&read(written)));
     if duration.is_none() {
