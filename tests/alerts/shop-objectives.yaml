@@ -258,6 +258,26 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRateLimitRefusesMany.md
       - {eval_time: 55m, alertname: ShopRateLimitRefusesMany}
 
+  - name: Answers are stale during a failover, and later for long
+    interval: 1m
+    input_series:
+      - series: envoy_http_downstream_rq_total{namespace="shops", shop="demo", envoy_http_conn_manager_prefix="public"}
+        values: 0+1000x60
+      - series: envoy_shop_degraded{namespace="shops", shop="demo", reason="stale"}
+        values: 0x4 500x15 600+100x19 2500x20
+    alert_rule_test:
+      - {eval_time: 8m, alertname: ShopAnswersDegraded}
+      - eval_time: 40m
+        alertname: ShopAnswersDegraded
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: demo, severity: warning, reason: stale}
+            exp_annotations:
+              summary: Customers of shops/demo get degraded answers (stale)
+              description: 10% of customers' requests are affected. The shop's status names the service.
+              dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopAnswersDegraded.md
+      - {eval_time: 50m, alertname: ShopAnswersDegraded}
+
   - name: Requests whose clients leave are slow
     interval: 1m
     input_series:

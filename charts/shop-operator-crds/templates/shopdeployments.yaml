@@ -2004,6 +2004,17 @@ spec:
                         - message: must be between 1 and 100
                           rule: self >= 1 && self <= 100
                     type: object
+                  outbox:
+                    description: How long orders are accepted while RabbitMQ is down.
+                    properties:
+                      maxEvents:
+                        description: "A shard in which so many events wait refuses checkouts; an order is one event: 100 to 1000000; default 250000."
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 100 and 1000000
+                          rule: self >= 100 && self <= 1000000
+                    type: object
                   rateLimit:
                     description: "How many requests one client may make; default: any number. `{}` sets the usual limits."
                     properties:
@@ -2065,6 +2076,29 @@ spec:
                   services:
                     additionalProperties:
                       properties:
+                        admissionControl:
+                          description: "Of a built-in service: while it is overloaded it refuses requests at once, checkouts last."
+                          properties:
+                            enabled:
+                              description: Default true.
+                              type: boolean
+                            latencyTarget:
+                              description: |-
+                                A pod is overloaded when most of its answers keep taking longer: from `50ms` to `5s`, and below `timeout`; default
+                                `500ms`, and at most half of `timeout`.
+                              maxLength: 12
+                              minLength: 2
+                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be between 50ms and 5s
+                                rule: duration(self) >= duration('50ms') && duration(self) <= duration('5s')
+                          type: object
+                        cache:
+                          description: |-
+                            Whether the edge cache keeps its public answers. Default: true for `product` and `recommendation`, false for a custom
+                            service; the others have none.
+                          type: boolean
                         circuitBreaker:
                           default: {}
                           description: >-
@@ -2096,6 +2130,44 @@ spec:
                               - message: must be between 1 and 60000
                                 rule: self >= 1 && self <= 60000
                           type: object
+                        degrade:
+                          description: "What a GET is answered with instead of a 5xx: for `product`, `recommendation` and custom services."
+                          properties:
+                            body:
+                              description: "Of the mode `Default`: JSON, as a text. Without it `recommendation` has the best sellers, or else an empty list."
+                              maxLength: 2048
+                              minLength: 1
+                              type: string
+                            maxStaleness:
+                              description: "For how long after it has expired a cached answer may stand in: from `0s` to `24h`; default `1h`."
+                              maxLength: 12
+                              minLength: 2
+                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be between 0s and 24h
+                                rule: duration(self) >= duration('0s') && duration(self) <= duration('24h')
+                            mode:
+                              description: |-
+                                `StaleCache`: the last answer in the edge cache, or else the error. `Default`: that answer, or else `body`. `Omit`: that
+                                answer, or else 204. `Fail`: the error. Without `degrade` it is `StaleCache` where there is a cache, and for
+                                `recommendation` `Default`.
+                              enum:
+                              - StaleCache
+                              - Default
+                              - Omit
+                              - Fail
+                              type: string
+                          required:
+                          - mode
+                          type: object
+                          x-kubernetes-validations:
+                          - fieldPath: .body
+                            message: is only for the mode Default
+                            rule: "!has(self.body) || self.mode == 'Default'"
+                          - fieldPath: .maxStaleness
+                            message: contradicts the mode Fail, which serves no stale answer
+                            rule: "!has(self.maxStaleness) || self.mode != 'Fail'"
                         outlierDetection:
                           default: {}
                           description: A pod that fails gets no requests for a while.
@@ -2119,8 +2191,8 @@ spec:
                                 rule: self >= 1 && self <= 1000
                             panicThreshold:
                               description: |-
-                                While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50. With 0 a
-                                service whose pods all fail gets no requests, and its callers get 503 at once.
+                                While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50, for
+                                `recommendation` 0. With 0 a service whose pods all fail gets no requests, and its callers are answered at once.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2176,7 +2248,9 @@ spec:
                                 rule: duration(self) >= duration('10ms') && duration(self) <= duration('5m')
                           type: object
                         timeout:
-                          description: "An answer that is not whole after this, with all retries, becomes a 504: from `10ms` to `5m`; default `15s`."
+                          description: |-
+                            An answer that is not whole after this, with all retries, becomes a 504: from `10ms` to `5m`; default `15s`,
+                            for `recommendation` `3s`.
                           maxLength: 12
                           minLength: 2
                           pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
@@ -2189,9 +2263,23 @@ spec:
                       - fieldPath: .retry.perTryTimeout
                         message: must be shorter than timeout, or no time is left for another try
                         rule: "!has(self.retry) || !has(self.retry.perTryTimeout) || duration(self.retry.perTryTimeout) < duration(has(self.timeout) ? self.timeout : '15s')"
-                    description: How the gateway calls a service, built in or custom, by its name.
+                      - fieldPath: .admissionControl.latencyTarget
+                        message: must be shorter than timeout, or requests time out before any is shed
+                        rule: "!has(self.timeout) || !has(self.admissionControl) || !has(self.admissionControl.latencyTarget) || duration(self.admissionControl.latencyTarget) < duration(self.timeout)"
+                    description: "How a service is called, and what customers get while it fails: built in or custom, by its name."
                     maxProperties: 40
                     type: object
+                    x-kubernetes-validations:
+                    - message: "admissionControl is for built-in services: limit a custom one with circuitBreaker"
+                      rule: "!self.exists(name, has(self[name].admissionControl) && !(name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation']))"
+                    - message: "cache and degrade are for product, recommendation and custom services: accounts, orders, stock and payments must be shown as they are"
+                      rule: "!self.exists(name, ((has(self[name].cache) ? self[name].cache : name in ['product', 'recommendation']) || has(self[name].degrade)) && name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation'] && !(name in ['product', 'recommendation']))"
+                    - message: "degrade.mode of product must be StaleCache or Fail: no default stands in for a product"
+                      rule: "!self.exists(name, has(self[name].degrade) && name == 'product' && self[name].degrade.mode in ['Default', 'Omit'])"
+                    - message: "degrade.mode StaleCache and degrade.maxStaleness need cache: true"
+                      rule: "!self.exists(name, has(self[name].degrade) && (self[name].degrade.mode == 'StaleCache' || has(self[name].degrade.maxStaleness)) && !(has(self[name].cache) ? self[name].cache : name in ['product', 'recommendation']))"
+                    - message: degrade.mode Default needs degrade.body, except for recommendation
+                      rule: "!self.exists(name, has(self[name].degrade) && self[name].degrade.mode == 'Default' && !has(self[name].degrade.body) && !(name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation']))"
                 type: object
               postgres:
                 default:
@@ -5532,6 +5620,13 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              degradations:
+                description: >-
+                  Ejected pods, open breakers and degraded answers, as the gateways have seen
+                  them in about the last minute.
+                items:
+                  type: string
+                type: array
               drills:
                 description: Its FailoverDrills, each with its last result. Their runner writes this.
                 items:
@@ -5657,6 +5752,49 @@ spec:
                 description: The `metadata.generation` this status speaks of.
                 format: int64
                 type: integer
+              policies:
+                description: Each policy for traffic that the spec has.
+                items:
+                  properties:
+                    conditions:
+                      default: []
+                      description: "`Accepted` and `Programmed`."
+                      items:
+                        properties:
+                          lastTransitionTime:
+                            type: string
+                          message:
+                            type: string
+                          observedGeneration:
+                            format: int64
+                            type: integer
+                          reason:
+                            type: string
+                          status:
+                            description: "`True`, `False` or `Unknown`."
+                            type: string
+                          type:
+                            type: string
+                        required:
+                        - lastTransitionTime
+                        - message
+                        - reason
+                        - status
+                        - type
+                        type: object
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - type
+                      x-kubernetes-list-type: map
+                    name:
+                      default: ""
+                      description: "Its path below `spec.policies`: `rateLimit`, `services.product`."
+                      type: string
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               primaries:
                 default: ""
                 type: string

@@ -287,6 +287,23 @@ groups:
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRateLimitRefusesMany.md
 
+      # Most of them are a 200, and spend no error budget.
+      - alert: ShopAnswersDegraded
+        expr: |
+          sum by (namespace, shop, reason) (rate(envoy_shop_degraded[5m])) / ignoring (reason) group_left ()
+          sum by (namespace, shop) (rate(envoy_http_downstream_rq_total{envoy_http_conn_manager_prefix="public"}[5m]))
+          > 0.01
+          and sum by (namespace, shop, reason) (increase(envoy_shop_degraded{shop!=""}[5m])) > 20
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Customers of {{ $labels.namespace }}/{{ $labels.shop }} get degraded answers ({{ $labels.reason }})
+          description: >-
+            {{ $value | humanizePercentage }} of customers' requests are affected. The shop's status names the service.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopAnswersDegraded.md
+
       # The objective of each journey: 99 % of its requests are answered in time.
       - alert: ShopLatencyBudgetBurn
         expr: |

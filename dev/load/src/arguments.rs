@@ -145,9 +145,12 @@ pub struct Bench {
     /// How long each measurement lasts.
     #[arg(long = "for", value_parser = duration, default_value = "10s")]
     pub lasting: Duration,
-    /// Parts to run, comma-separated; all without it.
+    /// Parts to run, comma-separated; without it all but `overload`.
     #[arg(long, value_enum, value_delimiter = ',')]
     pub only: Vec<Part>,
+    /// Instead: compare a gateway with a bare Envoy in its pod, at this URL, as `./shop overhead --gateway` does.
+    #[arg(long, conflicts_with = "only")]
+    pub bare: Option<String>,
     /// Customers and connections.
     #[arg(long, default_value_t = 32, value_parser = clap::value_parser!(u32).range(1..=500))]
     pub users: u32,
@@ -191,6 +194,10 @@ pub enum Part {
     Saga,
     /// Product reads through the gateway.
     Reads,
+    /// Browsing through the edge cache and past it.
+    Edge,
+    /// Checkouts that succeed in time when twice as many arrive as the shop can take.
+    Overload,
     /// Memory of each service's process.
     Memory,
 }

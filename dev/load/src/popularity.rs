@@ -2,6 +2,7 @@
 //! usual model of requests for web objects, Breslau et al. 1999). Pure; the random number comes in.
 
 /// Cumulated shares of the ranks.
+#[derive(Clone)]
 pub struct Zipf {
     shares: Vec<f64>,
 }

@@ -75,7 +75,9 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 pub const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 12] = [
+pub const LONG: [&str; 14] = [
+    "degradation_ladder",
+    "policies_under_load",
     "fenced_member",
     "hard_days",
     "hung_broker",

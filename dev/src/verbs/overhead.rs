@@ -1,6 +1,8 @@
 //! `./shop overhead`: starts two shops of the smallest size, one with observability or TLS and one without, has `shop-load`
 //! compare them, and removes them.
 
+mod gateway;
+
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
@@ -21,16 +23,25 @@ pub struct Overhead {
     /// Measure what TLS between the shop's parts costs instead
     #[arg(long, conflicts_with = "trace_all")]
     tls: bool,
+    /// Measure instead what the demo's gateway costs beside a bare Envoy: with each scope of the rate limit, and with HTTPS
+    #[arg(long, conflicts_with_all = ["trace_all", "tls"])]
+    gateway: bool,
     #[command(flatten)]
     passed: ShopLoadArgs,
 }
 
-pub fn run(place: &Place, Overhead { trace_all, tls, passed }: &Overhead) -> Result<()> {
+pub fn run(place: &Place, flags: &Overhead) -> Result<()> {
+    let Overhead {
+        trace_all, tls, passed, ..
+    } = flags;
     if passed.asks_for_help() {
         return load::run(place, "overhead", passed);
     }
     owner::running(place)?;
     let (kube, program) = (Cluster::kube(place)?, load::program(place)?);
+    if flags.gateway {
+        return gateway::compare(place, &kube, &program, passed);
+    }
     screen_line!("Two shops start in the namespace {NAMESPACE}; this takes about 15 minutes in all.");
     let namespace = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}});
     let (mut off, mut on) = (shop("without"), shop("with"));

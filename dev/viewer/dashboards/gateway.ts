@@ -139,5 +139,27 @@ export default dashboard(
         unit: "reqps",
       }),
     ],
+    [
+      7,
+      graph("Edge cache", {
+        about:
+          "GETs that came to the edge cache, and those that it passed on to a service. Normal: a tenth or less is passed on, and more in a quiet shop. If all are, `kubectl shop status` says whether the cache is bypassed.",
+        query: {
+          requests: rate(of("envoy_cluster_upstream_rq_total", 'envoy_cluster_name=~"edge/.+"')),
+          "passed on": rate(of("envoy_http_downstream_rq_total", 'envoy_http_conn_manager_prefix="origin"')),
+        },
+        unit: "reqps",
+      }),
+      graph("Degraded answers", {
+        about:
+          "Answers with `X-Shop-Degraded`, by its value: stale ones, defaults, requests that were shed, and the other rungs of the ladder. Normal: 0, or a short peak during a failover.",
+        query: {
+          // Until the first there is no such series.
+          "{{reason}}": `${rate(of("envoy_shop_degraded"), "reason")} or label_replace(0 * ${sum(of("envoy_server_live"))}, "reason", "stale", "", "")`,
+        },
+        unit: "reqps",
+        links: [runbook("ShopAnswersDegraded")],
+      }),
+    ],
   ],
 );

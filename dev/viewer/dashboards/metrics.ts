@@ -9,10 +9,10 @@ const OF_DRILLS = [
   "shop_drill_due_timestamp_seconds",
 ];
 
-const OF_LIMITS = ["envoy_http_local_rate_limit_rate_limited", "envoy_http_ext_authz_failure_mode_allowed"];
+const OF_POLICIES = ["envoy_shop_degraded", "envoy_http_local_rate_limit_rate_limited", "envoy_http_ext_authz_failure_mode_allowed"];
 
 /** These have no series until the first event. */
-export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total", ...OF_DRILLS, ...OF_LIMITS];
+export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total", ...OF_DRILLS, ...OF_POLICIES];
 
 /** An event may show as a new series of these, rather than as a changed value. */
 export const APPEARING = [...ABSENT_AT_FIRST, "shop_drift_total", "shop_synthetic_order_failure"];

@@ -1,7 +1,7 @@
 //! The section `spec.policies`.
 
 use crate::rule;
-use crate::traffic::{RateLimit, ServicePolicy};
+use crate::traffic::{Outbox, RateLimit, ServicePolicy};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -18,10 +18,13 @@ pub struct Policies {
     /// How many requests one client may make; default: any number. `{}` sets the usual limits.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate_limit: Option<RateLimit>,
-    /// How the gateway calls a service, built in or custom, by its name.
+    /// How a service is called, and what customers get while it fails: built in or custom, by its name.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("maxProperties" = 40))]
+    #[schemars(extend("maxProperties" = 40, "x-kubernetes-validations" = rule::policies_suit_their_service()))]
     pub services: Option<BTreeMap<String, ServicePolicy>>,
+    /// How long orders are accepted while RabbitMQ is down.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outbox: Option<Outbox>,
 }
 
 /// Sentinels beside each member and each pooler probe the primary. When most of them find that it has failed, it is fenced

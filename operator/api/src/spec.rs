@@ -23,7 +23,10 @@ pub use crate::policy::{Failover, Policies};
 pub use crate::quantity::{Count, Quantity};
 use crate::rule;
 use crate::status::ShopDeploymentStatus;
-pub use crate::traffic::{CircuitBreaker, OutlierDetection, RateLimit, RateLimitScope, Retry, ServicePolicy};
+pub use crate::traffic::{
+    AdmissionControl, CircuitBreaker, Degrade, DegradeMode, Outbox, OutlierDetection, RateLimit, RateLimitScope, Retry,
+    ServicePolicy,
+};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -33,6 +33,13 @@ pub struct ShopDeploymentStatus {
     pub summary: String,
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub components: Vec<ComponentStatus>,
+    /// Each policy for traffic that the spec has.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
+    pub policies: Vec<PolicyStatus>,
+    /// Ejected pods, open breakers and degraded answers, as the gateways have seen them in about the last minute.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub degradations: Vec<String>,
     /// How much is left of the failures that the objective of 99.99 % allows in 30 days, in whole percent, for `checkouts`
     /// and for `reads`. Absent while no store of metrics tells (`spec.observability`).
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -74,6 +81,16 @@ pub struct ComponentStatus {
     pub wanted: u32,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub shards: Vec<ShardStatus>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct PolicyStatus {
+    /// Its path below `spec.policies`: `rateLimit`, `services.product`.
+    pub name: String,
+    /// `Accepted` and `Programmed`.
+    #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["type"]))]
+    pub conditions: Vec<Condition>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]

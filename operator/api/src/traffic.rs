@@ -1,4 +1,4 @@
-//! The sections of `spec.policies` that the gateway carries out.
+//! The sections of `spec.policies` that gateway and services carry out.
 
 use crate::component::gateway::Cidr;
 use crate::policy::DURATION;
@@ -45,9 +45,10 @@ pub enum RateLimitScope {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-#[schemars(extend("x-kubernetes-validations" = [rule::a_try_ends_before_the_request()]))]
+#[schemars(extend("x-kubernetes-validations" = [rule::a_try_ends_before_the_request(), rule::a_target_is_below_the_timeout()]))]
 pub struct ServicePolicy {
-    /// An answer that is not whole after this, with all retries, becomes a 504: from `10ms` to `5m`; default `15s`.
+    /// An answer that is not whole after this, with all retries, becomes a 504: from `10ms` to `5m`; default `15s`,
+    /// for `recommendation` `3s`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::TIMEOUT)]))]
@@ -58,6 +59,66 @@ pub struct ServicePolicy {
     pub circuit_breaker: CircuitBreaker,
     /// A pod that fails gets no requests for a while.
     pub outlier_detection: OutlierDetection,
+    /// Of a built-in service: while it is overloaded it refuses requests at once, checkouts last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub admission_control: Option<AdmissionControl>,
+    /// Whether the edge cache keeps its public answers. Default: true for `product` and `recommendation`, false for a custom
+    /// service; the others have none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cache: Option<bool>,
+    /// What a GET is answered with instead of a 5xx: for `product`, `recommendation` and custom services.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub degrade: Option<Degrade>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct AdmissionControl {
+    /// Default true.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub enabled: Option<bool>,
+    /// A pod is overloaded when most of its answers keep taking longer: from `50ms` to `5s`, and below `timeout`; default
+    /// `500ms`, and at most half of `timeout`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::LATENCY_TARGET)]))]
+    pub latency_target: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(extend("x-kubernetes-validations" = rule::degrade_fits_its_mode()))]
+pub struct Degrade {
+    /// `StaleCache`: the last answer in the edge cache, or else the error. `Default`: that answer, or else `body`. `Omit`: that
+    /// answer, or else 204. `Fail`: the error. Without `degrade` it is `StaleCache` where there is a cache, and for
+    /// `recommendation` `Default`.
+    pub mode: DegradeMode,
+    /// For how long after it has expired a cached answer may stand in: from `0s` to `24h`; default `1h`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::STALENESS)]))]
+    pub max_staleness: Option<String>,
+    /// Of the mode `Default`: JSON, as a text. Without it `recommendation` has the best sellers, or else an empty list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 2048))]
+    pub body: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum DegradeMode {
+    StaleCache,
+    Default,
+    Omit,
+    Fail,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Outbox {
+    /// A shard in which so many events wait refuses checkouts; an order is one event: 100 to 1000000; default 250000.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("x-kubernetes-validations" = [rule::between(rule::OUTBOX.0, rule::OUTBOX.1)]))]
+    pub max_events: Option<u32>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -116,8 +177,8 @@ pub struct OutlierDetection {
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::EJECTION)]))]
     pub base_ejection_time: Option<String>,
-    /// While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50. With 0 a
-    /// service whose pods all fail gets no requests, and its callers get 503 at once.
+    /// While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50, for
+    /// `recommendation` 0. With 0 a service whose pods all fail gets no requests, and its callers are answered at once.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 100)]))]
     pub panic_threshold: Option<u16>,

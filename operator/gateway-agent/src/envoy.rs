@@ -3,6 +3,7 @@
 use anyhow::{Context, Result, bail};
 use serde_json::Value;
 use shop_contract::port::GATEWAY_ADMIN;
+use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::process::Command;
 
@@ -24,13 +25,20 @@ pub async fn validate(configuration: &Value) -> Result<()> {
 
 /// Until what it has accepted is in use.
 pub async fn until_warm() {
-    let client = shop_kit_tls::plain_http_client();
-    let is_warm = async || {
-        let request = client.get(format!("http://127.0.0.1:{GATEWAY_ADMIN}/stats"));
-        let gauges = request.query(&[("filter", WARMING)]).send().await?.text().await?;
-        reqwest::Result::Ok(gauges.lines().all(|line| line.ends_with(": 0")))
-    };
-    while !is_warm().await.unwrap_or(false) {
+    while !statistics(WARMING)
+        .await
+        .is_ok_and(|gauges| gauges.values().all(|value| *value == 0))
+    {
         tokio::time::sleep(INTERVAL).await;
     }
+}
+
+/// The counters and gauges whose names match a regular expression.
+pub async fn statistics(names: &str) -> reqwest::Result<BTreeMap<String, u64>> {
+    let request = shop_kit_tls::plain_http_client().get(format!("http://127.0.0.1:{GATEWAY_ADMIN}/stats"));
+    let text = request.query(&[("filter", names)]).send().await?.text().await?;
+    let pairs = text.lines().filter_map(|line| line.rsplit_once(": "));
+    Ok(pairs
+        .filter_map(|(name, value)| Some((name.to_owned(), value.parse().ok()?)))
+        .collect())
 }

@@ -1,8 +1,10 @@
 //! `shop-gateway-agent`: runs in the container of each Envoy, and is its management server. In: the gateway's ConfigMap, the
-//! shop's EndpointSlices and two keys. Out: what Envoy asks for, and a report of what is in force. It needs no operator, and
-//! Envoy goes on without it. See docs/decisions/gateway.md.
+//! shop's EndpointSlices and two keys. Out: what Envoy asks for, purges of the edge cache, and a report of what is in force.
+//! It needs no operator, and Envoy goes on without it. See docs/decisions/gateway.md.
 
+mod degradations;
 mod discovery;
+mod edge;
 mod endpoints;
 mod envoy;
 mod kubernetes;
@@ -41,6 +43,9 @@ async fn run() -> Result<()> {
         .route(REPORT, get(async move || Json(reported.borrow().clone())))
         .merge(discovery.routes());
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, GATEWAY_AGENT)).await?;
+    tokio::spawn(edge::keep_current());
+    tokio::spawn(edge::keep_best_sellers());
+    tokio::spawn(degradations::follow(report.clone()));
     tokio::select! {
         served = axum::serve(listener, routes) => Ok(served?),
         ended = programming::run(client, &discovery, &report) => ended,

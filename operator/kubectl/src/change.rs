@@ -13,6 +13,7 @@ use kube::ResourceExt;
 use kube::api::{Patch, PatchParams};
 use serde_json::{Value, json};
 use shop_api::condition::{Condition, ENCRYPTED, READY, RECONCILING, REPLACING_AUTHORITY, WAITING_FOR_ISSUER};
+use shop_contract::degradation::Degradation;
 use shop_plan::names::{self, RESTARTED_ANNOTATION, ROTATE_ANNOTATION};
 use shop_plan::pod;
 use shop_plan::policy::rotate;
@@ -102,6 +103,14 @@ pub async fn restart(shop: &Shop, Restart { part, yes, how }: &Restart) -> Resul
         if replicas < 2 && !yes && !how.dry_run {
             confirm(&format!("{name} has one pod, and is down while that restarts"), &name)?;
         }
+    }
+    let stale = Degradation::Stale.meaning();
+    let serves_stale = shop.status.degradations.iter().any(|words| words.ends_with(stale));
+    if serves_stale && name == names::gateway(&shop.name) && !yes && !how.dry_run {
+        confirm(
+            &format!("{name} serves stale answers, which a restart turns into errors"),
+            &name,
+        )?;
     }
     let (time, options) = (format!("{:.3}", Timestamp::now()), options(how.dry_run));
     let patch =

@@ -9,7 +9,7 @@ use jiff::SignedDuration;
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::Serialize;
 use shop_api::ShopDeploymentSpec;
-use shop_api::spec::{GatewayServiceType, IpFamilyPolicy, Pods, ServiceMetadata};
+use shop_api::spec::{DegradeMode, GatewayServiceType, IpFamilyPolicy, Pods, ServiceMetadata};
 use shop_contract::service::BuiltIn;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -104,6 +104,7 @@ pub struct Gateway {
     pub rate_limit: Option<RateLimit>,
     /// Those that are written, by the service's name.
     pub policies: BTreeMap<String, ServicePolicy>,
+    pub max_outbox_events: u32,
 }
 
 /// The numbers are requests a minute.
@@ -118,8 +119,8 @@ pub struct RateLimit {
     pub exempt: Vec<(IpAddr, u8)>,
 }
 
-/// How the gateway calls a service.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+/// How a service is called.
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ServicePolicy {
     pub timeout: SignedDuration,
     pub retries: u16,
@@ -133,6 +134,19 @@ pub struct ServicePolicy {
     pub consecutive_errors: u16,
     pub base_ejection_time: SignedDuration,
     pub panic_threshold: u16,
+    /// Of admission control, where that is on.
+    pub latency_target: Option<SignedDuration>,
+    /// `None`: its GETs do not pass the edge cache.
+    pub edge: Option<EdgePolicy>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct EdgePolicy {
+    pub is_cached: bool,
+    pub mode: DegradeMode,
+    pub max_staleness: SignedDuration,
+    /// JSON in one line.
+    pub body: Option<String>,
 }
 
 /// The mail server.

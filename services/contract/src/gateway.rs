@@ -1,6 +1,7 @@
 //! What the operator and the agent beside each Envoy tell each other.
 
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::time::Duration;
 
@@ -30,6 +31,8 @@ pub struct Report {
     pub refusal: Option<String>,
     /// Why it would not learn of a newer one.
     pub obstacle: Option<String>,
+    /// What its policies have lately had to do, in words that begin with a service's name.
+    pub degradations: BTreeSet<String>,
 }
 
 /// The name by which Envoy asks for the endpoints of a cluster.

@@ -12,6 +12,9 @@ pub const GATEWAY_RATE_LIMIT: u16 = 8082;
 /// Envoy's own admin interface and the agent beside it, inside the pod only.
 pub const GATEWAY_ADMIN: u16 = 9901;
 pub const GATEWAY_AGENT: u16 = 9902;
+/// The edge cache, and where it takes its misses back to Envoy: inside the pod only, and as in `images/gateway`.
+pub const GATEWAY_EDGE: u16 = 9903;
+pub const GATEWAY_ORIGIN: u16 = 9904;
 pub const POSTGRES: u16 = 5432;
 pub const PATRONI: u16 = 8008;
 pub const PGBOUNCER: u16 = 6432;

@@ -1,6 +1,6 @@
 //! A checkout: the lines, their prices, their stock, and then everything at once in the customer's shard. RabbitMQ is
-//! not involved, so orders are accepted while it is down. Two round trips to the database with an idempotency key, one
-//! without, and one more for a cart. Requests with one key may run at the same time and place one order.
+//! not involved, so orders are accepted while it is down, up to a limit. Two round trips to the database with an idempotency
+//! key, one without, and one more for a cart. Requests with one key may run at the same time and place one order.
 //! See docs/decisions/checkout.md.
 
 use crate::SERVICE;
@@ -55,6 +55,7 @@ impl Checkout {
 
     async fn place(&self, shard: &Shard, ticket: Option<Arc<Ticket>>) -> Result<Response, ApiError> {
         let begun = Instant::now();
+        self.state.outbox.check(shard).await?;
         let cart = match &self.body.lines {
             Some(_) => None,
             None => Some(self.cart(shard).await?),
@@ -107,6 +108,7 @@ impl Checkout {
             id,
             user_id: self.user,
             status: OrderStatus::Placed,
+            held: false,
             total_minor: priced.total_minor,
             currency: priced.currency,
             shard: shard.index,

@@ -3,12 +3,14 @@
 //! everything here gets what it needs as arguments.
 
 pub mod checkout;
+pub mod circuit_breaker;
 pub mod config;
 pub mod http;
 pub mod job;
 pub mod lines;
 pub mod metrics;
 pub mod month;
+pub mod outbox_limit;
 pub mod payment_token;
 pub mod prices;
 pub mod progress;

@@ -32,7 +32,7 @@ struct ProductList {
 /// Clones share the cache.
 #[derive(Clone)]
 pub struct Prices {
-    product: ServiceClient,
+    pub product: ServiceClient,
     cache: Arc<Mutex<HashMap<Uuid, (Instant, ProductPrice)>>>,
     lookups: IntCounterVec,
 }

@@ -2,14 +2,17 @@
 
 use crate::config::ApiConfig;
 use crate::http::{cart, change, fulfillment, place, read};
+use crate::outbox_limit::OutboxLimit;
 use crate::prices::Prices;
 use crate::progress::Progress;
 use crate::service_client::ServiceClient;
 use crate::stock::Stock;
 use axum::Router;
-use axum::extract::FromRef;
+use axum::extract::{FromRef, Request, State};
+use axum::middleware::map_request_with_state;
 use prometheus::Registry;
 use shop_contract::api::ORDERS;
+use shop_contract::policy::{ORDER_POLICY, OrderPolicy};
 use shop_kit_http::SyntheticKey;
 use shop_kit_http::openapi::{Document, document};
 use shop_kit_postgres::ShardedPool;
@@ -26,6 +29,7 @@ pub struct AppState {
     pub shards: ShardedPool,
     pub prices: Prices,
     pub stock: Stock,
+    pub outbox: OutboxLimit,
     pub progress: Progress,
     pub verifier: Verifier,
     pub synthetic_key: SyntheticKey,
@@ -48,6 +52,7 @@ impl AppState {
             shards,
             prices: Prices::new(service("service/product", &config.product_url), registry)?,
             stock: Stock::new(service("service/inventory", &config.inventory_url)),
+            outbox: OutboxLimit::default(),
             progress: Progress::new(registry)?,
             verifier: config.verifier.clone(),
             synthetic_key: SyntheticKey::new(config.synthetic_key.expose()),
@@ -57,7 +62,18 @@ impl AppState {
 
 pub fn router(state: AppState) -> Router {
     let (router, document) = described();
+    let router = router.route_layer(map_request_with_state(state.clone(), take_policy));
     router.merge(document.routes(ORDERS)).with_state(state)
+}
+
+async fn take_policy(State(state): State<AppState>, request: Request) -> Request {
+    let told = request.headers().get(ORDER_POLICY);
+    if let Some(policy) = told.and_then(|told| serde_json::from_slice::<OrderPolicy>(told.as_bytes()).ok()) {
+        state.prices.product.breaker.set(policy.product);
+        state.stock.inventory.breaker.set(policy.inventory);
+        state.outbox.set(policy.max_outbox_events);
+    }
+    request
 }
 
 /// What `openapi.json` says.

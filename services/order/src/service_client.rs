@@ -1,13 +1,15 @@
 //! An HTTP client for another service of the shop. In: a path and a body. Out: the response, or an error that names the
-//! service as the failed tier. A call whose connection broke, as happens when a pod is replaced, is repeated once; the
-//! timeout is for both attempts together.
+//! service as the failed tier. A call whose connection broke, as happens when a pod is replaced, is repeated as the
+//! service's policy says, so each must be idempotent. The timeout is for all attempts together.
 
+use crate::circuit_breaker::CircuitBreaker;
 use reqwest::{Client, Method, RequestBuilder, StatusCode};
 use serde::Serialize;
+use shop_contract::degradation::Degradation;
 use shop_contract::problem::Problem;
 use shop_kit_http::{ApiError, RequestId};
 use shop_kit_telemetry::trace::{Span, TRACEPARENT};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 #[derive(Clone)]
 pub struct ServiceClient {
@@ -15,7 +17,9 @@ pub struct ServiceClient {
     url: String,
     /// Such as `service/product`.
     tier: &'static str,
+    /// Unless the policy's is shorter.
     timeout: Duration,
+    pub breaker: CircuitBreaker,
 }
 
 pub struct Response {
@@ -36,6 +40,7 @@ impl ServiceClient {
             url: url.to_owned(),
             tier,
             timeout,
+            breaker: CircuitBreaker::default(),
         }
     }
 
@@ -79,7 +84,7 @@ impl ServiceClient {
             Some(context) => request().header(TRACEPARENT, context.to_string()),
             None => request(),
         };
-        let response = self.send_with_retry(traced).await;
+        let response = self.send_with_retries(method, traced).await;
         let response = response.inspect_err(|error| span.fail(error.kind, &error.detail))?;
         span.set("http.response.status_code", i64::from(response.status.as_u16()));
         // A 4xx, such as "out of stock", is an answer like any other here.
@@ -89,17 +94,38 @@ impl ServiceClient {
         Ok(response)
     }
 
-    async fn send_with_retry(&self, request: impl Fn() -> RequestBuilder) -> Result<Response, ApiError> {
+    async fn send_with_retries(
+        &self,
+        method: &str,
+        request: impl Fn() -> RequestBuilder,
+    ) -> Result<Response, ApiError> {
+        let Some(mut call) = self.breaker.begin(Instant::now()) else {
+            let detail = format!("the circuit breaker of {} is open", self.tier);
+            return Err(ApiError::refused(Degradation::BreakerOpen, self.tier, detail));
+        };
+        let timeout = self.timeout.min(Duration::from_millis(call.policy.timeout_ms.into()));
+        let per_try = call.policy.per_try_timeout_ms.filter(|_| method == "GET");
+        let request = || match per_try {
+            Some(milliseconds) => request().timeout(Duration::from_millis(milliseconds.into())),
+            None => request(),
+        };
         let attempts = async {
-            match send(request()).await {
-                Err(error) => {
-                    tracing::debug!(tier = self.tier, "trying again: {error}");
-                    send(request()).await
+            loop {
+                match send(request()).await {
+                    Err(error) => {
+                        let Some(pause) = call.retry() else { return Err(error) };
+                        tracing::debug!(tier = self.tier, "trying again: {error}");
+                        tokio::time::sleep(pause).await;
+                    }
+                    response => return response,
                 }
-                response => response,
             }
         };
-        let detail = match tokio::time::timeout(self.timeout, attempts).await {
+        let ended = tokio::time::timeout(timeout, attempts).await;
+        // With 503 and 504 a service tells of its datastores.
+        let is_well = matches!(&ended, Ok(Ok(response)) if !(500..503).contains(&response.status.as_u16()));
+        call.end(!is_well, Instant::now());
+        let detail = match ended {
             Ok(Ok(response)) => return Ok(response),
             Ok(Err(error)) => {
                 tracing::warn!(tier = self.tier, "{error}");

@@ -12,7 +12,7 @@ pub const OUT_OF_STOCK: &str = "out-of-stock";
 
 #[derive(Clone)]
 pub struct Stock {
-    inventory: ServiceClient,
+    pub inventory: ServiceClient,
 }
 
 impl Stock {

@@ -1,16 +1,20 @@
 //! The routes of this service and what their handlers share.
 
 use crate::cache::Cache;
-use crate::http::{category, image, list, merchant, product};
+use crate::http::{category, changes, image, list, merchant, product};
 use crate::images::Images;
 use crate::search::Search;
 use axum::Router;
 use axum::extract::FromRef;
+use axum::routing::get;
 use shop_contract::api::PRODUCTS;
+use shop_contract::edge::PRODUCT_CHANGES;
 use shop_kit_http::openapi::{Document, document};
 use shop_kit_postgres::{Pool, Reads};
 use shop_kit_token::Verifier;
 use std::sync::Arc;
+use tokio::sync::Semaphore;
+use tokio_util::sync::CancellationToken;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -18,16 +22,20 @@ use utoipa_axum::routes;
 pub struct AppState {
     /// The primary: for writes, and for reads that must not lag.
     pub catalog: Pool,
-    /// For what may lag. Reads by id never go there: their prices are charged.
+    /// For what may lag. Prices that are charged never come from there.
     pub reads: Reads,
     pub cache: Cache,
+    /// Turns to read a product while Redis is down.
+    pub uncached: Arc<Semaphore>,
     pub search: Arc<dyn Search>,
     pub images: Arc<dyn Images>,
     pub verifier: Verifier,
+    pub stop: CancellationToken,
 }
 
 pub fn router(state: AppState) -> Router {
     let (routes, document) = described();
+    let routes = routes.route(PRODUCT_CHANGES, get(changes::follow));
     routes.merge(document.routes(PRODUCTS)).with_state(state)
 }
 

@@ -13,6 +13,7 @@ use prometheus::Registry;
 use shop_kit_events::EventMetrics;
 use shop_kit_postgres::{DatabaseSettings, Reads};
 use std::sync::Arc;
+use tokio::sync::Semaphore;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -23,10 +24,12 @@ pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> B
         let state = AppState {
             catalog,
             reads: reads.clone(),
-            cache: cache(config.redis, registry, stop)?,
+            cache: cache(config.redis, registry, stop.clone())?,
+            uncached: Arc::new(Semaphore::new(config.catalog.timeouts.connections.div_ceil(2) as usize)),
             search: Arc::new(PostgresSearch::new(reads, config.catalog.timeouts.connections)),
             images: Arc::new(NotSupported),
             verifier: config.verifier,
+            stop,
         };
         Ok(router(state))
     }

@@ -11,6 +11,7 @@ pub mod fault;
 pub mod fixture;
 pub mod ledger;
 pub mod measure;
+pub mod open_loop;
 pub mod operator;
 pub mod pod;
 pub mod postgres;

@@ -216,6 +216,17 @@ impl Shop {
         Ok(self.pods(selector).await?.into_iter().filter(is_ready).collect())
     }
 
+    /// Until `status.degradations` has each of these words; without any, until it is empty.
+    pub async fn until_degradations(&self, words: &[&str]) {
+        eventually(TIMEOUT, format!("the degradations are {words:?}"), || async {
+            let told = self.get().await?.status.unwrap_or_default().degradations.join("; ");
+            let fits = told.is_empty() == words.is_empty() && words.iter().all(|word| told.contains(word));
+            ensure!(fits, "they are: {told}");
+            Ok(())
+        })
+        .await;
+    }
+
     /// A password of the shop's generated Secret.
     pub async fn secret(&self, key: &str) -> Result<String> {
         self.value("secrets", key).await

@@ -3,7 +3,8 @@
 use anyhow::{Result, ensure};
 use shop_client::payment_token::PAYS;
 use shop_client::{Client, Error};
-use shop_contract::api::{Order, OrderStatus};
+use shop_contract::api::product::ProductPage;
+use shop_contract::api::{Order, OrderStatus, PRODUCTS};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -13,7 +14,7 @@ const REQUEST: Duration = Duration::from_secs(10);
 
 #[derive(Clone)]
 pub struct Storefront {
-    address: String,
+    pub address: String,
     /// Of nobody in particular.
     pub api: Client,
 }
@@ -31,6 +32,11 @@ impl Storefront {
             address: address.to_owned(),
             api: Client::new(http.expect("an HTTP client"), address),
         }
+    }
+
+    /// By a request that asks Redis, and is never answered by the edge cache.
+    pub async fn look_up_product(&self) -> Result<ProductPage, Error> {
+        self.api.get(format!("{PRODUCTS}?ids={PRODUCT}")).await
     }
 
     /// A new customer, logged in.

@@ -2,9 +2,11 @@
 //! Machine, shop and load generator share the cores; how noisy the machine was is said with the figures.
 
 mod cache;
+mod gateway;
 mod inline;
 mod noise;
 pub mod overhead;
+mod overload;
 mod pairs;
 mod processes;
 mod raw;
@@ -63,15 +65,25 @@ pub async fn run(access: &Access, bench: &Bench) -> anyhow::Result<bool> {
     for round in 1..=bench.rounds {
         eprintln!("round {round} of {}", bench.rounds);
         report.noise.push(noise::spin());
-        one_round(&setup, &mut report).await?;
+        match &bench.bare {
+            Some(bare) => gateway::beside(bare, access, &setup, &mut report).await?,
+            None => one_round(access, &setup, &mut report).await?,
+        }
     }
     report.noise.push(noise::spin());
     report.print(bench.output);
     Ok(true)
 }
 
-async fn one_round(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()> {
-    let parts: [Part; 4] = [Part::Inline, Part::Saga, Part::Reads, Part::Cache];
+async fn one_round(access: &Access, setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()> {
+    let parts = [
+        Part::Inline,
+        Part::Saga,
+        Part::Reads,
+        Part::Edge,
+        Part::Cache,
+        Part::Overload,
+    ];
     for part in parts.into_iter().filter(|part| wanted(setup.bench, *part)) {
         eprintln!("  {part:?}");
         match part {
@@ -79,6 +91,8 @@ async fn one_round(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()>
             Part::Saga => saga::measure(setup, report).await?,
             Part::Reads => reads::measure(setup, report).await?,
             Part::Cache => cache::measure(setup, report).await?,
+            Part::Edge => gateway::edge(access, setup, report).await?,
+            Part::Overload => overload::measure(setup, report).await?,
             Part::Memory => {}
         }
     }
@@ -86,5 +100,5 @@ async fn one_round(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()>
 }
 
 fn wanted(bench: &Bench, part: Part) -> bool {
-    bench.only.is_empty() || bench.only.contains(&part)
+    bench.only.is_empty() && bench.bare.is_none() && part != Part::Overload || bench.only.contains(&part)
 }

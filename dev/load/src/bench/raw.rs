@@ -16,6 +16,8 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
 pub struct Connection {
     stream: Box<dyn Stream>,
     host: String,
+    /// Of each request: whole lines.
+    pub headers: String,
     buffer: Vec<u8>,
 }
 
@@ -42,13 +44,14 @@ impl Connection {
         Ok(Self {
             stream,
             host,
+            headers: String::new(),
             buffer: Vec::with_capacity(16 * 1024),
         })
     }
 
     /// The status.
     pub async fn get(&mut self, path: &str) -> anyhow::Result<u16> {
-        let request = format!("GET {path} HTTP/1.1\r\nhost: {}\r\n\r\n", self.host);
+        let request = format!("GET {path} HTTP/1.1\r\nhost: {}\r\n{}\r\n", self.host, self.headers);
         self.stream.write_all(request.as_bytes()).await?;
         self.buffer.clear();
         loop {
@@ -60,6 +63,15 @@ impl Connection {
             }
             self.more().await?;
         }
+    }
+
+    /// Whether the last answer came from the edge cache.
+    pub fn was_hit(&self) -> bool {
+        let mut lines = self
+            .buffer
+            .split(|byte| *byte == b'\n')
+            .take_while(|line| line.len() > 1);
+        lines.any(|line| line.starts_with(b"cache-status: shop; hit"))
     }
 
     async fn more(&mut self) -> anyhow::Result<()> {

@@ -19,9 +19,14 @@ use tokio::time::Instant;
 use uuid::Uuid;
 
 /// Most wanted first.
+#[derive(Clone)]
 pub struct Wanted {
     pub products: Vec<Uuid>,
     pub zipf: Zipf,
+    /// Every third request is for the list, as in the journey `Browse`.
+    pub with_list: bool,
+    /// Lines for each connection in turn.
+    pub headers: Vec<String>,
 }
 
 impl Wanted {
@@ -30,10 +35,15 @@ impl Wanted {
         Arc::new(Self {
             zipf: Zipf::new(products.len()),
             products,
+            with_list: false,
+            headers: vec![String::new()],
         })
     }
 
     pub fn path(&self, random: &mut StdRng) -> String {
+        if self.with_list && random.random_ratio(1, 3) {
+            return format!("{PRODUCTS}?limit=20");
+        }
         format!("{PRODUCTS}/{}", self.products[self.zipf.rank(random.random())])
     }
 }
@@ -41,10 +51,28 @@ impl Wanted {
 pub struct Read {
     pub times: Histogram<u64>,
     pub failed: u64,
+    /// Of the edge cache.
+    pub hits: u64,
     pub seconds: f64,
 }
 
 impl Read {
+    fn new() -> Self {
+        Self {
+            times: histogram(),
+            failed: 0,
+            hits: 0,
+            seconds: 0.0,
+        }
+    }
+
+    async fn one(&mut self, connection: &mut Connection, path: &str, since: Instant) -> anyhow::Result<()> {
+        self.failed += u64::from(connection.get(path).await? != 200);
+        self.hits += u64::from(connection.was_hit());
+        self.times.saturating_record(micros(since.elapsed()));
+        Ok(())
+    }
+
     pub fn per_second(&self) -> f64 {
         self.times.len() as f64 / self.seconds
     }
@@ -75,7 +103,7 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
     Ok(())
 }
 
-fn failed(report: &mut Report, count: u64) {
+pub fn failed(report: &mut Report, count: u64) {
     if count > 0 {
         report.note(format!("{count} reads in one measurement were not answered with 200"));
     }
@@ -94,21 +122,23 @@ pub async fn as_fast_as_answered(
         let (base, wanted) = (base.to_owned(), wanted.clone());
         let tls = tls.cloned();
         readers.spawn(async move {
-            let (mut random, mut times, mut failed) = (StdRng::seed_from_u64(number.into()), histogram(), 0);
+            let (mut random, mut read) = (StdRng::seed_from_u64(rand::random()), Read::new());
             let mut connection = Connection::open(&base, tls.as_ref()).await?;
+            connection
+                .headers
+                .clone_from(&wanted.headers[number as usize % wanted.headers.len()]);
             while begun.elapsed() < lasting {
-                let (path, since) = (wanted.path(&mut random), Instant::now());
-                failed += u64::from(connection.get(&path).await? != 200);
-                times.saturating_record(micros(since.elapsed()));
+                read.one(&mut connection, &wanted.path(&mut random), Instant::now())
+                    .await?;
             }
-            Ok((times, failed))
+            Ok(read)
         });
     }
     gather(readers, begun).await
 }
 
 /// Requests are due at fixed times and taken by whichever connection is free; each counts from when it was due.
-async fn scheduled(
+pub async fn scheduled(
     base: &str,
     wanted: &Arc<Wanted>,
     connections: u32,
@@ -117,40 +147,37 @@ async fn scheduled(
 ) -> anyhow::Result<Read> {
     let total = (lasting.as_secs_f64() * f64::from(rate)) as u64;
     let (begun, next, mut readers) = (Instant::now(), Arc::new(AtomicU64::new(0)), JoinSet::new());
-    for number in 0..connections {
+    for _ in 0..connections {
         let (base, wanted, next) = (base.to_owned(), wanted.clone(), next.clone());
         readers.spawn(async move {
-            let (mut random, mut times, mut failed) = (StdRng::seed_from_u64(number.into()), histogram(), 0);
+            let (mut random, mut read) = (StdRng::seed_from_u64(rand::random()), Read::new());
             let mut connection = Connection::open(&base, None).await?;
             loop {
                 let turn = next.fetch_add(1, Ordering::Relaxed);
                 // What cannot be asked for in twice the time is not asked for.
                 if turn >= total || begun.elapsed() > lasting * 2 {
-                    return Ok((times, failed));
+                    return Ok(read);
                 }
                 let due = begun + Duration::from_secs_f64(turn as f64 / f64::from(rate));
                 // The timer's grain is a millisecond: requests due within it go together.
                 if due > Instant::now() {
                     tokio::time::sleep_until(due).await;
                 }
-                failed += u64::from(connection.get(&wanted.path(&mut random)).await? != 200);
-                times.saturating_record(micros(due.elapsed()));
+                read.one(&mut connection, &wanted.path(&mut random), due).await?;
             }
         });
     }
     gather(readers, begun).await
 }
 
-async fn gather(mut readers: JoinSet<anyhow::Result<(Histogram<u64>, u64)>>, begun: Instant) -> anyhow::Result<Read> {
-    let (mut times, mut failed) = (histogram(), 0);
+async fn gather(mut readers: JoinSet<anyhow::Result<Read>>, begun: Instant) -> anyhow::Result<Read> {
+    let mut all = Read::new();
     while let Some(done) = readers.join_next().await {
-        let (some, wrong) = done??;
-        times.add(some)?;
-        failed += wrong;
+        let some = done??;
+        all.times.add(some.times)?;
+        all.failed += some.failed;
+        all.hits += some.hits;
     }
-    Ok(Read {
-        times,
-        failed,
-        seconds: begun.elapsed().as_secs_f64(),
-    })
+    all.seconds = begun.elapsed().as_secs_f64();
+    Ok(all)
 }

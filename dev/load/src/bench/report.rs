@@ -6,7 +6,20 @@ use serde_json::json;
 use std::collections::BTreeMap;
 
 /// What is compared with what: name, left figure, right figure, goal.
-const RATIOS: [(&str, &str, &str, f64); 3] = [
+const RATIOS: [(&str, &str, &str, f64); 6] = [
+    (
+        "browsing through / past the edge",
+        "browsing through the edge /s",
+        "browsing past the edge /s",
+        2.0,
+    ),
+    ("gateway / bare Envoy", "gateway /s", "bare Envoy /s", 0.7),
+    (
+        "goodput at twice the load / its peak",
+        "goodput at twice that load /s",
+        "goodput at its peak /s",
+        0.9,
+    ),
     (
         "checkout in line / asynchronous, p50",
         "checkout in line p50 ms",
@@ -27,7 +40,9 @@ const RATIOS: [(&str, &str, &str, f64); 3] = [
     ),
 ];
 /// Figures with a goal of their own; false is "at most".
-const GOALS: [(&str, bool, f64); 4] = [
+const GOALS: [(&str, bool, f64); 6] = [
+    ("browsing, edge hits %", true, 90.0),
+    ("browsing, p50 ms", false, 20.0),
     ("hit rate %", true, 90.0),
     ("queries saved %", true, 80.0),
     ("cached reads through the gateway /s", true, 7_000.0),

@@ -65,7 +65,7 @@ async fn buy(setup: &Setup<'_>, begun: Instant) -> anyhow::Result<usize> {
 }
 
 /// Until no order of these customers waits any more.
-async fn drained(setup: &Setup<'_>) -> anyhow::Result<()> {
+pub async fn drained(setup: &Setup<'_>) -> anyhow::Result<()> {
     let customers: Vec<Uuid> = setup.customers.iter().map(|customer| customer.id).collect();
     let deadline = Instant::now() + DRAIN_TIMEOUT;
     loop {

@@ -23,8 +23,8 @@ use uuid::Uuid;
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// From placing an order to its being paid and confirmed.
 const CONFIRMED_WITHIN: Duration = Duration::from_secs(20);
-/// One request of a synthetic order.
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// One request of a synthetic order: longer than a service waits for another tier, which its answer names.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
 /// Shards that are tested side by side: 256 have to fit into the time of one task.
 const PARALLEL_SHARDS: usize = 8;
 

@@ -46,6 +46,12 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
         );
     }
     components(screen, &status.components);
+    list(
+        screen,
+        Some(Color::Yellow),
+        "last minute",
+        status.degradations.iter().cloned(),
+    );
     if !status.error_budget_left.is_empty() {
         let each = status
             .error_budget_left

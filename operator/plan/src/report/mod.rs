@@ -10,13 +10,14 @@ mod components;
 mod conditions;
 mod degraded;
 mod encrypted;
+mod policies;
 mod programmed;
 mod ready;
 mod reconciling;
 mod redundant;
 mod summary;
 
-use crate::component::only_watches;
+use crate::component::{gateway, only_watches};
 use crate::decide::Refused;
 use crate::object::Plan;
 use crate::observed::{Observed, Seen};
@@ -80,6 +81,7 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
             };
             status.message = describe(&facts, &mut conditions);
             components::fill(&mut status, running, seen);
+            status.degradations = gateway::degradations(running.shop, seen);
         }
         (None, Some(refused)) if informed => {
             if let Some(ready) = ready::without_plan(refused, before.has_sold(), seen, now) {
@@ -89,6 +91,7 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
         _ => {}
     }
     status.conditions = conditions.done();
+    status.policies = policies::of(shop, outcome.refused, &status, now);
     status
 }
 

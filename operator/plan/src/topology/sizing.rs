@@ -134,7 +134,7 @@ pub fn sizes(tier: Tier) -> Sizes {
         Tier::Tiny => tiny(),
         Tier::Small => Sizes {
             gateway_replicas: 2,
-            gateway: compute(100, 128, 256),
+            gateway: compute(100, 160, 384),
             service_replicas: 2,
             worker_replicas: 2,
             service: compute(100, 64, 256),
@@ -150,7 +150,7 @@ pub fn sizes(tier: Tier) -> Sizes {
 fn tiny() -> Sizes {
     Sizes {
         gateway_replicas: 1,
-        gateway: compute(10, 48, 256),
+        gateway: compute(10, 64, 384),
         service_replicas: 1,
         worker_replicas: 1,
         side_replicas: 1,
@@ -165,7 +165,7 @@ fn tiny() -> Sizes {
 fn grown(pods: u16) -> Sizes {
     Sizes {
         gateway_replicas: pods,
-        gateway: compute(250, 256, 512),
+        gateway: compute(250, 384, 1024),
         service_replicas: pods,
         worker_replicas: pods.div_ceil(2),
         side_replicas: pods.div_ceil(4).max(2),

@@ -91,6 +91,7 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
         idle_timeout: timeout("idleTimeout", limits.idle_timeout.as_ref(), problems)
             .unwrap_or(SignedDuration::from_mins(2)),
         rate_limit: traffic::rate_limit(context.spec, problems),
+        max_outbox_events: traffic::max_outbox_events(context.spec, problems),
         policies: traffic::policies(context.spec, problems),
     }
 }

@@ -3,6 +3,7 @@
 
 mod all_in_one;
 pub(crate) mod compute;
+mod edge;
 mod email;
 mod gateway;
 mod labels;

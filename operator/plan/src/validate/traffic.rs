@@ -1,12 +1,12 @@
-//! The sections of `spec.policies` that the gateway carries out.
+//! The sections of `spec.policies` that gateway and services carry out.
 
-use super::{Problems, gateway};
-use crate::shop::{RateLimit, ServicePolicy};
+use super::{Problems, edge, gateway};
+use crate::shop::{Gateway, RateLimit, ServicePolicy};
 use jiff::SignedDuration;
 use shop_api::ShopDeploymentSpec;
 use shop_api::rule::{self, Bounds, DEFAULT_TIMEOUT_SECONDS, NEEDS_ADDRESSES, NO_SUCH_SERVICE, SHORTER_THAN_TIMEOUT};
 use shop_api::spec::{self, ExternalTrafficPolicy, RateLimitScope};
-use shop_contract::service::ALL;
+use shop_contract::service::{ALL, RECOMMENDATION};
 use std::collections::BTreeMap;
 
 const COUNT: (u16, u16) = (1, 60_000);
@@ -36,24 +36,46 @@ pub(super) fn policies(spec: &ShopDeploymentSpec, problems: &mut Problems) -> BT
         if !spec.services.contains_key(name) && ALL.iter().all(|known| known.name != name) {
             problems.add(&field, name, NO_SUCH_SERVICE);
         }
-        (name.clone(), policy(&field, written, problems))
+        (name.clone(), policy(name, written, problems))
     };
     spec.policies.services.iter().flatten().map(valid).collect()
 }
 
-impl Default for ServicePolicy {
-    fn default() -> Self {
-        policy("", &spec::ServicePolicy::default(), &mut Problems::default())
+pub(super) fn max_outbox_events(spec: &ShopDeploymentSpec, problems: &mut Problems) -> u32 {
+    let written = spec.policies.outbox.as_ref().and_then(|outbox| outbox.max_events);
+    let (events, (least, most)) = (written.unwrap_or(250_000), rule::OUTBOX);
+    if !(least..=most).contains(&events) {
+        problems.add(
+            "spec.policies.outbox.maxEvents",
+            events,
+            format!("must be between {least} and {most}"),
+        );
+    }
+    events
+}
+
+impl Gateway {
+    /// The one that is written, or that service's default.
+    pub fn policy(&self, service: &str) -> ServicePolicy {
+        let default = || policy(service, &spec::ServicePolicy::default(), &mut Problems::default());
+        self.policies.get(service).cloned().unwrap_or_else(default)
     }
 }
 
-fn policy(field: &str, written: &spec::ServicePolicy, problems: &mut Problems) -> ServicePolicy {
+fn policy(service: &str, written: &spec::ServicePolicy, problems: &mut Problems) -> ServicePolicy {
+    let field = format!("spec.policies.services.{service}");
+    // Customers rather do without recommendations than wait for them.
+    let (seconds, panic_threshold) = if service == RECOMMENDATION.name {
+        (3, 0)
+    } else {
+        (DEFAULT_TIMEOUT_SECONDS, 50)
+    };
     let (retry, breaker, outliers) = (&written.retry, &written.circuit_breaker, &written.outlier_detection);
     let mut lasts = |name, written: &Option<String>, bounds| {
         duration(format!("{field}.{name}"), written.as_ref()?, bounds, problems)
     };
     let timeout = lasts("timeout", &written.timeout, rule::TIMEOUT);
-    let timeout = timeout.unwrap_or(SignedDuration::from_secs(DEFAULT_TIMEOUT_SECONDS.into()));
+    let timeout = timeout.unwrap_or(SignedDuration::from_secs(seconds.into()));
     let per_try_timeout = lasts("retry.perTryTimeout", &retry.per_try_timeout, rule::TIMEOUT);
     let backoff = lasts("retry.backoff", &retry.backoff, rule::BACKOFF);
     let ejection = lasts(
@@ -101,10 +123,37 @@ fn policy(field: &str, written: &spec::ServicePolicy, problems: &mut Problems) -
         panic_threshold: number(
             "outlierDetection.panicThreshold",
             outliers.panic_threshold,
-            50,
+            panic_threshold,
             (0, 100),
         ),
+        latency_target: latency_target(service, written, timeout, problems),
+        edge: edge::policy(service, written, problems),
     }
+}
+
+fn latency_target(
+    service: &str,
+    written: &spec::ServicePolicy,
+    timeout: SignedDuration,
+    problems: &mut Problems,
+) -> Option<SignedDuration> {
+    let field = format!("spec.policies.services.{service}.admissionControl");
+    let default = SignedDuration::from_millis(500).min(timeout / 2);
+    let Some(control) = &written.admission_control else {
+        return Some(default);
+    };
+    if ALL.iter().all(|known| known.name != service) {
+        problems.add(&field, service, rule::ONLY_BUILT_IN_SHED);
+    }
+    let target = control.latency_target.as_ref().and_then(|written| {
+        let field = format!("{field}.latencyTarget");
+        let target = duration(field.clone(), written, rule::LATENCY_TARGET, problems)?;
+        if target >= timeout {
+            problems.add(field, written, rule::TARGET_BELOW_TIMEOUT);
+        }
+        Some(target)
+    });
+    (control.enabled != Some(false)).then_some(target.unwrap_or(default))
 }
 
 pub(super) fn duration(

@@ -25,6 +25,8 @@ pub const NOTIFICATIONS: &str = "/api/v1/notifications";
 pub const STOCK: &str = "/api/v1/stock";
 pub const PAYMENTS: &str = "/api/v1/payments";
 pub const RECOMMENDATIONS: &str = "/api/v1/recommendations";
+pub const BEST_SELLERS: &str = "/api/v1/recommendations/best-sellers";
+pub const FOR_YOU: &str = "/api/v1/recommendations/for-you";
 pub const ANALYTICS: &str = "/api/v1/analytics";
 pub const RECONCILIATION: &str = "/api/v1/reconciliation";
 pub const JWKS: &str = "/.well-known/jwks.json";
@@ -127,6 +129,10 @@ pub struct Order {
     pub id: Uuid,
     pub user_id: Uuid,
     pub status: OrderStatus,
+    /// It has been `placed` for 30 seconds or more: payment is delayed. It goes on by itself and may be cancelled; do not
+    /// order again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub held: bool,
     pub total_minor: i64,
     pub currency: String,
     /// The shard it lies in.

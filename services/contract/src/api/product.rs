@@ -36,6 +36,9 @@ pub struct ProductPage {
     /// With `?facets=true`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub facets: Option<Facets>,
+    /// The search has failed, and these are the products of the category with this slug instead. Ask for it to get more.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fallback_category: Option<String>,
 }
 
 /// How many of all the products found there are by each property; the most frequent values of each.

@@ -124,6 +124,17 @@ pub(crate) async fn backlog(pool: &Pool, tables: &Tables) -> Result<Backlog, Sto
     pool.fetch_one(query, read).await
 }
 
+/// Whether at least so many events wait that RabbitMQ has never taken. Those that refill a broker take no more room.
+pub async fn has_unsent(pool: &Pool, tables: &Tables, count: u32) -> Result<bool, StoreError> {
+    let statement = format!(
+        "select count(*) = $1 from (select from {} where published_at is null \
+         and (attempts = 0 or retry_at > created_at) order by id limit $1) as unsent",
+        tables.outbox
+    );
+    let query = sqlx::query(AssertSqlSafe(statement)).bind(i64::from(count));
+    pool.fetch_one(query, |row| row.try_get(0)).await
+}
+
 /// Removes what was published more than an hour ago, until when it may have to be published again, and inbox rows older
 /// than a week. The relay calls it every minute.
 pub async fn purge(pool: &Pool, tables: &Tables) -> Result<(), StoreError> {

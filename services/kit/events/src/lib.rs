@@ -25,7 +25,7 @@ mod spans;
 mod subscription;
 mod wake;
 
-pub use backlog::purge;
+pub use backlog::{has_unsent, purge};
 pub use broker::{Broker, BrokerError};
 pub use bundle::events;
 pub use consumer::Consumer;

@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use shop_contract::degradation::Degradation;
 use shop_contract::problem::{CONTENT_TYPE, FieldError, Problem};
 
 #[derive(Clone, Debug)]
@@ -14,6 +15,7 @@ pub struct ApiError {
     pub tier: Option<String>,
     pub errors: Vec<FieldError>,
     pub retry_after_seconds: Option<u32>,
+    pub degradation: Option<Degradation>,
 }
 
 impl ApiError {
@@ -25,6 +27,7 @@ impl ApiError {
             tier: None,
             errors: Vec::new(),
             retry_after_seconds: None,
+            degradation: None,
         }
     }
 
@@ -76,6 +79,14 @@ impl ApiError {
         error
     }
 
+    /// A policy has refused the request, and nothing was done.
+    pub fn refused(why: Degradation, tier: impl Into<String>, detail: impl Into<String>) -> Self {
+        Self {
+            degradation: Some(why),
+            ..Self::unavailable(tier, detail)
+        }
+    }
+
     /// A tier took too long. Not 503: the gateway would retry it at once.
     pub fn too_slow(tier: impl Into<String>, detail: impl Into<String>) -> Self {
         let mut error = Self::new(StatusCode::GATEWAY_TIMEOUT, "too-slow", detail);
@@ -113,7 +124,8 @@ impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
         let retry_after = self.retry_after_seconds;
         let challenge = self.status == StatusCode::UNAUTHORIZED;
-        let mut response = problem_response(self.problem());
+        let degraded = self.degradation.map(Degradation::header);
+        let mut response = (degraded, problem_response(self.problem())).into_response();
         if let Some(seconds) = retry_after {
             response.headers_mut().insert(header::RETRY_AFTER, seconds.into());
         }

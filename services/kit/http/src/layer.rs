@@ -1,6 +1,7 @@
-//! The layer around every route: gives the request an id, ends it at its deadline, turns a panic and every refusal
-//! without a body into a problem, counts it by route template, traces it and logs it once.
+//! The layer around every route: gives the request an id, admits it, ends it at its deadline, turns a panic and every
+//! refusal without a body into a problem, counts it by route template, traces it and logs it once.
 
+use crate::admission::{self, Admission};
 use crate::error::problem_response;
 use crate::{ApiError, audit, span};
 use axum::Router;
@@ -34,6 +35,7 @@ pub struct HttpLayer {
     pub deadline: Duration,
     /// Bytes; a larger body is answered with 413.
     pub body_limit: usize,
+    admission: Admission,
 }
 
 impl HttpLayer {
@@ -43,6 +45,7 @@ impl HttpLayer {
             metrics,
             deadline: Duration::from_secs(10),
             body_limit: 64 * 1024,
+            admission: Admission::new(),
         }
     }
 
@@ -80,12 +83,7 @@ async fn handle(State(layer): State<HttpLayer>, mut request: Request, next: Next
                 .metrics
                 .request(method, &route, CLIENT_CLOSED, started.elapsed(), None);
         }));
-        let work = AssertUnwindSafe(next.run(request)).catch_unwind();
-        let response = match tokio::time::timeout(layer.deadline, work).await {
-            Ok(Ok(response)) => response,
-            Ok(Err(_panic)) => ApiError::internal(tier(&layer), "a handler panicked").into_response(),
-            Err(_late) => deadline_exceeded(&layer).into_response(),
-        };
+        let response = run(&layer, request, &route, next).await;
         unanswered.0 = None;
         let (status, took) = (response.status().as_u16(), started.elapsed());
         audit(status);
@@ -95,6 +93,20 @@ async fn handle(State(layer): State<HttpLayer>, mut request: Request, next: Next
         finish(response, &id)
     };
     scope.run(answer).await
+}
+
+async fn run(layer: &HttpLayer, request: Request, route: &str, next: Next) -> Response {
+    let Some(admitted) = layer.admission.admit(&request, route) else {
+        return admission::refusal(tier(layer));
+    };
+    let work = AssertUnwindSafe(next.run(request)).catch_unwind();
+    let response = match tokio::time::timeout(layer.deadline, work).await {
+        Ok(Ok(response)) => response,
+        Ok(Err(_panic)) => ApiError::internal(tier(layer), "a handler panicked").into_response(),
+        Err(_late) => deadline_exceeded(layer).into_response(),
+    };
+    admitted.end(response.status());
+    response
 }
 
 /// Calls its function when it is dropped, as a request is whose client has left.
@@ -160,6 +172,9 @@ fn finish(mut response: Response, id: &str) -> Response {
         parts.headers.extend(made.headers);
         response = Response::from_parts(parts, body);
     }
+    // What does not say that it is public is one customer's, also to a CDN that keeps all it may.
+    let lifetime = response.headers_mut().entry(header::CACHE_CONTROL);
+    lifetime.or_insert(HeaderValue::from_static("no-store"));
     if let Ok(value) = HeaderValue::from_str(id) {
         response.headers_mut().insert(REQUEST_ID, value);
     }

@@ -3,12 +3,14 @@
 //! and stops gracefully. Knows no datastore and no business rule.
 
 mod admin;
+mod admission;
 mod audit;
 mod error;
 mod extract;
 mod layer;
 pub mod openapi;
 mod page;
+mod public;
 mod run_to_completion;
 mod serve;
 mod span;
@@ -21,6 +23,7 @@ pub use error::ApiError;
 pub use extract::{Json, Path, Query};
 pub use layer::{HttpLayer, RequestId};
 pub use page::{PageQuery, cursor, page, position};
+pub use public::Public;
 pub use run_to_completion::run_to_completion;
 pub use serve::{Drain, serve};
 pub use synthetic::{Synthetic, SyntheticKey};

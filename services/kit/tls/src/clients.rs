@@ -60,7 +60,7 @@ pub fn redis_address(host: &str, port: u16, tls: Option<&Tls>) -> RedisResult<Co
     Ok(address)
 }
 
-pub fn redis_certificates(tls: &Tls) -> RedisResult<TlsCertificates> {
+fn redis_certificates(tls: &Tls) -> RedisResult<TlsCertificates> {
     let identity = tls.identity()?;
     Ok(TlsCertificates {
         client_tls: Some(ClientTlsConfig {

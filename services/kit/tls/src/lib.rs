@@ -6,7 +6,7 @@
 mod clients;
 mod config;
 
-pub use clients::{http_client, plain_http_client, postgres_options, redis_address, redis_certificates, scheme};
+pub use clients::{http_client, plain_http_client, postgres_options, redis_address, scheme};
 pub use config::signing_key;
 
 use shop_contract::env;

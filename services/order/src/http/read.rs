@@ -6,9 +6,11 @@ use crate::store::order::{self, HistoryEntry};
 use crate::store::row::{OrderView, StoredOrder};
 use axum::Json;
 use axum::extract::State;
+use axum::response::IntoResponse;
 use serde::{Deserialize, Serialize};
 use shop_contract::api::order::{OrderActor, OrderHistory};
 use shop_contract::api::{ORDERS, Order, OrderStatus, Page, Role};
+use shop_contract::degradation::Degradation;
 use shop_kit_http::{ApiError, PageQuery, Path, Query, page};
 use shop_kit_postgres::Shard;
 use shop_kit_token::Caller;
@@ -84,9 +86,12 @@ pub async fn show(
     State(state): State<AppState>,
     caller: Caller,
     Path(id): Path<Uuid>,
-) -> Result<Json<OrderView>, ApiError> {
+) -> Result<impl IntoResponse, ApiError> {
     let (_, stored) = find(&state, &caller, id).await?;
-    Ok(Json(stored.order))
+    Ok((
+        stored.order.held.then(|| Degradation::OrderHeld.header()),
+        Json(stored.order),
+    ))
 }
 
 /// What happened to an order.

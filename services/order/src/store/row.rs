@@ -10,6 +10,9 @@ use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use uuid::Uuid;
 
+/// An order that is still placed after this time is shown as held.
+const HELD_AFTER_SECONDS: i64 = 30;
+
 /// Of the table `orders`, for [`read`].
 pub const COLUMNS: &str = "id, user_id, status, cancel_reason, total_minor, currency, synthetic, ship_to, created_at, \
      (select coalesce(json_agg(json_build_object('product_id', product_id, 'quantity', quantity, \
@@ -30,6 +33,8 @@ pub struct OrderView {
     pub id: Uuid,
     pub user_id: Uuid,
     pub status: String,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub held: bool,
     pub total_minor: i64,
     pub currency: String,
     pub shard: u16,
@@ -46,6 +51,7 @@ impl StoredOrder {
     pub fn in_state(&self, state: State) -> Self {
         let mut moved = self.clone();
         moved.state = Some(state);
+        moved.order.held &= state == State::Placed;
         moved.order.status = state.status().to_string();
         moved.order.cancel_reason = state.reason().map(|reason| reason.to_string());
         moved
@@ -62,20 +68,26 @@ pub fn read(row: &PgRow, shard: u16) -> sqlx::Result<StoredOrder> {
     let (status, cancel_reason): (String, Option<String>) = (row.try_get("status")?, row.try_get("cancel_reason")?);
     let Json(lines): Json<Vec<PricedLine>> = row.try_get("lines")?;
     let ship_to: Option<Json<PostalAddress>> = row.try_get("ship_to")?;
+    let (state, created_at) = (
+        state(&status, cancel_reason.as_deref()),
+        row.try_get::<Time, _>("created_at")?,
+    );
+    let age = Time::now().0.duration_since(created_at.0);
     Ok(StoredOrder {
-        state: state(&status, cancel_reason.as_deref()),
+        state,
         synthetic: row.try_get("synthetic")?,
         order: OrderView {
             id: row.try_get("id")?,
             user_id: row.try_get("user_id")?,
             status,
+            held: state == Some(State::Placed) && age.as_secs() >= HELD_AFTER_SECONDS,
             total_minor: row.try_get("total_minor")?,
             currency: row.try_get("currency")?,
             shard,
             lines,
             cancel_reason,
             ship_to: ship_to.map(|Json(address)| address),
-            created_at: row.try_get::<Time, _>("created_at")?.to_string(),
+            created_at: created_at.to_string(),
         },
     })
 }

@@ -61,6 +61,7 @@ impl Shop {
     async fn order_at(&self, user: Uuid, time: Timestamp) -> Uuid {
         let id = id_at(time);
         let order = Order {
+            held: false,
             id,
             user_id: user,
             status: OrderStatus::Placed,

@@ -1,5 +1,5 @@
 //! Cache-aside: Redis first, else the database, whose answer is kept for the next reader. What does not exist is cached too,
-//! for a shorter time. Concurrent misses of one key load once. While Redis is down, every read loads.
+//! for a shorter time. Concurrent misses of one key load once. While its Redis server is down, every read of a key loads.
 //!
 //! Entries carry their product's version and never give way to an older one, so a change written to the cache is not undone
 //! by a load that began before it and ends after it. Entries live much longer ([`Kind::Product`]) than a load may take
@@ -89,34 +89,57 @@ impl Cache {
     where
         F: Future<Output = Result<Entry, StoreError>> + Send + 'static,
     {
+        match self.get_local(kind, key) {
+            Some(entry) => Ok(entry),
+            None => Ok(self.get_shared(kind, key, |_| load).await?.0),
+        }
+    }
+
+    /// It may lack a change that another process has made within [`LOCAL_TTL`].
+    pub fn get_local(&self, kind: Kind, key: &str) -> Option<Entry> {
+        let entry = self.local.get(&name(kind, key), Instant::now());
+        entry.inspect(|_| self.metrics.local_hit(kind))
+    }
+
+    /// From Redis, or what `load` finds. That and the caller are told if the key's server is down. What is loaded then is not
+    /// cached, so it may come from a replica.
+    pub async fn get_shared<F>(
+        &self,
+        kind: Kind,
+        key: &str,
+        load: impl FnOnce(Option<Down>) -> F,
+    ) -> Result<(Entry, Option<Down>), StoreError>
+    where
+        F: Future<Output = Result<Entry, StoreError>> + Send + 'static,
+    {
         let Some(redis) = &self.redis else {
             self.metrics.loaded(kind);
-            return load.await;
+            return Ok((load(None).await?, None));
         };
         let (name, now) = (name(kind, key), Instant::now());
-        if let Some(entry) = self.local.get(&name, now) {
-            self.metrics.local_hit(kind);
-            return Ok(entry);
-        }
         let cached = redis.get(&name).await;
         self.metrics.read(kind, &cached);
         if let Ok(Some(entry)) = cached {
             // From the time before Redis was asked: a later change may be missing in the answer.
             self.put_local(kind, &name, &entry, now);
-            return Ok(entry);
+            return Ok((entry, None));
         }
-        let (this, key) = (self.clone(), name.clone());
+        let down = cached.err();
+        let (this, key, load) = (self.clone(), name.clone(), load(down));
         let load = async move {
             this.metrics.loaded(kind);
             let begun = Instant::now();
             let entry = load.await?;
-            Ok(this.put_newer(kind, &key, entry, begun).await)
+            Ok(match down {
+                Some(Down) => entry,
+                None => this.put_newer(kind, &key, entry, begun).await,
+            })
         };
         let (entry, shared) = self.loads.run(&name, load).await;
         if shared {
             self.metrics.saved(kind);
         }
-        entry
+        Ok((entry?, down))
     }
 
     /// What Redis has of these keys, in their order; `None` is a miss.
@@ -126,10 +149,6 @@ impl Cache {
         };
         let names: Vec<String> = keys.iter().map(|key| name(kind, key)).collect();
         let cached = redis.get_many(&names).await;
-        let cached = match cached {
-            Ok(entries) => entries.into_iter().map(Ok).collect(),
-            Err(Down) => vec![Err(Down); keys.len()],
-        };
         cached.iter().for_each(|entry| self.metrics.read(kind, entry));
         cached.into_iter().map(|entry| entry.unwrap_or_default()).collect()
     }

@@ -1,15 +1,17 @@
 //! `GET /api/v1/categories` and `PUT /api/v1/categories/{slug}`.
 
-use super::{Merchant, body, json};
+use super::{CACHED_SECONDS, Merchant, body};
 use crate::cache::{Entry, Kind};
 use crate::router::AppState;
 use crate::store::category::{self, Refusal};
 use crate::validate::{is_slug, new_category};
+use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use shop_contract::api::product::{Categories, NewCategory};
-use shop_kit_http::{ApiError, Json, Path};
+use shop_kit_http::{ApiError, Json, Path, Public};
+use shop_kit_postgres::StoreError;
 
 /// The cache's key: one entry holds all categories.
 const TREE: &str = "tree";
@@ -22,14 +24,36 @@ const TREE: &str = "tree";
     tag = "categories",
     responses((status = 200, description = "The tree", body = Categories))
 )]
-pub async fn list(State(state): State<AppState>) -> Result<Response, ApiError> {
+pub async fn list(State(state): State<AppState>, public: Public) -> Result<Response, ApiError> {
+    Ok(public.json(tree(&state).await?, CACHED_SECONDS))
+}
+
+/// The slug of the category whose name has most words of a search; of equals, one of the lower level.
+pub(super) async fn named_by(state: &AppState, text: &str) -> Option<String> {
+    let all: Categories = serde_json::from_slice(&tree(state).await.ok()?).ok()?;
+    let upper = all.items.iter().map(|upper| (&upper.slug, &upper.name));
+    let lower = all
+        .items
+        .iter()
+        .flat_map(|upper| &upper.children)
+        .map(|lower| (&lower.slug, &lower.name));
+    let matches = |name: &str| {
+        let name = name.to_lowercase();
+        let is_in_name = |word: &&str| word.len() > 2 && name.split_whitespace().any(|its| its.starts_with(word));
+        text.split_whitespace().filter(is_in_name).count()
+    };
+    let (slug, name) = upper.chain(lower).max_by_key(|(_, name)| matches(name))?;
+    (matches(name) > 0).then(|| slug.clone())
+}
+
+async fn tree(state: &AppState) -> Result<Bytes, StoreError> {
     let reads = state.reads.clone();
     let load = async move {
         let items = reads.run(|pool| async move { category::tree(&pool).await }).await?;
         Ok(Entry::found(0, body(&Categories { items })))
     };
     let tree = state.cache.get(Kind::Categories, TREE, load).await?;
-    Ok(json(tree.body.unwrap_or_default()))
+    Ok(tree.body.unwrap_or_default())
 }
 
 /// Creates or changes a category. Lists show it within a minute.

@@ -1,20 +1,24 @@
 //! `GET /api/v1/products`: a page of what a search finds, or the products of given ids. First pages come from the cache and may
 //! be some seconds old; products asked for by id never are.
 
-use super::{body, json, product, query_error, values};
+use super::{CACHED_SECONDS, body, category, json, product, query_error, values};
 use crate::cache::{Entry, Kind};
 use crate::router::AppState;
 use crate::search::{Filter, Position, SearchQuery, Sort};
 use crate::validate::{is_attribute_key, is_slug};
+use axum::body::Bytes;
 use axum::extract::State;
-use axum::response::Response;
+use axum::response::{IntoResponse, Response};
 use serde::Deserialize;
 use shop_contract::api::product::{Facets, ProductPage};
-use shop_kit_http::{ApiError, PageQuery, Query, cursor, position};
+use shop_contract::degradation::Degradation;
+use shop_kit_http::{ApiError, PageQuery, Public, Query, cursor, position};
 use shop_kit_postgres::StoreError;
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
+/// For which the edge cache keeps a page, unless one of its products changes: for so long it may lack a new one.
+const EDGE_SECONDS: u16 = 10;
 const MAX_IDS: usize = 100;
 /// Characters of a text or a value.
 const MAX_LENGTH: usize = 200;
@@ -65,23 +69,59 @@ pub struct ListQuery {
         (status = 504, description = "The search or its counts took too long: narrow it down")
     )
 )]
-pub async fn list(State(state): State<AppState>, Query(query): Query<ListQuery>) -> Result<Response, ApiError> {
+pub async fn list(
+    State(state): State<AppState>,
+    public: Public,
+    Query(query): Query<ListQuery>,
+) -> Result<Response, ApiError> {
     if let Some(ids) = &query.ids {
         return product::show_many(&state, &parse_ids(&query, ids)?).await;
     }
     let (search, facets) = (search_query(&query)?, query.facets.unwrap_or_default());
-    let first_page = search.after.is_none();
-    let key = format!("{search:?} {facets}");
-    let searching = state.clone();
-    let load = async move { load(&searching, search, facets).await };
-    let page = match first_page {
-        true => state.cache.get(Kind::Page, &key, load).await?,
-        false => load.await?,
-    };
-    Ok(json(page.body.unwrap_or_default()))
+    match page(&state, &public, search.clone(), facets).await {
+        // Without the database there is no category either.
+        Err(error) if !matches!(error, StoreError::Unavailable { .. }) => {
+            let page = category_instead(&state, search).await.ok_or_else(|| error.clone())?;
+            tracing::warn!("listing a category instead: {error}");
+            Ok((Degradation::CategoryList.header(), json(body(&page))).into_response())
+        }
+        answer => Ok(answer?),
+    }
 }
 
-async fn load(state: &AppState, query: SearchQuery, facets: bool) -> Result<Entry, StoreError> {
+async fn page(state: &AppState, public: &Public, search: SearchQuery, facets: bool) -> Result<Response, StoreError> {
+    if public.fills_edge || search.after.is_some() {
+        let page = load(state, search, facets).await?;
+        let products = Vec::from_iter(page.items.iter().map(|product| product.id));
+        let kept = public.until_changed(&products, EDGE_SECONDS);
+        return Ok((kept, public.json(body(&page), CACHED_SECONDS)).into_response());
+    }
+    Ok(public.json(cached(state, search, facets).await?, CACHED_SECONDS))
+}
+
+async fn cached(state: &AppState, search: SearchQuery, facets: bool) -> Result<Bytes, StoreError> {
+    let (key, searching) = (format!("{search:?} {facets}"), state.clone());
+    let load = async move { Ok(Entry::found(0, body(&load(&searching, search, facets).await?))) };
+    Ok(state.cache.get(Kind::Page, &key, load).await?.body.unwrap_or_default())
+}
+
+/// For the first page of a search for words: the category that it was within, or that they name.
+async fn category_instead(state: &AppState, mut search: SearchQuery) -> Option<ProductPage> {
+    let text = search.filter.text.take().filter(|_| search.after.is_none())?;
+    if search.filter.category.is_none() {
+        search.filter.category = Some(category::named_by(state, &text).await?);
+    }
+    if search.sort == Sort::Relevance {
+        search.sort = Sort::Newest;
+    }
+    Some(ProductPage {
+        fallback_category: search.filter.category.clone(),
+        next_cursor: None,
+        ..serde_json::from_slice(&cached(state, search, false).await.ok()?).ok()?
+    })
+}
+
+async fn load(state: &AppState, query: SearchQuery, facets: bool) -> Result<ProductPage, StoreError> {
     let filter = query.filter.clone();
     let found = state.search.find(query).await?;
     let facets = match facets {
@@ -89,12 +129,12 @@ async fn load(state: &AppState, query: SearchQuery, facets: bool) -> Result<Entr
         false => None,
     };
     let next_cursor = found.next.map(|next| cursor(&next)).transpose();
-    let page = ProductPage {
+    Ok(ProductPage {
         items: found.products,
         next_cursor: next_cursor.map_err(|error| failed(error.detail))?,
         facets,
-    };
-    Ok(Entry::found(0, body(&page)))
+        fallback_category: None,
+    })
 }
 
 /// Cached apart from the pages and for longer: counts take longer to read and are the same in every order.

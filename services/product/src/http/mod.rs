@@ -1,6 +1,7 @@
 //! Handlers, one file per noun of the API; what merchants do to products has a file of its own.
 
 pub mod category;
+pub mod changes;
 pub mod image;
 pub mod list;
 pub mod merchant;
@@ -20,6 +21,8 @@ use shop_kit_token::{Caller, Verifier};
 use uuid::Uuid;
 
 pub(crate) const TIER: &str = "service/product";
+/// For which browsers and a CDN, which hear of no change, may keep an answer.
+const CACHED_SECONDS: u16 = 5;
 
 /// A caller who may change the catalogue. All others are refused before their body is read.
 pub struct Merchant(pub Caller);

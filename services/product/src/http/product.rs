@@ -1,20 +1,27 @@
 //! `GET /api/v1/products/{id}`, and many products by their ids. Both use the cache and the primary. A single product may be a
-//! second old. The prices of many are charged, so they never are: the primary is always asked for newer versions.
+//! second old, and comes from a replica while Redis is down. The prices of many are charged, so they are never old: the primary
+//! is always asked for newer versions.
 
-use super::{ProductId, body, json, no_product};
-use crate::cache::{Entry, Kind};
+use super::{CACHED_SECONDS, ProductId, TIER, body, json, no_product};
+use crate::cache::{Down, Entry, Kind};
 use crate::router::AppState;
 use crate::store::product::{self, Found};
 use axum::body::Bytes;
 use axum::extract::State;
-use axum::response::Response;
+use axum::response::{IntoResponse, Response};
 use futures::future::join_all;
 use shop_contract::api::product::CatalogProduct;
-use shop_kit_http::ApiError;
+use shop_contract::degradation::Degradation;
+use shop_kit_http::{ApiError, Public};
 use shop_kit_postgres::{Pool, StoreError};
 use std::collections::HashMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use uuid::Uuid;
+
+/// For which the edge cache keeps a product that does not change.
+const EDGE_SECONDS: u16 = 300;
+/// For a turn to read past Redis: as long as for a connection, because no turn comes while the primary changes.
+const TURN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// One product, published or not.
 #[utoipa::path(
@@ -25,14 +32,39 @@ use uuid::Uuid;
     params(("id" = Uuid, Path)),
     responses((status = 200, description = "The product", body = CatalogProduct))
 )]
-pub async fn show(State(state): State<AppState>, ProductId(id): ProductId) -> Result<Response, ApiError> {
-    let pool = state.catalog.clone();
-    let load = async move {
-        let loaded = load(&pool, &[id]).await?.remove(&id);
-        Ok(loaded.unwrap_or(Entry::absent(0)))
+pub async fn show(
+    State(state): State<AppState>,
+    public: Public,
+    ProductId(id): ProductId,
+) -> Result<Response, ApiError> {
+    let (cache, key) = (state.cache.clone(), id.to_string());
+    let local = (!public.fills_edge).then(|| cache.get_local(Kind::Product, &key));
+    let (entry, down) = match local.flatten() {
+        Some(entry) => (entry, None),
+        None => {
+            cache
+                .get_shared(Kind::Product, &key, |down| load_one(state, id, down))
+                .await?
+        }
     };
-    let entry = state.cache.get(Kind::Product, &id.to_string(), load).await?;
-    entry.body.map(json).ok_or_else(|| no_product(id))
+    let answer = public.json(entry.body.ok_or_else(|| no_product(id))?, CACHED_SECONDS);
+    // A replica may be behind the changes that the edge cache has heard of.
+    let kept = public.until_changed(&[id], down.map_or(EDGE_SECONDS, |_| CACHED_SECONDS));
+    Ok((kept, down.map(|_| Degradation::Uncached.header()), answer).into_response())
+}
+
+/// Without Redis every read comes here, and must leave the primary and the connections to it to checkouts.
+async fn load_one(state: AppState, id: Uuid, redis: Option<Down>) -> Result<Entry, StoreError> {
+    let read = move |pool: Pool| async move { Ok(load(&pool, &[id]).await?.remove(&id).unwrap_or(Entry::absent(0))) };
+    if redis.is_none() {
+        return read(state.catalog).await;
+    }
+    let turn = tokio::time::timeout(TURN_TIMEOUT, state.uncached.acquire()).await;
+    let _turn = turn.map_err(|_| StoreError::TimedOut {
+        tier: TIER.into(),
+        detail: "too many reads past Redis at the same time".to_owned(),
+    })?;
+    state.reads.run(read).await
 }
 
 /// In the order of `ids`; unknown ones are left out. One statement reads what the cache does not have and what it has an

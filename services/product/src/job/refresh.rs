@@ -18,11 +18,16 @@ impl Handler for CacheRefresher {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
         let changed = batch.iter().map(|message| message.read::<ProductChanged>());
         let ids: Result<Vec<Uuid>, HandleError> = changed.map(|event| Ok(event?.product_id)).collect();
-        for (id, entry) in load(&self.pool, &ids?).await? {
-            let written = self.cache.put(Kind::Product, &id.to_string(), &entry).await;
-            // The message waits until Redis is back, which may still have the old version then.
-            written.map_err(|_| HandleError::Unavailable("redis does not answer".to_owned()))?;
-        }
-        Ok(())
+        refresh(&self.pool, &self.cache, &ids?).await
     }
+}
+
+/// A server that is down keeps no product from the others.
+pub(crate) async fn refresh(pool: &Pool, cache: &Cache, ids: &[Uuid]) -> Result<(), HandleError> {
+    let mut written = Ok(());
+    for (id, entry) in load(pool, ids).await? {
+        written = written.and(cache.put(Kind::Product, &id.to_string(), &entry).await);
+    }
+    // The message waits until Redis is back, which may still have the old version then.
+    written.map_err(|_| HandleError::Unavailable("redis does not answer".to_owned()))
 }

@@ -27,28 +27,31 @@ const PATIENT_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct PostgresSearch {
     reads: Reads,
     permits: Arc<Semaphore>,
+    /// Lists without words go on while searches take all other permits.
+    for_lists: Arc<Semaphore>,
     patient: Semaphore,
 }
 
 impl PostgresSearch {
-    /// Searches use at most half of the `connections` to each server; the others are for prices.
+    /// Searches use at most half of the `connections` to each server, and lists one more; the others are for prices.
     pub fn new(reads: Reads, connections: u32) -> Self {
         let permits = (connections as usize / 2).max(1);
         Self {
             reads,
             permits: Arc::new(Semaphore::new(permits)),
+            for_lists: Arc::new(Semaphore::new(usize::from(connections > 2))),
             patient: Semaphore::new(PATIENT_SEARCHES),
         }
     }
 
     /// Runs to completion although the client has hung up: the server goes on too, so the connection is not free.
-    async fn run<T, R, F>(&self, read: R) -> Result<T, StoreError>
+    async fn run<T, R, F>(&self, is_list: bool, read: R) -> Result<T, StoreError>
     where
         T: Send + 'static,
         R: Fn(Pool) -> F + Send + Sync + 'static,
         F: Future<Output = Result<T, StoreError>> + Send,
     {
-        let (permit, reads) = (self.permit().await?, self.reads.clone());
+        let (permit, reads) = (self.permit(is_list).await?, self.reads.clone());
         let search = async move {
             let answer = reads.run(read).await;
             drop(permit);
@@ -63,15 +66,19 @@ impl PostgresSearch {
         })
     }
 
-    async fn permit(&self) -> Result<OwnedSemaphorePermit, StoreError> {
+    async fn permit(&self, is_list: bool) -> Result<OwnedSemaphorePermit, StoreError> {
         let patient = self.patient.try_acquire();
         let limit = if patient.is_ok() {
             PATIENT_TIMEOUT
         } else {
             PERMIT_TIMEOUT
         };
-        let permit = tokio::time::timeout(limit, self.permits.clone().acquire_owned()).await;
-        permit.ok().and_then(Result::ok).ok_or_else(|| StoreError::TimedOut {
+        let permit = tokio::select! {
+            permit = self.permits.clone().acquire_owned() => permit.ok(),
+            permit = self.for_lists.clone().acquire_owned(), if is_list => permit.ok(),
+            () = tokio::time::sleep(limit) => None,
+        };
+        permit.ok_or_else(|| StoreError::TimedOut {
             tier: TIER.into(),
             detail: "too many searches at the same time".to_owned(),
         })
@@ -80,11 +87,12 @@ impl PostgresSearch {
 
 impl Search for PostgresSearch {
     fn find(&self, query: SearchQuery) -> BoxFuture<'_, Result<SearchPage, StoreError>> {
-        self.run(move |pool| find(pool, query.clone())).boxed()
+        self.run(query.filter.text.is_none(), move |pool| find(pool, query.clone()))
+            .boxed()
     }
 
     fn count(&self, filter: Filter) -> BoxFuture<'_, Result<Facets, StoreError>> {
-        self.run(move |pool| facets::count(pool, filter.clone())).boxed()
+        self.run(false, move |pool| facets::count(pool, filter.clone())).boxed()
     }
 }
 

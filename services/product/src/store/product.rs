@@ -4,7 +4,7 @@ use crate::TABLES;
 use shop_contract::api::product::{CatalogProduct, NewPrice, NewProduct, ProductChange};
 use shop_contract::event::{PRODUCT_CHANGED, ProductChanged};
 use shop_kit_events::append;
-use shop_kit_postgres::{Pool, StoreError, Transaction};
+use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
 use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::Query;
 use sqlx::types::Json;
@@ -130,6 +130,21 @@ async fn append_changed(transaction: &mut Transaction, product_id: Uuid) -> Resu
         product_id,
     };
     append(transaction, &TABLES, event.event_id, PRODUCT_CHANGED, &event).await
+}
+
+/// From the outbox, whether they are published or not. An event's id begins with its time.
+pub async fn changed_since(pool: &Pool, since: Time, limit: usize) -> Result<Vec<ProductChanged>, StoreError> {
+    let first = Uuid::from_u128((since.0.as_millisecond() as u128) << 80);
+    let select = "select id, (payload::json ->> 'product_id')::uuid from product_outbox \
+         where id >= $1 and kind = $2 order by id limit $3";
+    let select = sqlx::query(select).bind(first).bind(PRODUCT_CHANGED).bind(limit as i64);
+    let read = |row: &PgRow| {
+        Ok(ProductChanged {
+            event_id: row.try_get(0)?,
+            product_id: row.try_get(1)?,
+        })
+    };
+    pool.fetch_all(select, read).await
 }
 
 /// For the seed: adds products that do not exist and returns how many. Appends no events: nobody can have cached them. Known

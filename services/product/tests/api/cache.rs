@@ -1,7 +1,8 @@
 //! Reads through Redis: one server, a cluster, none, and one that stops.
 
-use crate::catalogue::{Catalogue, TIMEOUT, until};
+use crate::catalogue::{Catalogue, TIMEOUT, database, insert, nowhere, until};
 use serde_json::json;
+use shop_contract::degradation::DEGRADED;
 use shop_kit_config::{HostPort, Secret};
 use shop_kit_testbed::{Redis, RedisCluster};
 use shop_product::cache::{Entry, Kind, RedisCache};
@@ -53,10 +54,10 @@ async fn without_redis_products_come_from_postgres() {
     assert!(!shop.redis.is_connected());
 }
 
-/// Two servers with half of the slots each: one seed is enough to find every key.
+/// Two servers with half of the slots each.
 #[tokio::test]
-async fn a_redis_cluster_is_found_from_one_seed() {
-    let servers = RedisCluster::start(2).await.unwrap();
+async fn a_cluster_is_found_from_one_seed_and_only_the_keys_of_a_lost_server_miss() {
+    let mut servers = RedisCluster::start(2).await.unwrap();
     join(&servers).await;
     let seed = HostPort {
         host: servers.ips()[0].clone(),
@@ -64,18 +65,34 @@ async fn a_redis_cluster_is_found_from_one_seed() {
     };
     let shop = Catalogue::start_with(&seed, servers.password(), true, None).await;
     until("Redis is in use", || shop.redis.is_connected()).await;
-    for _ in 0..20 {
-        let id = uuid::Uuid::now_v7();
-        assert_eq!(shop.get(&format!("/api/v1/products/{id}")).await.0, 404);
-        assert_eq!(shop.cached_entry(id).await, Some(Entry::absent(0)));
-        assert_eq!(
-            shop.cache
-                .get_many(Kind::Product, &[id.to_string(), "none".to_owned()])
-                .await
-                .len(),
-            2
-        );
+    let keys = Vec::from_iter((0..100).map(|key| key.to_string()));
+    for key in &keys {
+        shop.cache.put(Kind::Product, key, &Entry::absent(1)).await.unwrap();
     }
+    let hits = async || shop.cache.get_many(Kind::Product, &keys).await.iter().flatten().count();
+    assert_eq!(hits().await, 100);
+    servers.remove(0);
+    let (first, second) = (hits().await, hits().await);
+    assert!((30..70).contains(&first) && first == second, "{first}, then {second}");
+}
+
+#[tokio::test]
+async fn without_redis_a_product_comes_from_a_replica_and_its_price_from_the_primary() {
+    let (replica, id) = (database().await, uuid::Uuid::now_v7());
+    insert(&replica, id, "Of the replica").await;
+    let shop = Catalogue::start_with(&nowhere(), "none", false, Some(replica)).await;
+    shop.insert(id, "Of the primary").await;
+    let one = shop
+        .ask("GET", &format!("/api/v1/products/{id}"), None, None, &[])
+        .await;
+    assert!(
+        one.body["name"] == "Of the replica" && one.headers[DEGRADED] == "uncached",
+        "{one:?}"
+    );
+    assert_eq!(
+        shop.get(&format!("/api/v1/products?ids={id}")).await.1["items"][0]["name"],
+        "Of the primary"
+    );
 }
 
 async fn join(servers: &RedisCluster) {
@@ -83,7 +100,15 @@ async fn join(servers: &RedisCluster) {
     let mut connections = Vec::new();
     for ip in servers.ips() {
         let client = redis::Client::open(format!("redis://{user}:{password}@{ip}:{port}/")).unwrap();
-        connections.push(client.get_multiplexed_async_connection().await.unwrap());
+        let mut connection = client.get_multiplexed_async_connection().await.unwrap();
+        // One of two is no majority.
+        let mut alone = redis::cmd("CONFIG");
+        alone
+            .arg(&["SET", "cluster-allow-reads-when-down", "yes"])
+            .exec_async(&mut connection)
+            .await
+            .unwrap();
+        connections.push(connection);
     }
     for (connection, slots) in connections.iter_mut().zip([(0, 8_191), (8_192, 16_383)]) {
         ask::<()>(

@@ -31,7 +31,7 @@ pub const TIER: &str = "postgres/catalog";
 const CONNECTIONS: u32 = 4;
 
 pub struct Catalogue {
-    app: Router,
+    pub app: Router,
     signer: Signer,
     pub merchant: Uuid,
     pub pool: Pool,
@@ -46,6 +46,7 @@ pub struct Answer {
     pub body: Value,
     pub location: Option<String>,
     pub replayed: bool,
+    pub headers: axum::http::HeaderMap,
 }
 
 impl Catalogue {
@@ -75,6 +76,8 @@ impl Catalogue {
             search: Arc::new(PostgresSearch::new(reads, CONNECTIONS)),
             images: Arc::new(NotSupported),
             verifier: signer.verifier(),
+            uncached: Arc::new(tokio::sync::Semaphore::new(2)),
+            stop: CancellationToken::new(),
         };
         Self {
             cache: state.cache.clone(),
@@ -151,6 +154,7 @@ impl Catalogue {
             body: serde_json::from_slice(&bytes).unwrap_or(Value::Null),
             location,
             replayed,
+            headers: parts.headers,
         }
     }
 

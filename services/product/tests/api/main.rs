@@ -3,6 +3,7 @@
 
 mod cache;
 mod catalogue;
+mod edge;
 mod events;
 mod facets;
 mod merchant;

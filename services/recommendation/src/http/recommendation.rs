@@ -6,9 +6,10 @@ use crate::router::AppState;
 use crate::store::{pairs, recent};
 use axum::Json;
 use axum::extract::State;
+use axum::response::Response;
 use serde::Deserialize;
 use shop_contract::api::recommendation::{Reason, Recommendation, Recommendations};
-use shop_kit_http::{ApiError, Path, Query};
+use shop_kit_http::{ApiError, Path, Public, Query};
 use shop_kit_postgres::StoreError;
 use shop_kit_token::Caller;
 use uuid::Uuid;
@@ -17,6 +18,8 @@ use uuid::Uuid;
 const LIMIT: (i64, i64, i64) = (1, 10, 50);
 /// Of what a customer bought, so many products, the newest, are the basis of recommendations.
 const BASIS_PRODUCTS: usize = 20;
+/// For which caches may keep what is the same for everybody.
+const CACHED_SECONDS: u16 = 30;
 
 #[derive(Deserialize, utoipa::IntoParams)]
 #[serde(deny_unknown_fields)]
@@ -38,12 +41,13 @@ pub struct LimitQuery {
 )]
 pub async fn bought_together(
     State(state): State<AppState>,
+    public: Public,
     Path(product): Path<Uuid>,
     Query(query): Query<LimitQuery>,
-) -> Result<Json<Recommendations>, ApiError> {
+) -> Result<Response, ApiError> {
     let limit = query.limit()?;
     let related = or_empty(pairs::bought_with(&state.pool, &[product], &[product], limit).await);
-    Ok(with_best_sellers(&state, related, &[product], limit).await)
+    for_everybody(&public, &with_best_sellers(&state, related, &[product], limit).await.0)
 }
 
 /// What the caller may like, after what they bought last.
@@ -81,10 +85,16 @@ pub async fn for_you(
 )]
 pub async fn best_sellers(
     State(state): State<AppState>,
+    public: Public,
     Query(query): Query<LimitQuery>,
-) -> Result<Json<Recommendations>, ApiError> {
+) -> Result<Response, ApiError> {
     let limit = query.limit()?;
-    Ok(with_best_sellers(&state, Vec::new(), &[], limit).await)
+    for_everybody(&public, &with_best_sellers(&state, Vec::new(), &[], limit).await.0)
+}
+
+fn for_everybody(public: &Public, list: &Recommendations) -> Result<Response, ApiError> {
+    let body = serde_json::to_vec(list).map_err(|error| ApiError::internal("service/recommendation", error))?;
+    Ok(public.json(body.into(), CACHED_SECONDS))
 }
 
 /// Fills a list up to `limit` with best sellers that are neither in it nor `excluded`.

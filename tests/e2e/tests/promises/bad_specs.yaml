@@ -200,3 +200,15 @@
 - what: a detection time below a round trip
   change: {policies: {failover: {detectionTime: 1ms}}}
   answer: ["spec.policies.failover.detectionTime", "round trip"]
+- what: stale orders
+  change: {policies: {services: {order: {degrade: {mode: Omit}}}}}
+  answer: ["spec.policies.services", "as they are"]
+- what: stale answers without a cache
+  change: {policies: {services: {product: {cache: false, degrade: {mode: StaleCache}}}}}
+  answer: ["spec.policies.services", "need cache: true"]
+- what: a default answer that is never given
+  change: {policies: {services: {recommendation: {degrade: {mode: Fail, body: "[]"}}}}}
+  answer: ["degrade.body", "only for the mode Default"]
+- what: a latency target beyond the timeout
+  change: {policies: {services: {order: {timeout: 1s, admissionControl: {latencyTarget: 2s}}}}}
+  answer: ["admissionControl.latencyTarget", "shorter than timeout"]

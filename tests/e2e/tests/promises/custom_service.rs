@@ -1,6 +1,6 @@
 //! A custom service runs beside the built-in ones and is reached through the gateway.
 
-use crate::{gateway_admits, gateway_policies};
+use crate::{gateway_admits, gateway_caches, gateway_policies};
 use anyhow::ensure;
 use k8s_openapi::api::apps::v1::Deployment;
 use kube::api::Api;
@@ -34,6 +34,7 @@ async fn a_custom_service_is_routed_and_removed() {
             .await;
             let pods = gateway_policies::Pods::of(&shop, &mine).await;
             gateway_admits::what_its_section_says(&shop, pods.address).await;
+            gateway_caches::what_is_public(&shop, &pods.origin).await;
             gateway_policies::what_they_promise(&shop, &pods).await;
             let storefront = shop.storefront().await;
             let customer = eventually(SOON, "a customer registers beside it", || storefront.register()).await;
@@ -52,7 +53,7 @@ async fn a_custom_service_is_routed_and_removed() {
         .await;
 }
 
-async fn image_of(shop: &Shop, deployment: &str) -> String {
+pub async fn image_of(shop: &Shop, deployment: &str) -> String {
     let deployments: Api<Deployment> = shop.cluster.api(shop.namespace());
     let template = deployments
         .get(deployment)

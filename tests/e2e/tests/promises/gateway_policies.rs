@@ -1,8 +1,8 @@
 //! Rules, limits and policies go in while the gateway runs, and hold. Part of `custom_service`, whose shop it shares.
 
 use crate::gateway_admits::echo;
+use crate::gateway_caches::Origin;
 use anyhow::{Context, Result, ensure};
-use axum::Router;
 use axum::body::Bytes;
 use axum::http::{HeaderMap, StatusCode, Uri};
 use k8s_openapi::api::core::v1::{ConfigMap, Pod};
@@ -26,18 +26,20 @@ use tokio::net::TcpStream;
 use uuid::Uuid;
 
 const GATEWAYS: &str = "app.kubernetes.io/name=gateway";
-const EXEMPT: &str = "198.51.100.1";
+pub const EXEMPT: &str = "198.51.100.1";
 
 /// Two servers on this machine in the place of a service's pods. The second fails at `/mine/half`; both do at `/mine/down`,
 /// and neither answers `/mine/hangs`.
 pub struct Pods {
     pub address: IpAddr,
-    requests: Arc<AtomicU32>,
+    pub requests: Arc<AtomicU32>,
+    pub origin: Origin,
 }
 
 impl Pods {
     pub async fn of(shop: &Shop, service: &str) -> Self {
         let (requests, mut address) = (Arc::new(AtomicU32::new(0)), None);
+        let origin = Origin::default();
         for name in ["first", "second"] {
             let requests = requests.clone();
             let answer = async move |uri: Uri, headers: HeaderMap, body: Bytes| {
@@ -49,11 +51,15 @@ impl Pods {
                     _ => Ok(echo(headers, body).await),
                 }
             };
-            let served = serve_as(shop, service, name, Router::new().fallback(answer)).await;
+            let served = serve_as(shop, service, name, origin.router().fallback(answer)).await;
             address = Some(served.expect("a server on this machine"));
         }
         let address = address.expect("there are two");
-        Self { address, requests }
+        Self {
+            address,
+            requests,
+            origin,
+        }
     }
 }
 
@@ -67,8 +73,7 @@ pub async fn what_they_promise(shop: &Shop, pods: &Pods) {
         {"path": "/mine/shelf", "roles": ["customer"]},
         {"path": "/mine/admin", "roles": ["merchant"]},
     ]);
-    let policy =
-        json!({"retry": {"attempts": 2}, "outlierDetection": {"consecutiveErrors": 4, "baseEjectionTime": "5m"}});
+    let policy = json!({"cache": null, "degrade": null, "retry": {"attempts": 2}, "outlierDetection": {"consecutiveErrors": 4, "baseEjectionTime": "5m"}});
     let change = json!({"gateway": {"authorization": rules}, "policies": {"services": {"mine": policy}}});
     let uids = |pods: &[Pod]| Vec::from_iter(pods.iter().map(Pod::uid));
     // It is never idle for long.
@@ -126,7 +131,7 @@ async fn keep_using(connection: &mut TcpStream) -> Result<()> {
 }
 
 /// The id of a new customer, and the header with the token.
-async fn log_in(shop: &Shop) -> Result<(Uuid, String)> {
+pub async fn log_in(shop: &Shop) -> Result<(Uuid, String)> {
     let account = RegisterUser {
         email: format!("{}@example.invalid", Uuid::now_v7()),
         password: "correct horse battery staple".into(),

@@ -18,13 +18,14 @@ const PORTS: [&str; 3] = ["admin", "patroni", "metrics"];
 /// What the kubelet exports, not the shop.
 const KUBELET: &str = "kubelet_volume_stats_";
 /// The scraper makes the first. The others appear with what they count: the demo is not managed elsewhere, its drill
-/// is suspended, it has no rate limit, and `observability` has a client leave.
-const NOT_ALWAYS_EXPORTED: [&str; 8] = [
+/// is suspended, it has no rate limit, nothing is degraded, and `observability` has a client leave.
+const NOT_ALWAYS_EXPORTED: [&str; 9] = [
     "up",
     "shop_drill_passed",
     "shop_drill_due_timestamp_seconds",
     "shop_managed_elsewhere",
     "envoy_journey_abandoned",
+    "envoy_shop_degraded",
     "envoy_http_local_rate_limit_rate_limited",
     "envoy_http_local_rate_limit_enforced",
     "envoy_http_ext_authz_failure_mode_allowed",

@@ -59,7 +59,7 @@ async fn a_broken_tier_is_named_and_forgotten_when_it_is_back() {
             .await;
             let storefront = shop.storefront().await;
             eventually(SOON, "the catalogue is served without its cache", || {
-                storefront.api.products(3, None)
+                storefront.look_up_product()
             })
             .await;
             outage.end().await;

@@ -40,7 +40,7 @@ async fn a_cluster_with_all_new_addresses_serves_again() {
         })
         .await;
         let storefront = demo.storefront().await;
-        eventually(SOON, "the catalogue is served", || storefront.api.products(3, None)).await;
+        eventually(SOON, "the catalogue is served", || storefront.look_up_product()).await;
     })
     .await;
 }

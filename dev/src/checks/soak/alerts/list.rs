@@ -55,6 +55,7 @@ pub const GROUPS: &[&[Rehearsal]] = &[
     ],
     &[idle("ShopRequestsFail")],
     &[idle("ShopRateLimitRefusesMany")],
+    &[loaded("ShopAnswersDegraded").about("reason", "stale")],
     &[loaded("ShopReadErrorBudgetBurn"), idle("ShopStalled")],
     &[
         loaded("ShopLatencyBudgetBurn").about("journey", "checkout"),

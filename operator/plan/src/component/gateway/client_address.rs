@@ -3,6 +3,7 @@
 use super::{authorization, rate_limit};
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
+use shop_contract::{edge, policy};
 
 const TYPES: &str = "type.googleapis.com/envoy.extensions";
 /// What Envoy removes only while it takes itself for the edge. With the id a client could have all its requests traced.
@@ -14,8 +15,11 @@ const NOT_FROM_CLIENTS: [&str; 5] = [
     "x-envoy-original-path",
 ];
 
-/// What the gateway's filters find out themselves.
-const OWN: [&str; 4] = [
+/// What the gateway finds out or says itself.
+const OWN: [&str; 7] = [
+    edge::FILLS,
+    policy::LATENCY_TARGET,
+    policy::ORDER_POLICY,
     authorization::USER,
     authorization::ROLE,
     rate_limit::EXEMPT,
@@ -35,7 +39,11 @@ pub fn find(manager: &mut Value, shop: &ValidatedShop) {
     let mut cidrs =
         Vec::from_iter(trusted.map(|(first, length)| json!({"address_prefix": first, "prefix_len": length})));
     manager["use_remote_address"] = json!(cidrs.is_empty());
-    let removed = NOT_FROM_CLIENTS.iter().filter(|_| !cidrs.is_empty()).chain(&OWN);
+    let removed = NOT_FROM_CLIENTS
+        .iter()
+        .filter(|_| !cidrs.is_empty())
+        .chain(&OWN)
+        .chain(&edge::POLICY);
     manager["early_header_mutation_extensions"] = json!([{
         "name": "envoy.http.early_header_mutation.header_mutation",
         "typed_config": {

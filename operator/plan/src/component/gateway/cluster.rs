@@ -20,27 +20,35 @@ const HTTP_OPTIONS: &str = "envoy.extensions.upstreams.http.v3.HttpProtocolOptio
 
 /// Routes that share a policy, and the service that answers them.
 pub struct Upstream<'a> {
-    /// Of its cluster.
-    pub name: String,
+    /// Of its policy.
+    pub name: &'a str,
     pub service: &'a Service,
     pub routes: Vec<&'a str>,
     pub policy: ServicePolicy,
 }
 
-/// One for each service. Where all built-in ones are one process, those that have a policy are apart from the rest.
+impl Upstream<'_> {
+    pub fn cluster(&self) -> String {
+        format!("service/{}", self.name)
+    }
+}
+
+/// One for each service. Where all built-in ones are one process, those with a policy of their own are apart from the rest.
 pub fn upstreams(shop: &ValidatedShop) -> Vec<Upstream<'_>> {
-    let (policies, mut upstreams) = (&shop.gateway.policies, Vec::new());
+    let (gateway, mut upstreams) = (&shop.gateway, Vec::new());
+    let has_own_policy =
+        |name| gateway.policies.contains_key(name) || gateway.policy(name) != gateway.policy(ALL_IN_ONE);
     for service in &shop.services {
-        let upstream = |name: &str, routes| Upstream {
-            name: format!("service/{name}"),
+        let upstream = |name, routes| Upstream {
+            name,
             service,
             routes,
-            policy: policies.get(name).copied().unwrap_or_default(),
+            policy: gateway.policy(name),
         };
         let mut routes = Vec::from_iter(service.routes.iter().map(String::as_str));
         for part in ALL
             .iter()
-            .filter(|part| service.name == ALL_IN_ONE && policies.contains_key(part.name))
+            .filter(|part| service.name == ALL_IN_ONE && has_own_policy(part.name))
         {
             routes.retain(|route| !part.routes.contains(route));
             upstreams.push(upstream(part.name, part.routes.to_vec()));
@@ -56,9 +64,13 @@ pub fn endpoint(cluster: &str, host: &str, port: u16) -> Value {
     json!({"cluster_name": cluster, "endpoints": [{"lb_endpoints": [{"endpoint": {"address": address}}]}]})
 }
 
-/// A cluster of the pods that the agent names.
-pub fn of_pods(name: &str, endpoints: Endpoints<'_>, mut http: Value) -> Value {
+pub fn http_options(mut http: Value) -> Value {
     http["@type"] = json!(format!("type.googleapis.com/{HTTP_OPTIONS}"));
+    json!({HTTP_OPTIONS: http})
+}
+
+/// A cluster of the pods that the agent names.
+pub fn of_pods(name: &str, endpoints: Endpoints<'_>, http: Value) -> Value {
     json!({
         "name": name,
         "type": "EDS",
@@ -71,7 +83,7 @@ pub fn of_pods(name: &str, endpoints: Endpoints<'_>, mut http: Value) -> Value {
         "upstream_bind_config": {"socket_options": [
             {"description": "TCP_USER_TIMEOUT", "level": 6, "name": 18, "int_value": PEER_LOST_MILLISECONDS},
         ]},
-        "typed_extension_protocol_options": {HTTP_OPTIONS: http},
+        "typed_extension_protocol_options": http_options(http),
     })
 }
 
@@ -84,7 +96,7 @@ pub fn cluster(shop: &ValidatedShop, upstream: &Upstream<'_>) -> Value {
         "explicit_http_config": protocol(service),
         "outlier_detection": {"error_matcher": own_fault(service)},
     });
-    let mut cluster = of_pods(&upstream.name, Endpoints::Service { name, port }, http);
+    let mut cluster = of_pods(&upstream.cluster(), Endpoints::Service { name, port }, http);
     cluster["lb_policy"] = json!("LEAST_REQUEST");
     // A new pod has no connections to its datastores yet, and its node may be busy starting others.
     cluster["least_request_lb_config"] = json!({"slow_start_config": {"slow_start_window": "30s"}});

@@ -1,7 +1,9 @@
 //! Envoy's configuration: the bootstrap, with which a pod starts, and the resources, which change while it runs. JSON, built
 //! as values.
 
-use super::{authorization, client_address, cluster, cors, host, overload, rate_limit, reply, route, telemetry, tls};
+use super::{
+    authorization, client_address, cluster, cors, edge, host, overload, rate_limit, reply, route, telemetry, tls,
+};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
@@ -29,9 +31,10 @@ pub fn resources(shop: &ValidatedShop) -> Value {
         Some(http(shop)),
         shop.is_encrypted.then(|| https(shop)),
         rate_limit::listener(shop),
+        Some(edge::origin(shop)),
     ];
     json!({
-        "clusters": Vec::from_iter(services.chain(collector).chain(rate_limit::cluster(shop))),
+        "clusters": Vec::from_iter(services.chain(collector).chain(rate_limit::cluster(shop)).chain(edge::clusters(shop))),
         "listeners": Vec::from_iter(listeners.into_iter().flatten()),
     })
 }
@@ -167,7 +170,7 @@ fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
         "http2_protocol_options": {"max_concurrent_streams": 100},
         // An old connection ends with an answer that says so. Closed while idle, it may have a request on its way.
         "http1_safe_max_connection_duration": true,
-        "access_log": [access_log(), telemetry::count_abandoned()],
+        "access_log": [access_log(), telemetry::count_abandoned(), telemetry::count_degraded()],
         "local_reply_config": reply::local_replies(),
         "http_filters": [
             authorization::tokens(shop),
@@ -190,7 +193,7 @@ fn router() -> Value {
 }
 
 /// Failed requests only, one JSON line each.
-fn access_log() -> Value {
+pub fn access_log() -> Value {
     json!({
         "name": "envoy.access_loggers.stdout",
         "filter": telemetry::failed(),

@@ -6,8 +6,9 @@ use shop_api::spec::Cors;
 const FILTER: &str = "envoy.filters.http.cors";
 const TYPES: &str = "type.googleapis.com/envoy.extensions.filters.http.cors.v3";
 /// What the built-in services read and write, as far as a browser does not allow it anyway.
-const READ: [&str; 3] = ["authorization", "content-type", "idempotency-key"];
-const WRITTEN: [&str; 8] = [
+const READ: [&str; 4] = ["authorization", "content-type", "if-none-match", "idempotency-key"];
+const WRITTEN: [&str; 10] = [
+    "etag",
     "idempotency-replayed",
     "location",
     "retry-after",
@@ -16,6 +17,7 @@ const WRITTEN: [&str; 8] = [
     "x-ratelimit-remaining",
     "x-ratelimit-reset",
     "x-request-id",
+    shop_contract::degradation::DEGRADED,
 ];
 
 pub fn allow(manager: &mut Value, cors: &Cors) {

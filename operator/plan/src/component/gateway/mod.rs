@@ -1,4 +1,4 @@
-//! The gateway: Envoy, the public entry point, with an agent that puts changes in force while it runs.
+//! The gateway: Envoy, the public entry point, with the edge cache and an agent that puts changes in force while it runs.
 //! Comes in: the services, their routes and policies. Goes out: objects and health; it has no tasks.
 
 mod authorization;
@@ -6,6 +6,7 @@ mod client_address;
 mod cluster;
 mod config;
 mod cors;
+mod edge;
 mod host;
 mod overload;
 mod pod;
@@ -13,6 +14,7 @@ mod programming;
 mod rate_limit;
 mod reply;
 mod route;
+mod service_policy;
 mod telemetry;
 #[cfg(test)]
 mod tests;
@@ -31,7 +33,7 @@ use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::api::rbac::v1::PolicyRule;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
-pub use programming::{Programming, View, lacks_next_key, programming, target};
+pub use programming::{Programming, View, degradations, lacks_next_key, programming, target};
 use shop_api::spec::{GatewayServiceType, IpFamilyPolicy};
 use shop_contract::gateway::{MADE_FOR, RESOURCES, VERSION};
 use shop_contract::port::{GATEWAY, GATEWAY_RATE_LIMIT, GATEWAY_TLS, SERVICE_ADMIN};

@@ -1,6 +1,7 @@
 //! What the gateway gives up before the kernel would end it for its memory. A few clients can fill that, with bodies that
 //! they never finish.
 
+use super::edge;
 use crate::shop::Bytes;
 use serde_json::{Value, json};
 
@@ -12,7 +13,7 @@ const LEAST_MEMORY: Bytes = Bytes(128 << 20);
 /// For the agent, and the second Envoy with which it validates a change.
 const BESIDE: Bytes = Bytes(32 << 20);
 
-/// The shares are of `memory`, which also has to hold the program and the kernel's buffers.
+/// The shares are of what the edge cache leaves of `memory`, which also has to hold the program and the kernel's buffers.
 pub fn manager(memory: Bytes) -> Value {
     let above = |share: f64| json!([{"name": HEAP, "threshold": {"value": share}}]);
     let action =
@@ -35,7 +36,7 @@ pub fn manager(memory: Bytes) -> Value {
             }},
             {"name": HEAP, "typed_config": {
                 "@type": format!("{MONITORS}.fixed_heap.v3.FixedHeapConfig"),
-                "max_heap_size_bytes": memory.max(LEAST_MEMORY).0 - BESIDE.0,
+                "max_heap_size_bytes": (memory.0 - edge::memory(memory).0).max(LEAST_MEMORY.0) - BESIDE.0,
             }},
         ],
         "actions": [action("shrink_heap", 0.5), impatient, action("reset_high_memory_stream", 0.65)],

@@ -1,7 +1,7 @@
-//! The pod of one Envoy.
+//! The pod of one Envoy, with its agent and the edge cache.
 
 use super::config::BOOTSTRAP;
-use super::{NAME, route};
+use super::{NAME, edge, route};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready};
@@ -22,6 +22,7 @@ const START_SCRIPT: &str = r#"if [ ! -e /proc/net/if_inet6 ]; then
 fi
 command -v shop-gateway-agent > /dev/null || { echo "this image lacks shop-gateway-agent" >&2; exit 1; }
 while :; do shop-gateway-agent || sleep 1; done &
+while command -v shop-edge > /dev/null; do shop-edge "$EDGE_BYTES" || true; sleep 2; done &
 exec /usr/bin/envoy -c "$BOOTSTRAP" "$@"
 "#;
 
@@ -44,7 +45,7 @@ pub fn pod(owner: &Owner<'_>, made_for: &str) -> Pod {
         .config("config", &name, CONFIG)
         .passwords(owner.shop, &[key::TOKEN_PUBLIC_KEY, &synthetic_keys()])
         // A full disk must not keep the agent from its work.
-        .memory("tmp", "/tmp", "8Mi");
+        .memory("tmp", "/tmp", "16Mi");
     let spec = PodSpec {
         service_account_name: Some(name),
         automount_service_account_token: Some(true),
@@ -75,6 +76,7 @@ fn environment(owner: &Owner<'_>, made_for: &str) -> Vec<EnvVar> {
         env::plain("BOOTSTRAP", format!("{CONFIG}/{BOOTSTRAP}")),
         env::plain("CONFIG", CONFIG),
         env::plain("CONFIG_MAP", names::gateway(shop)),
+        env::plain("EDGE_BYTES", edge::storage(owner.shop.gateway.memory).0.to_string()),
         env::plain("MADE_FOR", made_for),
         env::plain("SLICES", slices),
         env::plain("TOKEN_KEYS_FILE", passwords::path(key::TOKEN_PUBLIC_KEY)),

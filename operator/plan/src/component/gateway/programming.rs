@@ -8,7 +8,7 @@ use crate::shop::ValidatedShop;
 use crate::{names, pod};
 use shop_contract::gateway::{REPORT, Report, VERSION};
 use shop_contract::port::SERVICE_ADMIN;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// By pod, of those that have answered.
 pub type View = BTreeMap<String, Report>;
@@ -61,6 +61,13 @@ pub fn refusal(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
         let why = report?.refusal.as_ref()?;
         Some(format!("pod {pod} goes on with its former configuration: {why}"))
     })
+}
+
+pub fn degradations(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
+    let reports = reports(shop, seen).into_iter().filter_map(|(_, report)| report);
+    Vec::from_iter(BTreeSet::from_iter(
+        reports.flat_map(|report| report.degradations.clone()),
+    ))
 }
 
 /// `objects` are the planned ones.

@@ -64,6 +64,7 @@ fn body(title: &str, upstream: bool) -> Value {
         "request_id": "%REQ(X-REQUEST-ID)%",
     });
     if upstream {
+        problem["detail"] = json!("gateway: %RESPONSE_CODE_DETAILS%; a change may have taken effect all the same");
         problem["tier"] = json!("%UPSTREAM_CLUSTER%");
     }
     json!({"json_format": problem, "content_type": CONTENT_TYPE})

@@ -4,6 +4,7 @@
 use super::cluster::{self, Upstream};
 use super::config::seconds;
 use super::telemetry::{self, CHECKOUT};
+use super::{edge, service_policy};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
@@ -28,15 +29,33 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
     }
     // Envoy takes the first match: the longest prefix has to come first.
     prefixes.sort_by(|(a, _), (b, _)| b.len().cmp(&a.len()).then(a.cmp(b)));
-    let both = |(prefix, upstream)| {
-        [get(prefix, upstream), other(prefix, upstream)]
-            .map(|route| telemetry::propagating(route, shop, upstream.service))
+    let all = |(prefix, upstream)| {
+        let routes = edge::routes(shop, prefix, upstream)
+            .into_iter()
+            .chain([get(prefix, upstream), other(prefix, upstream)]);
+        routes.map(move |route| completed(route, shop, upstream))
     };
     [health(), internal]
         .into_iter()
         .chain(checkouts(shop, &upstreams))
-        .chain(prefixes.into_iter().flat_map(both))
+        .chain(prefixes.into_iter().flat_map(all))
         .collect()
+}
+
+/// With what its service has to be told.
+fn completed(mut route: Value, shop: &ValidatedShop, upstream: &Upstream<'_>) -> Value {
+    service_policy::tell(&mut route, shop, upstream);
+    telemetry::propagating(route, shop, upstream.service)
+}
+
+/// Adds a header to the requests of a route.
+pub fn set_header(route: &mut Value, name: &str, value: &str) {
+    // Envoy reads `%` as the beginning of a variable.
+    let header = json!({"header": {"key": name, "value": value.replace('%', "%%")}});
+    match route["request_headers_to_add"].as_array_mut() {
+        Some(headers) => headers.push(header),
+        None => route["request_headers_to_add"] = json!([header]),
+    }
 }
 
 pub fn health() -> Value {
@@ -61,7 +80,7 @@ fn checkouts(shop: &ValidatedShop, upstreams: &[Upstream<'_>]) -> Vec<Value> {
         if let Some(sampling) = sampling(shop) {
             route["tracing"] = telemetry::sampled(sampling.checkouts);
         }
-        telemetry::propagating(route, shop, upstream.service)
+        completed(route, shop, upstream)
     };
     let with_key = json!([is_post, has("authorization"), has("idempotency-key")]);
     vec![
@@ -70,7 +89,7 @@ fn checkouts(shop: &ValidatedShop, upstreams: &[Upstream<'_>]) -> Vec<Value> {
     ]
 }
 
-fn get(prefix: &str, upstream: &Upstream<'_>) -> Value {
+pub fn get(prefix: &str, upstream: &Upstream<'_>) -> Value {
     let mut when = matches(prefix);
     // One word, no pattern: every request is held against this for every prefix.
     when["headers"] = json!([{"name": ":method", "string_match": {"exact": "GET"}}]);
@@ -96,7 +115,7 @@ fn matches(prefix: &str) -> Value {
 fn route(when: Value, upstream: &Upstream<'_>, retry_on: &str) -> Value {
     // For its log lines and its spans.
     let name = when["path_separated_prefix"].as_str().unwrap_or("/");
-    let policy = upstream.policy;
+    let policy = &upstream.policy;
     let other_pod = json!({
         "name": "envoy.retry_host_predicates.previous_hosts",
         "typed_config": {"@type": "type.googleapis.com/envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate"},
@@ -105,7 +124,7 @@ fn route(when: Value, upstream: &Upstream<'_>, retry_on: &str) -> Value {
         "name": name,
         "match": when,
         "route": {
-            "cluster": upstream.name,
+            "cluster": upstream.cluster(),
             "timeout": seconds(policy.timeout),
             "idle_timeout": seconds(LONGEST_SILENCE.max(policy.timeout + SignedDuration::from_secs(1))),
             "retry_policy": {

@@ -6,6 +6,7 @@ use super::cluster;
 use crate::component::observability::{self, Sampling, collector, sampling};
 use crate::shop::{Service, ValidatedShop};
 use serde_json::{Value, json};
+use shop_contract::degradation::{DEGRADED, Degradation};
 use shop_contract::port::OTLP_HTTP;
 use shop_contract::request_id::SAMPLED;
 use shop_contract::service::{ALL, INVENTORY, PRODUCT, USER};
@@ -64,14 +65,44 @@ fn compare(filter: &str, operator: &str, value: u32) -> Value {
 
 /// An access log that is the counter `envoy_journey_abandoned`: Envoy's own count only what was answered.
 pub fn count_abandoned() -> Value {
-    let journey = json!({"name": "envoy_virtual_cluster", "value_format": "%VIRTUAL_CLUSTER_NAME%"});
+    counter(
+        ("journey", "abandoned"),
+        abandoned(),
+        &[("envoy_virtual_cluster", "%VIRTUAL_CLUSTER_NAME%")],
+    )
+}
+
+/// An access log that is the counter `envoy_shop_degraded`. A custom service cannot add values to its label.
+pub fn count_degraded() -> Value {
+    let known = Degradation::ALL
+        .map(|degradation| format!("'{degradation}'"))
+        .join(", ");
+    let is_degraded = json!({"extension_filter": {
+        "name": "envoy.access_loggers.extension_filters.cel",
+        "typed_config": {
+            "@type": "type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter",
+            "expression": format!("'{DEGRADED}' in response.headers && response.headers['{DEGRADED}'] in [{known}]"),
+        },
+    }});
+    let tags = [
+        ("tier", "%UPSTREAM_CLUSTER%"),
+        ("reason", &format!("%RESP({DEGRADED})%")),
+    ];
+    counter(("shop", "degraded"), is_degraded, &tags)
+}
+
+fn counter((prefix, name): (&str, &str), filter: Value, tags: &[(&str, &str)]) -> Value {
+    let tags = Vec::from_iter(
+        tags.iter()
+            .map(|(name, value)| json!({"name": name, "value_format": value})),
+    );
     json!({
         "name": "envoy.access_loggers.stats",
-        "filter": abandoned(),
+        "filter": filter,
         "typed_config": {
             "@type": "type.googleapis.com/envoy.extensions.access_loggers.stats.v3.Config",
-            "stats_scope": {"prefix": "journey"},
-            "counters": [{"stat": {"name": "abandoned", "tags": [journey]}, "value_fixed": 1}],
+            "stats_scope": {"prefix": prefix},
+            "counters": [{"stat": {"name": name, "tags": tags}, "value_fixed": 1}],
         },
     })
 }

@@ -14,12 +14,17 @@ fn configuration(shop: &crate::shop::ValidatedShop) -> Value {
     config::resources(shop)
 }
 
+fn is_edge(cluster: &Value) -> bool {
+    cluster.as_str().is_some_and(|name| name.starts_with("edge/"))
+}
+
 #[test]
 fn every_route_has_its_cluster_and_longer_prefixes_come_first() {
     let shop = shop_of("services: {all: {image: 'registry.example/all:1', port: 3000, route: /api/v1/a}}");
     let routes = route::routes(&shop);
     let prefixes: Vec<&str> = routes
         .iter()
+        .filter(|route| !is_edge(&route["route"]["cluster"]))
         .filter_map(|route| route["match"]["path_separated_prefix"].as_str())
         .collect();
     for prefix in ALL.iter().flat_map(|service| service.routes) {
@@ -55,7 +60,7 @@ fn only_the_shop_s_own_services_are_spoken_to_in_http_2() {
     let options = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
     for cluster in clusters {
         let protocol = &cluster["typed_extension_protocol_options"][options]["explicit_http_config"];
-        let own = cluster["name"] == "service/mine";
+        let own = cluster["name"] == "service/mine" || is_edge(&cluster["name"]);
         assert_eq!(protocol["http_protocol_options"].is_object(), own, "{cluster}");
         assert_eq!(protocol["http2_protocol_options"].is_object(), !own, "{cluster}");
     }
@@ -79,7 +84,10 @@ fn nothing_internal_is_let_in() {
 fn only_a_get_or_a_checkout_with_a_key_is_tried_again_after_it_was_sent() {
     for route in route::routes(&shop()).iter().filter(|route| route["route"].is_object()) {
         let retries = route["route"]["retry_policy"]["retry_on"].as_str().unwrap();
-        let get = route["match"]["headers"][0] == json!({"name": ":method", "string_match": {"exact": "GET"}});
+        let reads = [json!({"exact": "GET"}), json!({"safe_regex": {"regex": "GET|HEAD"}})];
+        let get = reads
+            .map(|it| json!({"name": ":method", "string_match": it}))
+            .contains(&route["match"]["headers"][0]);
         let has_key = route["match"]["headers"][2]["name"] == "idempotency-key";
         assert_eq!(retries.contains("reset"), get || has_key, "{route}");
     }

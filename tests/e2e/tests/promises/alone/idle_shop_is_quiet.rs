@@ -53,6 +53,7 @@ async fn calms_down(shop: &Shop) {
         shop.cluster.has_no_test_namespaces()
     })
     .await;
+    shop.until_degradations(&[]).await;
     let last = Mutex::new((Objects::of(shop).await.expect("objects"), std::time::Instant::now()));
     eventually(SOON, "ten seconds without a write", || async {
         tokio::time::sleep(BETWEEN_LOOKS / 2).await;

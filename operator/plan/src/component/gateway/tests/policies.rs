@@ -32,8 +32,8 @@ fn routes_and_policies_replace_no_pod() {
 #[test]
 fn in_a_single_process_a_policy_is_for_the_routes_of_its_service_alone() {
     let shop = shop_of("{audience: {dailyActiveUsers: 1}, policies: {services: {inventory: {timeout: 1s}}}}");
-    let [own, rest] = &cluster::upstreams(&shop)[..] else {
-        panic!("not two")
+    let [_product, own, _recommendation, rest] = &cluster::upstreams(&shop)[..] else {
+        panic!("not four")
     };
     assert_eq!((own.policy.timeout.as_secs(), rest.policy.timeout.as_secs()), (1, 15));
     assert!(own.routes == ["/api/v1/stock"] && !rest.routes.contains(&"/api/v1/stock"));
@@ -96,4 +96,23 @@ fn a_change_is_in_force_when_every_ready_pod_says_so() {
     assert!(matches!(of(&refusing), (Programming::Refused(_), 0, State::Degraded)));
     behind.pods = Seen::Known(vec![pod("demo", "gateway", "gateway", "a")]);
     assert_eq!(of(&behind).0, Programming::Done);
+}
+
+#[test]
+fn no_answer_to_a_token_is_shared_or_replaced_except_recommendations() {
+    let routes = super::super::route::routes(&shop());
+    let cache = |route: &Value| {
+        let headers = route["request_headers_to_add"].as_array()?;
+        let cache = &headers
+            .iter()
+            .find(|it| it["header"]["key"] == shop_contract::edge::CACHE)?["header"]["value"];
+        Some(format!("{} {}", route["name"].as_str()?, cache.as_str()?))
+    };
+    let expected = [
+        "/api/v1/recommendations/for-you off",
+        "/api/v1/recommendations anonymous",
+        "/api/v1/categories anonymous",
+        "/api/v1/products anonymous",
+    ];
+    assert_eq!(Vec::from_iter(routes.iter().filter_map(cache)), expected);
 }

@@ -1,0 +1,74 @@
+//! Goodput, which is the checkouts that succeed in time: at its peak, and when twice as many arrive.
+
+use super::report::Report;
+use super::{Setup, saga};
+use futures::future::join_all;
+use shop_client::Client;
+use shop_client::payment_token::PAYS;
+use std::time::Duration;
+use tokio::time::{Instant, sleep_until};
+use uuid::Uuid;
+
+/// The latency objective of a checkout.
+const IN_TIME: Duration = Duration::from_secs(1);
+/// Not counted: queues grow and admission control sets in.
+const ONSET: Duration = Duration::from_secs(10);
+/// Requests a second at first. Each step is a third more, until less than nine in ten are answered in time twice.
+const FIRST_RATE: f64 = 15.0;
+const MOST_STEPS: i32 = 20;
+
+pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()> {
+    let (mut peak, mut misses) = (1.0_f64, 0);
+    for step in 0..MOST_STEPS {
+        let rate = FIRST_RATE * 1.33_f64.powi(step);
+        let goodput = offer(setup, rate, Duration::from_secs(2)).await?;
+        peak = peak.max(goodput);
+        misses += u32::from(goodput < 0.9 * rate);
+        if misses == 2 {
+            break;
+        }
+    }
+    report.add("goodput at its peak /s", peak);
+    report.add("goodput at twice that load /s", offer(setup, 2.0 * peak, ONSET).await?);
+    Ok(())
+}
+
+async fn offer(setup: &Setup<'_>, rate: f64, onset: Duration) -> anyhow::Result<f64> {
+    let (begun, lasting, mut counted) = (Instant::now(), setup.bench.lasting, Vec::new());
+    for number in 0..(rate * (onset + lasting).as_secs_f64()) as usize {
+        let due = begun + Duration::from_secs_f64(number as f64 / rate);
+        let customer = setup.customers[number % setup.customers.len()]
+            .client(&setup.client)
+            .await?;
+        let product = setup.products[rand::random_range(0..setup.products.len())].id;
+        sleep_until(due).await;
+        let request = tokio::spawn(checkout(customer, product, due));
+        counted.extend((due >= begun + onset).then_some(request));
+    }
+    let outcomes = Vec::from_iter(join_all(counted).await.into_iter().flatten());
+    let per_second =
+        |which| outcomes.iter().filter(|outcome| **outcome == which).count() as f64 / lasting.as_secs_f64();
+    let [good, late, refused, sold_out] =
+        [Outcome::Good, Outcome::Late, Outcome::Refused, Outcome::SoldOut].map(per_second);
+    anyhow::ensure!(sold_out == 0.0, "products are sold out: add new ones with ./shop seed");
+    eprintln!("    {rate:>5.0} checkouts a second: {good:.0} in time, {late:.0} late, {refused:.0} refused at once");
+    saga::drained(setup).await?;
+    Ok(good)
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Outcome {
+    Good,
+    Late,
+    Refused,
+    SoldOut,
+}
+
+async fn checkout(customer: Client, product: Uuid, due: Instant) -> Outcome {
+    match customer.buy(product, PAYS).await {
+        Err(error) if error.kind() == "out-of-stock" => Outcome::SoldOut,
+        _ if due.elapsed() > IN_TIME => Outcome::Late,
+        Err(_) => Outcome::Refused,
+        Ok(_) => Outcome::Good,
+    }
+}

@@ -1,0 +1,70 @@
+//! The policy that comes with a request, and what customers are told while orders wait.
+
+use crate::fake_services::{KETTLE, behind_proxy};
+use crate::shop::{Shop, app_of, eventually, line, place};
+use serde_json::json;
+use shop_contract::degradation::DEGRADED;
+use shop_contract::policy::ORDER_POLICY;
+
+#[tokio::test]
+async fn calls_of_a_service_are_repeated_and_then_given_up_as_its_policy_says() {
+    let shop = Shop::start().await;
+    let (url, requests) = behind_proxy(&shop.services, 4).await;
+    let app = app_of(shop.state(shop.pools.clone(), &url, &shop.services.url));
+    let buy = async |policy| {
+        place(
+            &app,
+            shop.two.user_in(0),
+            &[(ORDER_POLICY, policy)],
+            json!([line(KETTLE, 1)]),
+        )
+        .await
+    };
+    let strict = r#"{"product": {"retries": 3, "consecutive_errors": 1, "open_ms": 600000}}"#;
+    assert_eq!((buy(strict).await.status, requests.lock().unwrap().len()), (503, 4));
+    assert_eq!(buy(strict).await.headers[DEGRADED], "breaker-open");
+    assert_eq!(buy("{}").await.status, 201);
+}
+
+#[tokio::test]
+async fn a_full_outbox_refuses_new_orders_in_its_shard_alone() {
+    let shop = Shop::start().await;
+    let (user, policy) = (shop.two.user_in(0), (ORDER_POLICY, r#"{"max_outbox_events": 1}"#));
+    let buy = async |user, headers: &[_]| place(&shop.app, user, headers, json!([line(KETTLE, 1)])).await;
+    let until = async |status| {
+        let once = async || {
+            Some(buy(user, &[policy]).await)
+                .filter(|answer| answer.status == status)
+                .ok_or(status)
+        };
+        eventually(once).await.unwrap()
+    };
+    let key = ("idempotency-key", "k");
+    let first = buy(user, &[key]).await.id();
+    assert_eq!(until(503).await.headers[DEGRADED], "outbox-full");
+    assert_eq!(buy(user, &[key, policy]).await.id(), first);
+    assert_eq!(buy(shop.two.user_in(1), &[policy]).await.status, 201);
+    // As when they refill a broker.
+    shop.run(0, "update outbox set attempts = 1").await;
+    until(201).await;
+}
+
+#[tokio::test]
+async fn an_order_that_stays_unpaid_is_shown_as_held() {
+    let shop = Shop::start().await;
+    let user = shop.two.user_in(0);
+    let path = format!("/api/v1/orders/{}", shop.order(user).await);
+    for (change, is_held) in [
+        ("update orders set created_at = now()", false),
+        ("update orders set created_at = now() - interval '31 seconds'", true),
+        ("update orders set status = 'confirmed'", false),
+    ] {
+        shop.run(0, change).await;
+        let order = shop.get(user, &path).await;
+        assert_eq!(
+            [order.body["held"] == true, order.headers.contains_key(DEGRADED)],
+            [is_held; 2],
+            "{change}"
+        );
+    }
+}
