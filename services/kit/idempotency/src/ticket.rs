@@ -104,13 +104,13 @@ impl Ticket {
             .await
     }
 
-    /// The answer that the key has by now, from this request or from another. A former primary does not tell: it may show
-    /// commits that its successor never got.
+    /// The answer that the key has by now, from this request or from another. A primary may show commits that its
+    /// standby never got, as after a crash. The row lock is a write, so the answer waits until the standby has all before it.
     pub async fn answer(&self) -> Result<Option<Response>, ApiError> {
         let table = self.table;
         let text = format!(
             "select fingerprint, status, location, body from {table} \
-             where owner = $1 and key = $2 and status is not null and not pg_is_in_recovery()"
+             where owner = $1 and key = $2 and status is not null for key share"
         );
         let query = sqlx::query(AssertSqlSafe(text)).bind(self.owner).bind(&self.key);
         let read = |row: &PgRow| {

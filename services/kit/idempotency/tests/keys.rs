@@ -62,6 +62,31 @@ async fn age(pool: &Pool, by: &str) {
         .unwrap();
 }
 
+/// As after a crash of a primary that is cut off from its standby.
+#[tokio::test]
+async fn an_answer_that_the_standby_may_lack_is_not_repeated() {
+    let database = OneDatabase::start(&[]).await.unwrap();
+    let before = database.pool("postgres/test");
+    sqlx::raw_sql(TABLE_SQL).execute(before.executor()).await.unwrap();
+    let first = ticket(&before, "k", b"one").await.unwrap();
+    finish(&before, &first).await.unwrap();
+    database.lose_standby().await.unwrap();
+    let pool = database.pool("postgres/test");
+    let waits =
+        "select exists (select from pg_stat_activity where datname = current_database() and wait_event = 'SyncRep')";
+    let wait = async {
+        while !sqlx::query_scalar::<_, bool>(waits)
+            .fetch_one(before.executor())
+            .await
+            .unwrap()
+        {}
+    };
+    tokio::select! {
+        _ = replayed(&pool, "k", b"one") => panic!("it was repeated"),
+        () = wait => {}
+    }
+}
+
 #[tokio::test]
 async fn a_repeated_request_gets_the_kept_answer() {
     let pool = pool().await;

@@ -74,6 +74,8 @@ impl OneDatabase {
         ] {
             sqlx::query(AssertSqlSafe(statement)).execute(&mut connection).await?;
         }
+        // The checkpointer tells the other processes, a moment later.
+        sqlx::query("checkpoint").execute(&mut connection).await?;
         Ok(connection.close().await?)
     }
 
