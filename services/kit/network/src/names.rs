@@ -28,7 +28,7 @@ impl Names {
 }
 
 impl Resolve for Names {
-    /// What is remembered, when DNS takes long. Each address is named many times, because the client tries one after the other
+    /// What is remembered, when DNS fails or takes long. Each address is named many times, because the client tries one after the other
     /// and a Service chooses a pod for each attempt.
     fn resolve(&self, name: Name) -> Resolving {
         let remembered = self.remembered(name.as_str());
@@ -38,11 +38,29 @@ impl Resolve for Names {
                 tokio::time::timeout(crate::ATTEMPT_DELAY, &mut lookup).await,
                 remembered,
             ) {
-                (Ok(found), _) => found??,
-                (Err(_), Some(remembered)) => remembered,
+                (Ok(Ok(Ok(found))), _) => found,
+                (_, Some(remembered)) => remembered,
+                (Ok(failed), None) => failed??,
                 (Err(_), None) => lookup.await??,
             };
             Ok(Box::new(found.into_iter().cycle().take(crate::ATTEMPTS as usize)) as Addrs)
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_name_that_cannot_be_looked_up_has_its_last_address() {
+        // No query is sent for it, so the failure comes at once.
+        let (names, name, address) = (Names::default(), "no..name", SocketAddr::from(([127, 0, 0, 1], 0)));
+        assert!(names.resolve(name.parse().unwrap()).await.is_err());
+        names.all().insert(name.into(), vec![address]);
+        assert_eq!(
+            names.resolve(name.parse().unwrap()).await.unwrap().next(),
+            Some(address)
+        );
     }
 }

@@ -5,6 +5,7 @@ use shop_kit_network::{ATTEMPT_DELAY, Losses, Names};
 use shop_kit_tls::Tls;
 use sqlx::pool::PoolConnection;
 use sqlx::{PgPool, Postgres};
+use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
@@ -13,6 +14,8 @@ use tokio::time::sleep;
 
 /// Of its connections, and of what it knows of the name.
 const KEPT: Duration = Duration::from_secs(30);
+/// Between two lookups until one has succeeded. The C library waits 5 s for a query that was lost.
+const UNKNOWN_FOR: Duration = Duration::from_secs(1);
 /// Each attempt costs the pooler a login, so on a machine that is merely slow they come later, and become fewer.
 const MORE_PATIENCE: Duration = Duration::from_millis(50);
 const MOST_PATIENCE: Duration = Duration::from_secs(2);
@@ -73,8 +76,15 @@ impl Spare {
         let patience = || self.patience.lock().unwrap_or_else(PoisonError::into_inner);
         let begun = Instant::now();
         let delay = patience().at(begun);
+        let first_way = async {
+            let outcome = self.seen_through(first).await;
+            if outcome.as_ref().is_err_and(is_of_dns) && self.address().is_some() {
+                sleep(MOST_PATIENCE + ATTEMPT_DELAY).await;
+            }
+            outcome
+        };
         tokio::select! {
-            connection = self.seen_through(first) => connection.inspect(|_| patience().learn(begun.elapsed(), Instant::now())),
+            connection = first_way => connection.inspect(|_| patience().learn(begun.elapsed(), Instant::now())),
             connection = self.acquire(delay) => Ok(connection),
         }
     }
@@ -95,12 +105,14 @@ impl Spare {
     /// Begins when the first way has had its time, and goes on until there is a connection. While connections are lost, further
     /// attempts begin beside the first. None is given up for the next: it may be a login that a busy pooler is about to end.
     async fn acquire(&self, patience: Duration) -> PoolConnection<Postgres> {
-        self.look_up();
-        sleep(ATTEMPT_DELAY).await;
-        let options = self.pool.connect_options().as_ref().clone();
-        let Some(mut address) = self.names.remembered(&self.host).and_then(|all| all.first().copied()) else {
-            return std::future::pending().await;
+        let mut address = loop {
+            self.look_up();
+            sleep(ATTEMPT_DELAY).await;
+            if let Some(address) = self.address() {
+                break address;
+            }
         };
+        let options = self.pool.connect_options().as_ref().clone();
         address.set_port(options.get_port());
         // The first way was slow of late, but perhaps because it led to a lost node.
         let _turn = tokio::select! {
@@ -125,9 +137,14 @@ impl Spare {
         }
     }
 
+    fn address(&self) -> Option<SocketAddr> {
+        self.names.remembered(&self.host)?.first().copied()
+    }
+
     fn look_up(&self) {
+        let interval = self.address().map_or(UNKNOWN_FOR, |_| KEPT);
         let mut looked_up = self.looked_up.lock().unwrap_or_else(PoisonError::into_inner);
-        if looked_up.is_none_or(|at| at.elapsed() > KEPT) {
+        if looked_up.is_none_or(|at| at.elapsed() > interval) {
             *looked_up = Some(Instant::now());
             tokio::spawn(self.names.clone().look_up(self.host.clone()));
         }
@@ -138,9 +155,20 @@ impl Spare {
     }
 }
 
+/// The standard library gives such an error no kind of its own.
+fn is_of_dns(error: &sqlx::Error) -> bool {
+    matches!(error, sqlx::Error::Io(error) if error.to_string().starts_with("failed to lookup address"))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn a_failed_lookup_is_told_from_a_refused_connection() {
+        let error = async |at| sqlx::Error::Io(tokio::net::TcpStream::connect(at).await.unwrap_err());
+        assert!(is_of_dns(&error("no..name:1").await) && !is_of_dns(&error("127.0.0.1:1").await));
+    }
 
     #[test]
     fn slow_logins_are_remembered_for_seconds_and_not_for_some_requests() {
