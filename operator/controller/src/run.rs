@@ -135,6 +135,8 @@ async fn work(context: Shared) {
         };
         let again = reconcile_catching_panic(&context, &key).await;
         context.queue.done(&key, again);
+        // A pass that writes nothing never waits. Many in a row would keep watches and the Lease from the runtime's threads.
+        tokio::task::yield_now().await;
     }
 }
 

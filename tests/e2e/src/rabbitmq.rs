@@ -67,6 +67,11 @@ impl RabbitMq {
             .collect())
     }
 
+    pub async fn load(&self, name: &str) -> Result<Load> {
+        let queue = self.queues().await?.into_iter().find(|queue| queue.name == name);
+        Ok(queue.with_context(|| format!("there is no queue {name}"))?.load)
+    }
+
     /// `Ok` when this node knows of all queues and each has so many replicas.
     pub async fn has_replicas(&self, count: usize) -> Result<()> {
         let queues = self.queues().await?;

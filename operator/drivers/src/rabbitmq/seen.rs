@@ -87,6 +87,8 @@ pub(super) struct Queue {
     /// Absent while its leader has not told.
     pub messages_ready: Option<u64>,
     #[serde(default)]
+    pub messages_unacknowledged: u64,
+    #[serde(default)]
     pub message_stats: Value,
 }
 
@@ -118,7 +120,7 @@ impl Seen {
             let arriving = queue.message_stats["publish_details"]["rate"]
                 .as_f64()
                 .unwrap_or_default() as u64;
-            let waiting = queue.messages_ready?;
+            let waiting = queue.messages_ready? + queue.messages_unacknowledged;
             Some((queue.name.clone(), Backlog { waiting, arriving }))
         };
         self.queues.iter().filter(tells).filter_map(backlog).collect()

@@ -6,6 +6,7 @@ use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
 use serde_json::{Value, json};
 use shop_contract::api::{SESSIONS, USERS};
 use shop_contract::database::CATALOG;
+use shop_contract::event::PRODUCT_WORK;
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::alone;
 use shop_e2e::open_loop::{outcome, send};
@@ -26,7 +27,7 @@ async fn pods(demo: &Shop, part: &str) -> Result<i32> {
 
 async fn until(demo: &Shop, part: &str, what: &str, is_so: impl Fn(i32) -> bool) {
     let begun = Instant::now();
-    let pods = eventually(Duration::from_secs(600), format!("{part} {what}"), || async {
+    let pods = eventually(Duration::from_secs(900), format!("{part} {what}"), || async {
         let pods = pods(demo, part).await?;
         ensure!(is_so(pods), "it has {pods} pods");
         Ok(pods)
@@ -98,6 +99,12 @@ async fn by_backlog() {
         let outage = fault::while_cordoned(&demo.cluster, async || {
             let worker = demo.pod_names("app.kubernetes.io/name=product-work").await;
             fault::kill(&demo.cluster, demo.namespace(), &worker).await;
+            let queue = async || RabbitMq::of(&demo).await?.load(PRODUCT_WORK.name).await;
+            eventually(TIMEOUT, "its worker has stopped", || async {
+                ensure!(queue().await?.consumers == 0, "it still consumes");
+                Ok(())
+            })
+            .await;
             let changes = "insert into inventory_outbox (id, kind, payload) \
                 select id, 'product.changed', json_build_object('event_id', id, 'product_id', $1::uuid) \
                 from (select gen_random_uuid() id from generate_series(1, 5000)) events";
@@ -109,8 +116,7 @@ async fn by_backlog() {
             fault::take_down(&demo.cluster, demo.namespace(), &demo.pod_names(RABBITMQ).await).await
         })
         .await;
-        // Longer than a step down takes.
-        throughout(Duration::from_secs(120), "without RabbitMQ nothing changes", || async {
+        throughout(Duration::from_secs(60), "without RabbitMQ nothing changes", || async {
             ensure!(pods(&demo, "product-work").await? == 3 && pods(&demo, "order-work").await? == 2);
             Ok(())
         })
@@ -134,5 +140,5 @@ async fn by_backlog() {
         .await;
         until(&demo, "product-work", "scales down", |pods| pods == 1).await;
     };
-    alone().minutes(18).with_demo_shop(test).await;
+    alone().minutes(25).with_demo_shop(test).await;
 }

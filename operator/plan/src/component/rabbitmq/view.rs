@@ -37,7 +37,7 @@ pub struct View {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backlog {
-    /// Messages that no worker has taken yet.
+    /// Messages that are not handled yet, with those that workers have taken in advance.
     pub waiting: u64,
     /// New ones in a second.
     pub arriving: u64,
