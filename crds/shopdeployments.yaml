@@ -528,7 +528,8 @@ spec:
                           balancer keeps one, or a request is lost now and then.
                         maxLength: 12
                         minLength: 2
-                        pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                        pattern: >-
+                          ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                         type: string
                         x-kubernetes-validations:
                         - message: must be between 1s and 1h
@@ -548,7 +549,8 @@ spec:
                         description: "A request that has not arrived whole after this gets 408: from `1s` to `1h`; default `1m`."
                         maxLength: 12
                         minLength: 2
-                        pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                        pattern: >-
+                          ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                         type: string
                         x-kubernetes-validations:
                         - message: must be between 1s and 1h
@@ -2169,7 +2171,8 @@ spec:
                           has certainly stopped is replaced at any time.
                         maxLength: 12
                         minLength: 2
-                        pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                        pattern: >-
+                          ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                         type: string
                         x-kubernetes-validations:
                         - message: must be at most 1h
@@ -2180,7 +2183,8 @@ spec:
                           as `2500ms`; default `2s`. It has to be longer than the disks and the network stall on an ordinary day.
                         maxLength: 12
                         minLength: 2
-                        pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                        pattern: >-
+                          ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                         type: string
                         x-kubernetes-validations:
                         - message: "must be at least 1s: a probe comes every 500ms, and takes a round trip and a write to the disk"
@@ -2287,7 +2291,8 @@ spec:
                                 `500ms`, and at most half of `timeout`.
                               maxLength: 12
                               minLength: 2
-                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              pattern: >-
+                                ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                               type: string
                               x-kubernetes-validations:
                               - message: must be between 50ms and 5s
@@ -2341,7 +2346,8 @@ spec:
                               description: "For how long after it has expired a cached answer may stand in: from `0s` to `24h`; default `1h`."
                               maxLength: 12
                               minLength: 2
-                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              pattern: >-
+                                ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                               type: string
                               x-kubernetes-validations:
                               - message: must be between 0s and 24h
@@ -2375,7 +2381,8 @@ spec:
                               description: "For so long, and as much longer each time that it fails again: from `1s` to `5m`; default `30s`."
                               maxLength: 12
                               minLength: 2
-                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              pattern: >-
+                                ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                               type: string
                               x-kubernetes-validations:
                               - message: must be between 1s and 5m
@@ -2415,7 +2422,8 @@ spec:
                               description: "The first retry waits for up to this, later ones for up to twice as long: from `1ms` to `10s`; default `50ms`."
                               maxLength: 12
                               minLength: 2
-                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              pattern: >-
+                                ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                               type: string
                               x-kubernetes-validations:
                               - message: must be between 1ms and 10s
@@ -2440,7 +2448,8 @@ spec:
                               description: "A GET whose answer has not begun after this is tried again: from `10ms` to below `timeout`; default: none."
                               maxLength: 12
                               minLength: 2
-                              pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                              pattern: >-
+                                ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                               type: string
                               x-kubernetes-validations:
                               - message: must be between 10ms and 5m
@@ -2452,7 +2461,8 @@ spec:
                             for `recommendation` `3s`.
                           maxLength: 12
                           minLength: 2
-                          pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                          pattern: >-
+                            ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                           type: string
                           x-kubernetes-validations:
                           - message: must be between 10ms and 5m

@@ -150,7 +150,8 @@ spec:
                       It has to be shorter than `stop.outage`, and than a fault that lasts.
                     maxLength: 12
                     minLength: 2
-                    pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                    pattern: >-
+                      ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                     type: string
                     x-kubernetes-validations:
                     - message: must be between 1ms and 3m
@@ -195,7 +196,8 @@ spec:
                       `5m`.
                     maxLength: 12
                     minLength: 2
-                    pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                    pattern: >-
+                      ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                     type: string
                     x-kubernetes-validations:
                     - message: must be between 10s and 7m
@@ -207,7 +209,8 @@ spec:
                       long; default `15s`.
                     maxLength: 12
                     minLength: 2
-                    pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                    pattern: >-
+                      ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                     type: string
                     x-kubernetes-validations:
                     - message: must be between 2s and 3m
@@ -249,7 +252,8 @@ spec:
                     description: "How long the fault lasts, from `5s` to `3m`; default `20s`. After `podKill` and `switchover`: how long customers go on at least."
                     maxLength: 12
                     minLength: 2
-                    pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$
+                    pattern: >-
+                      ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                     type: string
                     x-kubernetes-validations:
                     - message: must be between 5s and 3m

@@ -7,8 +7,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Whole seconds or milliseconds, as Go writes a duration.
-pub(crate) const DURATION: &str = r"^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?([0-9]{1,5}ms)?$";
+/// As Go writes a duration, down to milliseconds.
+pub(crate) const DURATION: &str =
+    r"^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$";
 
 /// What the shop does by itself when something fails, or somebody asks too much. A change restarts nothing.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

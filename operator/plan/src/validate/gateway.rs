@@ -11,8 +11,10 @@ use shop_api::ShopDeploymentSpec;
 use shop_api::rule::{
     A_SECOND_TO_AN_HOUR, BODY_SIZE, NEEDS_A_HOSTNAME, NEEDS_NAMED_ORIGINS, NEEDS_NODE_PORTS, NOT_EVERYBODY,
 };
-use shop_api::spec::{self, Cidr, ExternalTrafficPolicy, GatewayHttp, GatewayLimits, GatewayServiceType, HttpMethod};
-use shop_contract::api::SESSIONS;
+use shop_api::spec::{
+    self, Cidr, ExternalTrafficPolicy, GatewayHttp, GatewayLimits, GatewayServiceType, HttpMethod, Role,
+};
+use shop_contract::api::{CART, ORDERS, PRODUCTS, SESSIONS};
 use shop_contract::service::ALL;
 use std::net::IpAddr;
 
@@ -112,6 +114,13 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
     }
 }
 
+/// What no customer can do without. The synthetic order does not browse, so `Ready` would not tell.
+const BUYING: [(HttpMethod, &str); 3] = [
+    (HttpMethod::Get, PRODUCTS),
+    (HttpMethod::Get, CART),
+    (HttpMethod::Post, ORDERS),
+];
+
 /// A rule with a misspelt path would protect nothing.
 fn check_authorization(spec: &ShopDeploymentSpec, problems: &mut Problems) {
     let lies_in = |inner: &str, outer: &str| {
@@ -123,19 +132,27 @@ fn check_authorization(spec: &ShopDeploymentSpec, problems: &mut Problems) {
     let routes = Vec::from_iter(ALL.iter().flat_map(|service| service.routes).copied().chain(custom));
     for (index, rule) in spec.gateway.authorization.iter().flatten().enumerate() {
         let (field, path) = (format!("spec.gateway.authorization[{index}].path"), &rule.path);
-        let is_for_post = rule.methods.as_ref().is_none_or(|all| all.contains(&HttpMethod::Post));
+        let covers = |(method, call): &(HttpMethod, &str)| {
+            lies_in(call, path) && rule.methods.as_ref().is_none_or(|all| all.contains(method))
+        };
+        let is_for_staff = rule.roles.as_ref().is_some_and(|all| !all.contains(&Role::Customer));
         if !routes.iter().any(|route| lies_in(path, route) || lies_in(route, path)) {
             problems.add(
                 field,
                 path,
                 format!("no service answers there; they do at {}", routes.join(", ")),
             );
-        } else if is_for_post && lies_in(SESSIONS, path) {
+        } else if covers(&(HttpMethod::Post, SESSIONS)) {
             problems.add(
                 field,
                 path,
                 format!("nobody could log in: POST {SESSIONS} has to do without a token"),
             );
+        } else if let Some((method, call)) = BUYING.iter().find(|call| is_for_staff && covers(call)) {
+            let method = format!("{method:?}").to_uppercase();
+            let rule =
+                format!("no customer could buy without {method} {call}: name other methods, or the role customer");
+            problems.add(field, path, rule);
         }
     }
 }

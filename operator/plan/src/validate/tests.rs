@@ -458,3 +458,14 @@ fn a_rule_that_protects_nothing_or_locks_everybody_out_is_refused() {
         "{found:?}"
     );
 }
+
+#[test]
+fn a_rule_that_keeps_customers_from_the_catalogue_is_refused() {
+    let rules = "[{path: /api/v1/products, roles: [merchant], methods: [POST]}, \
+        {path: /api/v1/products, roles: [customer]}, {path: /api/v1/products, roles: [merchant]}]";
+    let found = problems(&format!("gateway: {{authorization: {rules}}}"));
+    assert!(
+        matches!(&found[..], [one] if one.contains("[2].path") && one.contains("GET /api/v1/products")),
+        "{found:?}"
+    );
+}

@@ -35,8 +35,10 @@ async fn over_three_gateways_and_while_one_is_killed() {
                 tokio::time::sleep(Duration::from_secs(30)).await;
                 fault::kill(&demo.cluster, demo.namespace(), &[pods[2].name_any()]).await;
             };
-            let (got, ()) = tokio::join!(share_allowed("one is killed", &pods[..2]), kill);
-            // Its clients get a full bucket at another, and at its successor.
+            // A successor that starts on the same processors would be measured too.
+            let measure = async || tokio::join!(share_allowed("one is killed", &pods[..2]), kill);
+            let (got, ()) = fault::while_cordoned(&demo.cluster, measure).await;
+            // Its clients get a full bucket at another.
             assert!((0.98..1.45).contains(&got), "{got} of the limit");
         })
         .await;

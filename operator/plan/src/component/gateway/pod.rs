@@ -95,7 +95,7 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes, made_for: &str) -> Contain
     let health = ProbeAction::Http(route::HEALTH, GATEWAY);
     // A listener that is replaced has each of its connections end with the next answer.
     let args = format!(
-        "--concurrency {} --disable-hot-restart --drain-strategy immediate --log-level warning",
+        "--concurrency {} --disable-hot-restart --drain-strategy immediate --log-level warning --file-flush-interval-msec 250",
         super::THREADS
     );
     let [port, notice] = [GATEWAY_ADMIN, notice(owner)].map(|number| number.to_string());
