@@ -4,7 +4,6 @@ use anyhow::{Context, Result};
 use k8s_openapi::api::core::v1::{ConfigMap, Endpoints, Pod};
 use kube::api::Api;
 use shop_contract::database;
-use shop_contract::port::PGBOUNCER;
 use shop_contract::shard_map::{FILE, ShardMap};
 use sqlx::postgres::{PgConnectOptions, PgConnection};
 use sqlx::{ConnectOptions, Connection};
@@ -22,7 +21,12 @@ pub async fn connect(shop: &Shop, database: &str, shard: u16) -> Result<PgConnec
 /// The same through one pod of a pooler.
 pub async fn through(shop: &Shop, database: &str, pooler: &Pod) -> Result<PgConnection> {
     let address = pooler.status.as_ref().and_then(|status| status.pod_ip.as_deref());
-    log_in(shop, database, address.context("the pooler has no address")?, PGBOUNCER).await
+    let port = pooler
+        .spec
+        .as_ref()
+        .and_then(|spec| spec.containers.first()?.ports.as_ref()?.first());
+    let (address, port) = address.zip(port).context("the pooler has no address")?;
+    log_in(shop, database, address, port.container_port.try_into()?).await
 }
 
 async fn log_in(shop: &Shop, database: &str, host: &str, port: u16) -> Result<PgConnection> {

@@ -39,7 +39,7 @@ const LOGINS: [(&str, &str, &str); 9] = [
     (
         "app.kubernetes.io/name=orders-0-pooler",
         "postgres-pooler",
-        r#"PGPASSWORD=$0 psql -h /tmp -p 6432 -U "pooler$1" pgbouncer -c 'show version'"#,
+        r#"PGPASSWORD=$0 psql -U "pooler$1" pgbouncer -c 'show version'"#,
     ),
     (
         "app.kubernetes.io/name=redis",

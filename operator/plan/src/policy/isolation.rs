@@ -153,7 +153,7 @@ mod tests {
 
     #[test]
     fn a_shop_that_outgrows_its_single_process_still_admits_it() {
-        let admitted = callers("", "demo-payments-0-pooler", 6432);
+        let admitted = callers("", "demo-payments-0-pooler", 6433);
         assert!(
             admitted.contains(r#"["all-in-one","payment","payment-work","reconciliation","reconciliation-work"]"#),
             "{admitted}"

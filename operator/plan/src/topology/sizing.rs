@@ -34,6 +34,19 @@ pub struct Compute {
 }
 
 impl Compute {
+    /// Requests are also weights: on a saturated node, who has more goes first. With `overcommit` so many millicores stay.
+    pub fn at_least(self, millicores: u64) -> Self {
+        Self {
+            least_cpu: millicores.min(self.cpu),
+            ..self
+        }
+    }
+
+    /// Of a part that a checkout waits for. With less it waits for seconds while the pods of a lost node start again.
+    pub fn for_checkouts(self) -> Self {
+        self.at_least(20)
+    }
+
     /// No more CPU than these can use.
     pub fn with_threads(self, threads: u64) -> Self {
         Self {
@@ -154,7 +167,7 @@ pub fn sizes(tier: Tier) -> Sizes {
         Tier::Tiny => tiny(),
         Tier::Small => Sizes {
             gateway_replicas: 2,
-            gateway: compute(100, 160, 384),
+            gateway: compute(100, 160, 384).for_checkouts(),
             service_replicas: 2,
             worker_replicas: 2,
             custom_replicas: 2,
@@ -187,7 +200,7 @@ fn tiny() -> Sizes {
 fn grown(custom_replicas: u16) -> Sizes {
     Sizes {
         gateway_replicas: 3,
-        gateway: compute(250, 384, 1024),
+        gateway: compute(250, 384, 1024).for_checkouts(),
         service_replicas: 3,
         worker_replicas: 2,
         side_replicas: 2,

@@ -53,12 +53,16 @@ fn built_in(context: &Context, known: &'static BuiltIn, spec: &spec::Service, pr
         problems.add(format!("spec.services.{}.tls", known.name), tls, rule);
     }
     let routes = known.routes.iter().map(|route| (*route).to_owned()).collect();
+    let sized = match known.name {
+        "order" | "product" | "inventory" => context.sizes.service.for_checkouts(),
+        _ => context.sizes.service,
+    };
     Service {
         built_in: Some(known),
         image: spec.image.clone().unwrap_or_else(|| context.inputs.images.of("server")),
         port: port::SERVICE,
         routes,
-        ..common(context, known.name, spec, context.sizes.service, problems)
+        ..common(context, known.name, spec, sized, problems)
     }
 }
 

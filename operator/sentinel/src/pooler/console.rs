@@ -40,7 +40,7 @@ impl Console {
     pub fn new(port: u16) -> Result<Self> {
         let login = PgConnectOptions::new_without_pgpass()
             .socket("/tmp")
-            .port(variable("POOLER_PORT")?.parse()?)
+            .port(variable("PGPORT")?.parse()?)
             .username("pgbouncer")
             .database("pgbouncer")
             .ssl_mode(PgSslMode::Disable)
@@ -95,7 +95,9 @@ impl Console {
             ),
             Route::Member(address) => {
                 let Self { database, port, .. } = self;
-                text += &format!("[databases]\n{database} = host={address} port={port} dbname={database}\n");
+                let rest = text.lines().find_map(|line| Some(line.split_once(" dbname=")?.1));
+                let rest = rest.context("its settings name no database")?;
+                text = format!("{text}[databases]\n{database} = host={address} port={port} dbname={rest}\n");
                 // No certificate knows an address. A second section `[pgbouncer]` would reset the first.
                 text = text.replace("server_tls_sslmode = verify-full", "server_tls_sslmode = verify-ca");
             }
@@ -103,19 +105,24 @@ impl Console {
         let new = format!("{}.new", self.file);
         std::fs::write(&new, text).and_then(|()| std::fs::rename(&new, &self.file))?;
         self.tell("RELOAD").await?;
+        let mut ended = 0;
         if let Route::Member(address) = route {
             let has_changed = self.member.is_some_and(|before| before != address);
-            let ended = if has_changed { self.end_stuck().await? } else { 0 };
-            log!(
-                "INFO",
-                "connecting to {address}; {ended} transactions on a former primary were ended"
-            );
+            if has_changed {
+                ended = self.end_stuck().await?;
+            }
             // A primary that stops in order has the pooler paused itself.
             (self.member, self.may_hold) = (Some(address), self.may_hold || has_changed);
         }
         if self.may_hold {
             self.toggle("RESUME").await?;
             self.may_hold = false;
+        }
+        if let Route::Member(address) = route {
+            log!(
+                "INFO",
+                "connecting to {address}; {ended} transactions on a former primary were ended"
+            );
         }
         Ok(())
     }

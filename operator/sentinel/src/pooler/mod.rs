@@ -5,11 +5,10 @@ mod console;
 mod probe;
 mod route;
 
-use crate::vote::Vote;
 use crate::{Once, variable};
 use anyhow::Result;
 use console::Console;
-use probe::Answer;
+use probe::{Answer, Outlook};
 use route::Router;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -41,7 +40,7 @@ pub async fn run() -> Result<()> {
     let port: u16 = variable("MEMBER_PORT")?.parse()?;
     let mut console = Console::new(port)?;
     let (tell, mut news) = mpsc::channel(64);
-    let vote = watch::Sender::new(Vote::default());
+    let outlook = watch::Sender::new(Outlook::default());
     tokio::spawn(look_up(variable("MEMBERS")?, tell.clone()));
     let (mut members, mut router) = (BTreeMap::<IpAddr, Member>::new(), Router::default());
     let mut failure = Once::default();
@@ -58,7 +57,8 @@ pub async fn run() -> Result<()> {
             Some(News::Members(named)) if named.len() > 1 || !members.is_empty() => {
                 for address in named {
                     let begin = || Member {
-                        probing: tokio::spawn(probe::run(address, port, vote.subscribe(), tell.clone())).abort_handle(),
+                        probing: tokio::spawn(probe::run(address, port, outlook.subscribe(), tell.clone()))
+                            .abort_handle(),
                         known: now,
                     };
                     members.entry(address).or_insert_with(begin).known = now;
@@ -76,10 +76,11 @@ pub async fn run() -> Result<()> {
             }
             Some(News::Members(_)) | None => {}
         }
-        let (route, opinion) = router.look(now);
+        let (route, vote) = router.look(now);
+        let next = Outlook { route, vote };
         // Probes wake up for trouble only.
-        vote.send_if_modified(|vote| std::mem::replace(vote, opinion).is_calm() && !opinion.is_calm());
-        match console.ensure(route, opinion.is_calm()).await {
+        outlook.send_if_modified(|before| !std::mem::replace(before, next).is_urgent() && next.is_urgent());
+        match console.ensure(route, vote.is_calm()).await {
             Ok(()) => failure.clear(),
             Err(error) => failure.warn(format!("PgBouncer cannot be told where to connect: {error:#}")),
         }

@@ -1,6 +1,7 @@
 //! One member, asked again and again over one connection. A primary has to write to its disk for each answer.
 
 use super::News;
+use super::route::Route;
 use crate::vote::{HAS_LOCK, PROBE_INTERVAL, Vote};
 use crate::{AUTHORITIES, CERTIFICATE, KEY, Once, certificate_folder, password};
 use sqlx::postgres::{PgConnectOptions, PgSslMode};
@@ -9,19 +10,22 @@ use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::net::IpAddr;
 use std::time::Duration;
+use tokio::net::TcpStream;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout};
 
 /// Between two questions while a successor is looked for.
 const URGENT: Duration = Duration::from_millis(25);
 /// The same at other times. A standby may take over although the primary answers.
-const STANDBY_INTERVAL: Duration = Duration::from_millis(250);
+const STANDBY_INTERVAL: Duration = Duration::from_millis(125);
 /// Between two attempts to connect while a successor is looked for.
 const URGENT_CONNECT: Duration = Duration::from_millis(100);
 /// An outage of this length is no failover.
 const URGENT_FOR: Duration = Duration::from_secs(30);
 /// Then it begins anew. To the router this time is silence like any other.
 const PATIENCE: Duration = Duration::from_secs(5);
+/// Between two attempts to reach a member that was silent. The kernel would repeat one after a second at the earliest.
+const KNOCK: Duration = Duration::from_millis(200);
 
 /// The message is a record in the WAL that is flushed: it needs no table and no transaction id, and waits for no standby.
 const PROBE: &str = "select case when not pg_is_in_recovery()
@@ -51,12 +55,35 @@ pub enum Answer {
     Unknown,
 }
 
-pub async fn run(address: IpAddr, port: u16, mut vote: watch::Receiver<Vote>, tell: mpsc::Sender<News>) {
+/// What the router makes of all answers.
+#[derive(Clone, Copy, Default)]
+pub struct Outlook {
+    pub route: Route,
+    pub vote: Vote,
+}
+
+impl Outlook {
+    /// A successor is looked for. Clients are held back before the vote changes.
+    pub fn is_urgent(self) -> bool {
+        self.route == Route::Hold || (!self.vote.is_calm() && self.vote.overdue < URGENT_FOR)
+    }
+}
+
+pub async fn run(address: IpAddr, port: u16, mut outlook: watch::Receiver<Outlook>, tell: mpsc::Sender<News>) {
     let (mut connection, mut last, mut refusal) = (None, None, Once::default());
     loop {
         let was_primary = matches!(last, Some(Answer::Primary { .. }));
-        let pings = if was_primary { PINGS } else { 0 };
-        let text = vote.borrow_and_update().text();
+        if last.is_none() {
+            reach((address, port)).await;
+        }
+        let Outlook { route, vote } = *outlook.borrow_and_update();
+        // One that writes and is not used yet may be a successor that is about to tell of its lock.
+        let pings = match (was_primary, route == Route::Member(address)) {
+            (true, true) => PINGS,
+            (true, false) => 1,
+            (false, _) => 0,
+        };
+        let text = vote.text();
         last = match timeout(PATIENCE, ask(&mut connection, (address, port), &text, pings)).await {
             Ok(Ok((answer, standbys))) => {
                 // DNS may name a new member only after it has become the primary.
@@ -77,18 +104,29 @@ pub async fn run(address: IpAddr, port: u16, mut vote: watch::Receiver<Vote>, te
         if let Some(answer) = last {
             let _ = tell.send(News::Answer(address, answer)).await;
         }
-        let now = *vote.borrow();
-        let is_urgent = !now.is_calm() && now.overdue < URGENT_FOR;
+        let is_urgent = outlook.borrow().is_urgent();
         match last {
             Some(Answer::Primary { .. }) => refusal.clear(),
             Some(Answer::Standby { has_lock }) if is_urgent || has_lock => sleep(URGENT).await,
-            Some(Answer::Standby { .. }) => drop(timeout(STANDBY_INTERVAL, vote.changed()).await),
+            Some(Answer::Standby { .. }) => drop(timeout(STANDBY_INTERVAL, outlook.changed()).await),
             // Each refusal is a line in the server's log.
             Some(Answer::Unknown) => sleep(PATIENCE).await,
             _ if was_primary => {}
+            None => sleep(URGENT_CONNECT).await,
             _ if is_urgent => sleep(URGENT_CONNECT).await,
             _ => sleep(PROBE_INTERVAL).await,
         }
+    }
+}
+
+/// Returns as soon as its kernel answers, or ours says why not. A pooler that comes back from a cut with the former primary
+/// sends its clients there until it has found the successor.
+async fn reach(at: (IpAddr, u16)) {
+    let knocking = async { while timeout(KNOCK, TcpStream::connect(at)).await.is_err() {} };
+    // The round trip may be longer than that.
+    tokio::select! {
+        () = knocking => {}
+        _ = timeout(PATIENCE, TcpStream::connect(at)) => {}
     }
 }
 

@@ -15,9 +15,10 @@ const LONGEST_SILENCE: Duration = Duration::from_secs(10);
 /// By then Patroni has demoted a former primary, and an earlier timeline is that of a database that was made anew.
 const TIMELINE_KEPT: Duration = Duration::from_secs(60);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Route {
     /// As without a sentinel.
+    #[default]
     Service,
     Member(IpAddr),
     /// Clients wait.

@@ -48,6 +48,7 @@ pub(super) use settings::databases;
 pub use settings::{Database, Pooler};
 pub use shards::ShardId;
 use shop_contract::port::PGBOUNCER;
+use std::collections::BTreeSet;
 pub use tasks::Task;
 pub use view::{Cluster, Member, Patroni, View};
 
@@ -222,7 +223,14 @@ impl Shard<'_> {
                 [members, Caller::Operator, Caller::Drills, Caller::Monitoring],
             ),
         ];
-        listeners.extend(poolers.map(|pooler| Listener::new(&pooler, PGBOUNCER, clients.clone())));
+        // Pods whose upgrade waits may still listen on the usual port.
+        for port in BTreeSet::from([PGBOUNCER, ports.pooler]) {
+            listeners.extend(
+                poolers
+                    .iter()
+                    .map(|pooler| Listener::new(pooler, port, clients.clone())),
+            );
+        }
         listeners
     }
 

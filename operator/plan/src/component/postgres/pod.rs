@@ -14,7 +14,6 @@ use crate::component::workload::{CLAIM, Pod};
 use crate::task::SecretRef;
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec, Probe};
-use shop_contract::port::PGBOUNCER;
 
 pub const PROGRAM: &str = "/usr/bin/patroni";
 pub const CONTAINER: &str = "postgres";
@@ -66,7 +65,7 @@ pub fn pod(shard: &Shard<'_>) -> Pod {
 }
 
 fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
-    let Ports { postgres, patroni } = shards::ports(&shard.id);
+    let Ports { postgres, patroni, .. } = shards::ports(&shard.id);
     // The primary, and standbys that follow it closely: whoever merely runs must not count when a node is drained.
     let caught_up = format!("/read-only?lag={CAUGHT_UP}");
     let ask = if shard.shop.is_encrypted {
@@ -131,7 +130,7 @@ fn environment(shard: &Shard<'_>) -> Vec<EnvVar> {
         env::plain("SCOPE", shard.scope()),
         env::plain("REST_PORT", ports.patroni.to_string()),
         env::plain("POOLERS", Upstream::Primary.pods(shard)),
-        env::plain("POOLER_PORT", PGBOUNCER.to_string()),
+        env::plain("POOLER_PORT", ports.pooler.to_string()),
         env::plain("POOLER_USER", pooler::ADMIN),
         env::plain("PASSWORDS", passwords::FOLDER),
         env::field_ref("PATRONI_KUBERNETES_POD_IP", "status.podIP"),

@@ -5,7 +5,7 @@
 
 use super::config::{MONITOR, OS_USER, POOLER_PORT};
 use super::{Shard, credentials, names, sentinel, shards};
-use crate::component::common_objects::{Backends, port};
+use crate::component::common_objects::{Backends, port_named};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready};
 use crate::component::fragment::volume::PodVolumes;
@@ -24,6 +24,10 @@ const CONFIG: &str = "/etc/pgbouncer";
 const USERS: &str = "/run/pgbouncer";
 /// May pause clients, and sees no data.
 pub const ADMIN: &str = "pooler";
+
+/// The transactions of a pooler on a lost node keep their locks until the server gives it up: after 3 s. Not a setting of
+/// the whole server, where it would end the cloning of a standby whose disk stalls.
+const NOTICE_LOSS: &str = "set tcp_keepalives_idle = 1; set tcp_keepalives_interval = 1; set tcp_user_timeout = 3000";
 
 /// What a pooler stands in front of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,7 +84,11 @@ pub fn objects(shard: &Shard<'_>, upstream: Upstream) -> Vec<Object> {
     let mut objects = vec![
         owner.account(&name),
         owner.config_map(&name, &[(FILE, config(shard, upstream))]),
-        owner.service(&name, Backends::Pods([].into()), vec![port(POOLER_PORT, PGBOUNCER)]),
+        owner.service(
+            &name,
+            Backends::Pods([].into()),
+            vec![port_named(POOLER_PORT, PGBOUNCER)],
+        ),
     ];
     if upstream == Upstream::Primary {
         objects.push(owner.headless(&upstream.pods(shard), Backends::Pods([].into()), Vec::new()));
@@ -96,7 +104,8 @@ pub fn objects(shard: &Shard<'_>, upstream: Upstream) -> Vec<Object> {
 fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
     let role = &shard.id.database;
     let host = host(&shard.shop.namespace, &upstream.service(shard));
-    let databases = [(role.as_str(), format!("host={host} port={POSTGRES} dbname={role}"))];
+    let server = format!("host={host} port={POSTGRES} dbname={role} connect_query='{NOTICE_LOSS}'");
+    let databases = [(role.as_str(), server)];
     let pooler = &shard.database.pooler;
     // For SCRAM, PgBouncer's one thread would stretch the password anew at each login. See docs/decisions/passwords.md.
     let authentication = if shard.shop.is_encrypted {
@@ -106,7 +115,7 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
     };
     let mut settings = vec![
         ("listen_addr", "*".to_owned()),
-        ("listen_port", PGBOUNCER.to_string()),
+        ("listen_port", shards::ports(&shard.id).pooler.to_string()),
         // Beyond it the kernel is silent, which clients take for a lost node and answer with more attempts. Default: 128.
         ("listen_backlog", "2048".into()),
         ("unix_socket_dir", "/tmp".into()),
@@ -237,18 +246,15 @@ exec /usr/sbin/pgbouncer "$ROUTE_FILE""#
 /// server: they could not tell whether what they sent was executed. A timeout tells them, and services send it again.
 const STOP: &str = r#"sleep 2
 cd "$PASSWORDS"
-PGPASSWORD=$(cat postgres-pooler) timeout 8 psql --no-psqlrc --host /tmp --port "$0" --username "$ADMIN$(cat login-suffix)" pgbouncer \
+PGPASSWORD=$(cat postgres-pooler) timeout 8 psql --no-psqlrc --username "$ADMIN$(cat login-suffix)" pgbouncer \
   --command "SET client_idle_timeout = '0.000001'" --command "SET query_wait_timeout = '0.000001'" \
   --command 'SHUTDOWN WAIT_FOR_SERVERS' || kill -INT 1
 sleep 10"#;
 
 fn container(shard: &Shard<'_>, upstream: Upstream, volumes: &PodVolumes) -> Container {
+    let port = shards::ports(&shard.id).pooler;
     let stop = ExecAction {
-        command: Some(
-            ["/bin/sh", "-c", STOP, &PGBOUNCER.to_string()]
-                .map(str::to_owned)
-                .into(),
-        ),
+        command: Some(["/bin/sh", "-c", STOP].map(str::to_owned).into()),
     };
     Container {
         name: "pgbouncer".into(),
@@ -258,7 +264,10 @@ fn container(shard: &Shard<'_>, upstream: Upstream, volumes: &PodVolumes) -> Con
             env::plain("BASE_FILE", format!("{CONFIG}/{FILE}")),
             env::plain("ROUTE_FILE", format!("{USERS}/{FILE}")),
             env::plain("HEARTBEAT_FILE", format!("{USERS}/heartbeat")),
-            env::plain("POOLER_PORT", PGBOUNCER.to_string()),
+            // So that `psql` is its console.
+            env::plain("PGHOST", "/tmp"),
+            env::plain("PGPORT", port.to_string()),
+            env::plain("PGUSER", "pgbouncer"),
             env::plain("MEMBERS", names::pods(&shard.shop.name, &shard.id)),
             env::plain("MEMBER_PORT", shards::ports(&shard.id).postgres.to_string()),
             env::plain("PASSWORDS", passwords::FOLDER),
@@ -268,9 +277,9 @@ fn container(shard: &Shard<'_>, upstream: Upstream, volumes: &PodVolumes) -> Con
             env::plain("MONITOR", MONITOR),
             env::plain("USERS", format!("{USERS}/users.txt")),
         ]),
-        ports: ports(&[(POOLER_PORT, PGBOUNCER)]),
-        readiness_probe: Some(ready(&ProbeAction::Tcp(PGBOUNCER))),
-        liveness_probe: Some(live(&ProbeAction::Tcp(PGBOUNCER))),
+        ports: ports(&[(POOLER_PORT, port)]),
+        readiness_probe: Some(ready(&ProbeAction::Tcp(port))),
+        liveness_probe: Some(live(&ProbeAction::Tcp(port))),
         lifecycle: Some(Lifecycle {
             pre_stop: Some(LifecycleHandler {
                 exec: Some(stop),

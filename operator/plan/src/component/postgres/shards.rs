@@ -35,13 +35,14 @@ pub fn ids(database: &Database) -> impl Iterator<Item = ShardId> {
     })
 }
 
-/// Where the servers of one shard listen. No other shard of the shop has the same ports: after a restart of nodes an
+/// Where the servers and poolers of one shard listen. No other shard of the shop has the same ports: after a restart of nodes an
 /// address may belong to another database's pod before everybody has heard of it, and whoever goes there must find nobody
 /// rather than the wrong server. Behind a Service it is the usual port all the same.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ports {
     pub postgres: u16,
     pub patroni: u16,
+    pub pooler: u16,
 }
 
 pub fn ports(shard: &ShardId) -> Ports {
@@ -53,6 +54,7 @@ pub fn ports(shard: &ShardId) -> Ports {
     Ports {
         postgres: port::POSTGRES + place,
         patroni: port::PATRONI + place,
+        pooler: port::PGBOUNCER + place,
     }
 }
 

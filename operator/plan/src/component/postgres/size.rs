@@ -75,13 +75,9 @@ fn table(tier: Tier) -> [Size; 3] {
             (compute(500 * scale, 2048 * scale, 2048 * scale), compute(100, 64, 256))
         }
     };
-    // Requests are also weights. After a failover everybody waits for a new primary that logs them in and plans their
-    // statements anew, and for the one thread of each pooler: on a saturated node these go first.
-    let at_least = |least: u64, sized: Compute| Compute {
-        least_cpu: least.min(sized.cpu),
-        ..sized
-    };
-    let (instance, pooler) = (at_least(50, instance), at_least(15, pooler));
+    // After a failover everybody waits for a new primary that logs them in and plans their statements anew, and for the one
+    // thread of each pooler.
+    let (instance, pooler) = (instance.at_least(50), pooler.at_least(20));
     let (max_connections, poolers) = match tier {
         Tier::Tiny => (100, 1),
         Tier::Small => (100, 2),
