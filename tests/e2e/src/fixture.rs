@@ -155,6 +155,13 @@ impl Fixture {
         let _turn = self.turn(&DEMO_SHOP).await;
         let (begun, cluster) = (Instant::now(), Cluster::connect().await);
         let shop = Shop::demo(&cluster);
+        if self.alone {
+            // A shop that is being removed takes as much of the processors as one that starts.
+            eventually(TIMEOUT, "the shops of other tests are gone", || {
+                cluster.has_no_test_namespaces()
+            })
+            .await;
+        }
         if let Err(panic) = caught(settle(&shop)).await {
             let _ = tokio::time::timeout(SHORT_TIMEOUT, shop.print_state()).await;
             resume_unwind(panic);

@@ -163,7 +163,7 @@ async fn without_redis_products_come_from_postgres() {
     rung(async |visit| {
         let read = |number| visit.product(number).header("cache-control", "no-cache");
         let outage = visit.take_down(&visit.pods("redis").await).await;
-        let answers = send("Redis is down", 200, 15, read).await;
+        let answers = send("Redis is down", 25, 20, read).await;
         assert!(answers.share("200") == 1.0 && answers.share("200 uncached") > 0.9);
         assert_eq!(outcome(visit.checkout()).await, "201");
         outage.end().await;

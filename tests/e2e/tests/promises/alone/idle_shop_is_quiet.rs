@@ -4,7 +4,7 @@ use anyhow::ensure;
 use shop_e2e::fixture::alone;
 use shop_e2e::operator::Operator;
 use shop_e2e::writes::{Objects, growth, write_requests};
-use shop_e2e::{SOON, Shop, TIMEOUT, eventually, seed, throughout};
+use shop_e2e::{SOON, Shop, eventually, seed, throughout};
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -49,10 +49,6 @@ async fn an_idle_shop_is_not_written_to_nor_touched_by_an_upgrade() {
 
 /// Waits until ten seconds passed without a write: what a test before this one caused is over.
 async fn calms_down(shop: &Shop) {
-    eventually(TIMEOUT, "namespaces of earlier tests are gone", || {
-        shop.cluster.has_no_test_namespaces()
-    })
-    .await;
     shop.until_degradations(&[]).await;
     let last = Mutex::new((Objects::of(shop).await.expect("objects"), std::time::Instant::now()));
     eventually(SOON, "ten seconds without a write", || async {
