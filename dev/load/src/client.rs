@@ -21,7 +21,7 @@ pub fn connect(gateway: &str) -> anyhow::Result<Client> {
             false => attempt.success(),
         }
     });
-    let http = shop_kit_network::http_client(shop_kit_tls::http_client(None))
+    let http = shop_kit_network::http_client(shop_kit_tls::http_client(None), &[])
         .retry(again)
         .timeout(TIMEOUT)
         .connect_timeout(shop_kit_network::ATTEMPT_DELAY)

@@ -44,7 +44,7 @@ impl AppState {
         timeout: Duration,
     ) -> anyhow::Result<Self> {
         let client = shop_kit_tls::http_client(config.orders.credentials.tls.as_ref());
-        let client = shop_kit_network::http_client(client)
+        let client = shop_kit_network::http_client(client, &[&config.product_url, &config.inventory_url])
             .pool_idle_timeout(IDLE_TIMEOUT)
             .build()?;
         let service = |tier, url: &str| ServiceClient::new(client.clone(), tier, url, timeout);

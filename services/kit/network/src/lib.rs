@@ -21,14 +21,23 @@ const KEEPALIVE: Duration = Duration::from_secs(1);
 pub const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
 const ATTEMPTS: u32 = 12;
 
-pub fn http_client(client: reqwest::ClientBuilder) -> reqwest::ClientBuilder {
+/// For calls of these URLs. Must be called inside a runtime.
+pub fn http_client(client: reqwest::ClientBuilder, urls: &[&str]) -> reqwest::ClientBuilder {
     client
-        .dns_resolver(Names::default())
+        .dns_resolver(names_of(urls))
         // Shared among the addresses of a name.
         .connect_timeout(ATTEMPT_DELAY * ATTEMPTS)
         .tcp_keepalive(KEEPALIVE)
         .tcp_keepalive_interval(KEEPALIVE)
         .tcp_user_timeout(PEER_LOST)
+}
+
+fn names_of(urls: &[&str]) -> Names {
+    let names = Names::default();
+    for url in urls.iter().filter_map(|url| reqwest::Url::parse(url).ok()) {
+        url.domain().inspect(|name| names.learn(name));
+    }
+    names
 }
 
 /// Has the kernel end this process's connections to a port when their peer is lost. For a library that gives no access to
@@ -56,6 +65,17 @@ pub fn detect_lost_peers(port: u16) -> usize {
 mod tests {
     use super::*;
     use std::net::{TcpListener, TcpStream};
+
+    #[tokio::test]
+    async fn names_are_known_before_their_first_call() {
+        let names = names_of(&["https://localhost:8080"]);
+        let known = async {
+            while names.remembered("localhost").is_none() {
+                tokio::task::yield_now().await;
+            }
+        };
+        tokio::time::timeout(Duration::from_secs(30), known).await.unwrap();
+    }
 
     #[test]
     fn only_connections_to_that_port_are_changed() {

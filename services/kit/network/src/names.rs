@@ -5,12 +5,27 @@ use std::collections::HashMap;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+const LEARN_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Cloning shares what is remembered.
 #[derive(Clone, Debug, Default)]
 pub struct Names(Arc<Mutex<HashMap<String, Vec<SocketAddr>>>>);
 
 impl Names {
+    /// Looks a name up ahead of its first use, which may come when a DNS server is lost: a lookup then takes 5 s and more.
+    /// Must be called inside a runtime.
+    pub fn learn(&self, name: &str) {
+        let (names, name) = (self.clone(), name.to_owned());
+        tokio::spawn(async move {
+            // For as long as anybody else has them.
+            while names.clone().look_up(name.clone()).await.is_err() && Arc::strong_count(&names.0) > 1 {
+                tokio::time::sleep(LEARN_INTERVAL).await;
+            }
+        });
+    }
+
     /// Remembers the answer.
     pub async fn look_up(self, name: String) -> io::Result<Vec<SocketAddr>> {
         let found = Vec::from_iter(tokio::net::lookup_host((name.as_str(), 0)).await?);

@@ -14,8 +14,6 @@ use tokio::time::sleep;
 
 /// Of its connections, and of what it knows of the name.
 const KEPT: Duration = Duration::from_secs(30);
-/// Between two lookups until one has succeeded. The C library waits 5 s for a query that was lost.
-const UNKNOWN_FOR: Duration = Duration::from_secs(1);
 /// Each attempt costs the pooler a login, so on a machine that is merely slow they come later, and become fewer.
 const MORE_PATIENCE: Duration = Duration::from_millis(50);
 const MOST_PATIENCE: Duration = Duration::from_secs(2);
@@ -58,11 +56,13 @@ impl Spare {
         let options = pool.connect_options().as_ref().clone();
         let places = pool.options().get_max_connections().saturating_mul(ATTEMPTS);
         let spare = pool.options().clone().max_connections(places).idle_timeout(KEPT);
+        let names = Names::default();
+        names.learn(options.get_host());
         Self {
             host: options.get_host().to_owned(),
             pool: spare.connect_lazy_with(options),
             tls,
-            names: Names::default(),
+            names,
             losses: Losses::default(),
             looked_up: Mutex::default(),
             patience: Mutex::new(Patience(ATTEMPT_DELAY, Instant::now())),
@@ -142,9 +142,8 @@ impl Spare {
     }
 
     fn look_up(&self) {
-        let interval = self.address().map_or(UNKNOWN_FOR, |_| KEPT);
         let mut looked_up = self.looked_up.lock().unwrap_or_else(PoisonError::into_inner);
-        if looked_up.is_none_or(|at| at.elapsed() > interval) {
+        if looked_up.is_none_or(|at| at.elapsed() > KEPT) {
             *looked_up = Some(Instant::now());
             tokio::spawn(self.names.clone().look_up(self.host.clone()));
         }
