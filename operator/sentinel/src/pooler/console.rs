@@ -74,56 +74,83 @@ impl Console {
             self.asked = Instant::now();
             return done.context("it does not answer")?;
         }
-        self.route = None;
-        let done = timeout(DEADLINE, self.change(route)).await;
+        let before = self.route.take();
+        let done = timeout(DEADLINE, self.change(before, route)).await;
         done.context("it does not answer")??;
         self.route = Some(route);
         Ok(())
     }
 
-    async fn change(&mut self, route: Route) -> Result<()> {
-        let mut text = std::fs::read_to_string(&self.base)?;
+    async fn change(&mut self, before: Option<Route>, route: Route) -> Result<()> {
         match route {
             Route::Hold => {
-                self.may_hold = true;
                 log!("INFO", "the primary has stopped serving: clients wait");
-                return timeout(PAUSE_ANSWER, self.toggle("PAUSE")).await.unwrap_or(Ok(()));
+                self.pause().await
             }
-            Route::Service => log!(
-                "WARNING",
-                "no member is known to take writes: connecting to the Service"
-            ),
+            Route::HoldFor(address) => {
+                log!("INFO", "{address} has the leader lock: clients wait");
+                self.pause().await?;
+                self.lead_to(address).await
+            }
             Route::Member(address) => {
-                let Self { database, port, .. } = self;
-                let rest = text.lines().find_map(|line| Some(line.split_once(" dbname=")?.1));
-                let rest = rest.context("its settings name no database")?;
-                text = format!("{text}[databases]\n{database} = host={address} port={port} dbname={rest}\n");
-                // No certificate knows an address. A second section `[pgbouncer]` would reset the first.
-                text = text.replace("server_tls_sslmode = verify-full", "server_tls_sslmode = verify-ca");
+                if before != Some(Route::HoldFor(address)) {
+                    self.lead_to(address).await?;
+                }
+                self.resume().await?;
+                log!("INFO", "connecting to {address}; clients go on");
+                Ok(())
+            }
+            Route::Service => {
+                log!(
+                    "WARNING",
+                    "no member is known to take writes: connecting to the Service"
+                );
+                self.reload(std::fs::read_to_string(&self.base)?).await?;
+                self.resume().await
             }
         }
-        let new = format!("{}.new", self.file);
-        std::fs::write(&new, text).and_then(|()| std::fs::rename(&new, &self.file))?;
-        self.tell("RELOAD").await?;
-        let mut ended = 0;
-        if let Route::Member(address) = route {
-            let has_changed = self.member.is_some_and(|before| before != address);
-            if has_changed {
-                ended = self.end_stuck().await?;
-            }
-            // A primary that stops in order has the pooler paused itself.
-            (self.member, self.may_hold) = (Some(address), self.may_hold || has_changed);
+    }
+
+    async fn pause(&mut self) -> Result<()> {
+        self.may_hold = true;
+        // The short wait must not go by before the command is sent.
+        if self.connection.is_none() {
+            self.connection = Some(self.login.connect().await?);
         }
+        timeout(PAUSE_ANSWER, self.toggle("PAUSE")).await.unwrap_or(Ok(()))
+    }
+
+    async fn resume(&mut self) -> Result<()> {
         if self.may_hold {
             self.toggle("RESUME").await?;
             self.may_hold = false;
         }
-        if let Route::Member(address) = route {
-            log!(
-                "INFO",
-                "connecting to {address}; {ended} transactions on a former primary were ended"
-            );
+        Ok(())
+    }
+
+    async fn lead_to(&mut self, address: IpAddr) -> Result<()> {
+        let Self { database, port, .. } = &self;
+        let base = std::fs::read_to_string(&self.base)?;
+        let rest = base.lines().find_map(|line| Some(line.split_once(" dbname=")?.1));
+        let rest = rest.context("its settings name no database")?;
+        let text = format!("{base}[databases]\n{database} = host={address} port={port} dbname={rest}\n");
+        // No certificate knows an address. A second section `[pgbouncer]` would reset the first.
+        self.reload(text.replace("server_tls_sslmode = verify-full", "server_tls_sslmode = verify-ca"))
+            .await?;
+        if self.member.is_some_and(|before| before != address) {
+            // A primary that stops in order has the pooler paused itself.
+            self.may_hold = true;
+            let ended = self.end_stuck().await?;
+            log!("INFO", "{ended} transactions on a former primary were ended");
         }
+        self.member = Some(address);
+        Ok(())
+    }
+
+    async fn reload(&mut self, settings: String) -> Result<()> {
+        let new = format!("{}.new", self.file);
+        std::fs::write(&new, settings).and_then(|()| std::fs::rename(&new, &self.file))?;
+        self.tell("RELOAD").await?;
         Ok(())
     }
 

@@ -29,7 +29,7 @@ const KNOCK: Duration = Duration::from_millis(200);
 
 /// The message is a record in the WAL that is flushed: it needs no table and no transaction id, and waits for no standby.
 const PROBE: &str = "select case when not pg_is_in_recovery()
-        then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', true)), 8) end,
+        then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', $3)), 8) end,
     exists (select from pg_stat_activity where usename = 'postgres' and application_name = $2),
     array(select host(client_addr) from pg_stat_replication where client_addr is not null),
     set_config('application_name', $1, false)";
@@ -65,7 +65,8 @@ pub struct Outlook {
 impl Outlook {
     /// A successor is looked for. Clients are held back before the vote changes.
     pub fn is_urgent(self) -> bool {
-        self.route == Route::Hold || (!self.vote.is_calm() && self.vote.overdue < URGENT_FOR)
+        matches!(self.route, Route::Hold | Route::HoldFor(_))
+            || (!self.vote.is_calm() && self.vote.overdue < URGENT_FOR)
     }
 }
 
@@ -83,8 +84,9 @@ pub async fn run(address: IpAddr, port: u16, mut outlook: watch::Receiver<Outloo
             (true, false) => 1,
             (false, _) => 0,
         };
-        let text = vote.text();
-        last = match timeout(PATIENCE, ask(&mut connection, (address, port), &text, pings)).await {
+        // A promotion is a write too, and the checkpoint that follows it keeps the disk busy.
+        let flushes = !matches!(last, Some(Answer::Standby { .. }));
+        last = match timeout(PATIENCE, ask(&mut connection, (address, port), vote, pings, flushes)).await {
             Ok(Ok((answer, standbys))) => {
                 // DNS may name a new member only after it has become the primary.
                 if !standbys.is_empty() {
@@ -134,8 +136,9 @@ async fn reach(at: (IpAddr, u16)) {
 async fn ask(
     kept: &mut Option<PgConnection>,
     at: (IpAddr, u16),
-    vote: &str,
+    vote: Vote,
     pings: u32,
+    flushes: bool,
 ) -> sqlx::Result<(Answer, BTreeSet<IpAddr>)> {
     let mut connection = match kept.take() {
         Some(connection) => connection,
@@ -145,7 +148,7 @@ async fn ask(
         connection.ping().await?;
         sleep(PROBE_INTERVAL / PINGS).await;
     }
-    let probe = sqlx::query_as(PROBE).bind(vote).bind(HAS_LOCK);
+    let probe = sqlx::query_as(PROBE).bind(vote.text()).bind(HAS_LOCK).bind(flushes);
     let (timeline, has_lock, standbys): (Option<String>, _, Vec<String>) = probe.fetch_one(&mut connection).await?;
     *kept = Some(connection);
     let timeline = timeline.and_then(|digits| u32::from_str_radix(&digits, 16).ok());

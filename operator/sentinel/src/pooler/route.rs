@@ -23,11 +23,14 @@ pub enum Route {
     Member(IpAddr),
     /// Clients wait.
     Hold,
+    /// Clients wait for this standby, which has the leader lock. When it is promoted they only have to be let go.
+    HoldFor(IpAddr),
 }
 
 #[derive(Default)]
 pub struct Router {
     primary: Option<Primary>,
+    successor: Option<Successor>,
     has_written: bool,
     silence: Silence,
     lasted: Duration,
@@ -42,8 +45,27 @@ struct Primary {
     is_in_doubt: bool,
 }
 
+/// The standby that has the leader lock.
+struct Successor {
+    address: IpAddr,
+    /// The first look after it said so.
+    since: Option<Instant>,
+    /// A late write of the primary changes nothing then: that is fenced.
+    is_awaited: bool,
+}
+
 impl Router {
     pub fn hear(&mut self, address: IpAddr, answer: Answer) {
+        if answer == (Answer::Standby { has_lock: true }) {
+            self.successor.take_if(|successor| successor.address != address);
+            self.successor.get_or_insert(Successor {
+                address,
+                since: None,
+                is_awaited: false,
+            });
+        } else if !matches!(answer, Answer::Primary { .. }) {
+            self.successor.take_if(|successor| successor.address == address);
+        }
         if let Answer::Primary { timeline, has_lock } = answer {
             // Somebody may have promoted it by hand. Patroni will undo that, with all that was written there.
             let serves =
@@ -54,6 +76,8 @@ impl Router {
             // Each promotion begins a timeline. A former primary may not know yet that it is one.
             let is_former = self.primary.is_some_and(|primary| timeline < primary.timeline);
             if !is_former || self.lasted > TIMELINE_KEPT {
+                self.successor
+                    .take_if(|_| self.primary.is_none_or(|primary| primary.timeline != timeline));
                 self.has_written = true;
                 self.primary = Some(Primary {
                     address,
@@ -80,15 +104,22 @@ impl Router {
         else {
             return (Route::Service, Vote::default());
         };
-        let route = match primary.last {
-            Answer::Primary { .. } if self.lasted < LONGEST_SILENCE => Route::Member(primary.address),
-            _ if self.lasted < LONGEST_HOLD => Route::Hold,
-            _ => Route::Service,
-        };
         let vote = Vote {
             timeline: primary.timeline,
             overdue: self.lasted.saturating_sub(PROBE_INTERVAL),
             is_gone: is_gone(primary.last),
+        };
+        let is_connected = matches!(primary.last, Answer::Primary { .. });
+        let awaited = self.successor.as_mut().and_then(|successor| {
+            successor.is_awaited |= !is_connected || !vote.is_calm();
+            let is_due = now - *successor.since.get_or_insert(now) < LONGEST_HOLD;
+            (successor.is_awaited && is_due).then_some(successor.address)
+        });
+        let route = match awaited {
+            Some(address) => Route::HoldFor(address),
+            _ if is_connected && self.lasted < LONGEST_SILENCE => Route::Member(primary.address),
+            _ if self.lasted < LONGEST_HOLD => Route::Hold,
+            _ => Route::Service,
         };
         (route, vote)
     }
@@ -153,6 +184,28 @@ mod tests {
         watched.0.hear(OLD, Answer::Closed);
         assert_eq!(watched.after(1), (Route::Hold, true));
         assert_eq!(watched.after(50), (Route::Service, true));
+    }
+
+    #[test]
+    fn clients_of_a_silent_primary_wait_for_the_standby_that_has_the_lock_but_not_for_ever() {
+        let mut watched = Watched::new();
+        watched.0.hear(NEW, Answer::Standby { has_lock: true });
+        assert_eq!(watched.after(1), (Route::Member(OLD), false));
+        assert_eq!(watched.after(24), (Route::HoldFor(NEW), true));
+        watched.0.hear(OLD, writes(4));
+        assert_eq!(watched.after(25).0, Route::HoldFor(NEW));
+        watched.0.hear(NEW, Answer::Standby { has_lock: true });
+        assert_eq!(watched.after(1).0, Route::Member(OLD));
+    }
+
+    #[test]
+    fn the_wait_for_a_successor_ends_with_its_promotion() {
+        let mut watched = Watched::new();
+        watched.0.hear(OLD, Answer::Closed);
+        watched.0.hear(NEW, Answer::Standby { has_lock: true });
+        assert_eq!(watched.after(1), (Route::HoldFor(NEW), true));
+        watched.0.hear(NEW, writes(5));
+        assert_eq!(watched.after(0), (Route::Member(NEW), false));
     }
 
     #[test]

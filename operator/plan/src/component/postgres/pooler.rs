@@ -113,6 +113,11 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
     } else {
         "scram-sha-256"
     };
+    // No sentinel ends what hangs on a lost standby, and its clients can ask the primary instead.
+    let limit = |primary: &str, standbys: &str| match upstream {
+        Upstream::Primary => primary.to_owned(),
+        Upstream::Standbys => standbys.to_owned(),
+    };
     let mut settings = vec![
         ("listen_addr", "*".to_owned()),
         ("listen_port", shards::ports(&shard.id).pooler.to_string()),
@@ -133,19 +138,19 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
         ("max_prepared_statements", "200".into()),
         ("ignore_startup_parameters", "extra_float_digits,options".into()),
         // After a failover: notice the lost primary soon, and try the new one at once.
-        ("server_connect_timeout", "3".into()),
+        ("server_connect_timeout", limit("3", "2")),
         ("server_login_retry", "0.2".into()),
         // A connection that still leads to a former primary ends by itself.
         ("server_lifetime", "60".into()),
         // Sooner than a service gives up: it then knows that nothing was executed.
-        ("query_wait_timeout", "9".into()),
+        ("query_wait_timeout", limit("9", "2")),
         ("dns_max_ttl", "5".into()),
         ("dns_nxdomain_ttl", "1".into()),
         ("tcp_keepalive", "1".into()),
-        ("tcp_keepidle", "5".into()),
-        ("tcp_keepintvl", "2".into()),
+        ("tcp_keepidle", limit("5", "1")),
+        ("tcp_keepintvl", limit("2", "1")),
         ("tcp_keepcnt", "3".into()),
-        ("tcp_user_timeout", "6000".into()),
+        ("tcp_user_timeout", limit("6000", "2500")),
         ("log_connections", "0".into()),
         ("log_disconnections", "0".into()),
         ("log_stats", "0".into()),
