@@ -16,7 +16,7 @@ pub fn connect(gateway: &str) -> anyhow::Result<Client> {
     let again = reqwest::retry::for_host(host).no_budget().max_retries_per_request(20);
     let again = again.classify_fn(|attempt| {
         let error = attempt.error().and_then(|error| error.downcast_ref::<reqwest::Error>());
-        match error.is_some_and(|error| error.is_connect() && error.is_timeout()) {
+        match error.is_some_and(reqwest::Error::is_connect) {
             true => attempt.retryable(),
             false => attempt.success(),
         }

@@ -8,6 +8,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 const LEARN_INTERVAL: Duration = Duration::from_secs(2);
+/// For DNS, when an address is remembered. A later answer serves the next connection.
+const PATIENCE: Duration = Duration::from_millis(50);
 
 /// Cloning shares what is remembered.
 #[derive(Clone, Debug, Default)]
@@ -17,10 +19,12 @@ impl Names {
     /// Looks a name up ahead of its first use, which may come when a DNS server is lost: a lookup then takes 5 s and more.
     /// Must be called inside a runtime.
     pub fn learn(&self, name: &str) {
-        let (names, name) = (self.clone(), name.to_owned());
+        let (names, name) = (Arc::downgrade(&self.0), name.to_owned());
         tokio::spawn(async move {
             // For as long as anybody else has them.
-            while names.clone().look_up(name.clone()).await.is_err() && Arc::strong_count(&names.0) > 1 {
+            while let Some(names) = names.upgrade()
+                && Self(names).look_up(name.clone()).await.is_err()
+            {
                 tokio::time::sleep(LEARN_INTERVAL).await;
             }
         });
@@ -49,10 +53,7 @@ impl Resolve for Names {
         let remembered = self.remembered(name.as_str());
         let mut lookup = tokio::spawn(self.clone().look_up(name.as_str().to_owned()));
         Box::pin(async move {
-            let found = match (
-                tokio::time::timeout(crate::ATTEMPT_DELAY, &mut lookup).await,
-                remembered,
-            ) {
+            let found = match (tokio::time::timeout(PATIENCE, &mut lookup).await, remembered) {
                 (Ok(Ok(Ok(found))), _) => found,
                 (_, Some(remembered)) => remembered,
                 (Ok(failed), None) => failed??,

@@ -4,13 +4,13 @@
 use shop_kit_network::{ATTEMPT_DELAY, Losses, Names};
 use shop_kit_tls::Tls;
 use sqlx::pool::PoolConnection;
-use sqlx::{PgPool, Postgres};
+use sqlx::{Connection, PgPool, Postgres};
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// Of its connections, and of what it knows of the name.
 const KEPT: Duration = Duration::from_secs(30);
@@ -73,6 +73,13 @@ impl Spare {
 
     /// From `first`, or from here if that is sooner.
     pub(crate) async fn race(&self, first: &PgPool) -> sqlx::Result<PoolConnection<Postgres>> {
+        // While the first way is lost, each request would otherwise give it its time anew.
+        if first.num_idle() == 0
+            && let Some(mut idle) = self.pool.try_acquire()
+            && let Ok(Ok(())) = timeout(ATTEMPT_DELAY, idle.ping()).await
+        {
+            return Ok(idle);
+        }
         let patience = || self.patience.lock().unwrap_or_else(PoisonError::into_inner);
         let begun = Instant::now();
         let delay = patience().at(begun);
@@ -131,7 +138,10 @@ impl Spare {
                 attempts.spawn(self.pool.acquire());
             }
             tokio::select! {
-                Some(Ok(Ok(connection))) = attempts.join_next() => return connection,
+                Some(ended) = attempts.join_next() => match ended {
+                    Ok(Ok(connection)) => return connection,
+                    _ => sleep(ATTEMPT_DELAY).await,
+                },
                 _ = async { tokio::join!(sleep(delay), self.losses.noticed(address)) } => delay += MORE_PATIENCE,
             }
         }

@@ -149,6 +149,27 @@ async fn requests_that_give_up_begin_no_more_logins_than_the_pool_has_places() {
 }
 
 #[tokio::test]
+async fn the_second_way_is_tried_again_after_a_failure() {
+    let mut database = database().await;
+    let (listener, there) = on_the_way(&mut database).await;
+    let pool = database.pool("postgres/test");
+    tokio::spawn(async move {
+        // Nobody answers the first login, and the second is cut off.
+        let mut logins = Vec::new();
+        while logins.len() < 3 {
+            logins.iter_mut().skip(1).for_each(|login| *login = None);
+            let client = listener.accept().await.unwrap().0;
+            if client.peek(&mut [0]).await.is_ok_and(|read| read > 0) {
+                logins.push(Some(client));
+            }
+        }
+        let mut server = TcpStream::connect(there).await.unwrap();
+        tokio::io::copy_bidirectional(logins[2].as_mut().unwrap(), &mut server).await
+    });
+    assert_eq!(number(&pool, "select 1").await, 1);
+}
+
+#[tokio::test]
 async fn a_slow_login_goes_on_while_other_attempts_to_connect_are_lost() {
     let mut database = database().await;
     let (listener, there) = on_the_way(&mut database).await;
