@@ -11,12 +11,10 @@ use crate::store::user::{self, StoredUser};
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use sha2::{Digest, Sha256};
 use shop_contract::api::user::{RefreshSession, SessionTokens};
 use shop_contract::api::{LogIn, Role, SESSIONS};
 use shop_kit_http::{ApiError, Json};
 use shop_kit_token::{Claims, LIFETIME_SECONDS, now};
-use uuid::Uuid;
 
 /// No password is longer, so none of them is hashed.
 const LONGEST_PASSWORD: usize = 1024;
@@ -105,17 +103,10 @@ fn tokens(state: &AppState, token: &RefreshToken, role: Role, synthetic: bool) -
 
 /// An address that is not registered takes as long as one that is: an account that does not exist is looked up too.
 async fn find(state: &AppState, email: &Email) -> Result<Option<StoredUser>, ApiError> {
+    let nobody = directory::new_id(email);
     let id = directory::find(&state.shards, email).await?;
-    let found = user::find(&state.shards, id.unwrap_or_else(|| fake_user_id(email))).await?;
+    let found = user::find(&state.shards, id.unwrap_or(nobody)).await?;
     Ok(found.filter(|found| found.account.email == email.as_str()))
-}
-
-/// The id of no account (version 8), in one shard per address as a real one would be.
-fn fake_user_id(email: &Email) -> Uuid {
-    let hash = Sha256::digest(email.as_str().as_bytes());
-    let mut bytes = [0; 16];
-    bytes.copy_from_slice(&hash[..16]);
-    uuid::Builder::from_custom_bytes(bytes).into_uuid()
 }
 
 fn agent(headers: &HeaderMap) -> Option<String> {

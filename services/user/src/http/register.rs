@@ -56,7 +56,7 @@ async fn register_once(
     if new.email.is_synthetic() && !synthetic {
         return Err(already_taken());
     }
-    let id = new.id.unwrap_or_else(Uuid::now_v7);
+    let id = new.id.unwrap_or_else(|| directory::new_id(&new.email));
     let holder = directory::claim(&state.shards, &new.email, id).await?;
     if new.id.is_some_and(|chosen| chosen != holder) {
         return Err(already_taken());

@@ -2,9 +2,23 @@
 //! account's shard, however many shards there are.
 
 use crate::email::Email;
+use shop_contract::bucket::{bucket_of, bucket_of_key};
 use shop_kit_postgres::{ShardedPool, StoreError};
 use sqlx::Row;
 use uuid::Uuid;
+
+/// For a new account: in the bucket of its address, so that no other shard has to be up for a log-in. Takes as many tries as
+/// there are buckets, on average.
+pub fn new_id(email: &Email) -> Uuid {
+    let bucket = bucket_of_key(email.as_str().as_bytes());
+    let mut id = Uuid::now_v7();
+    while bucket_of(id) != bucket {
+        // Its last 32 bits are random.
+        let (high, low) = id.as_u64_pair();
+        id = Uuid::from_u64_pair(high, low >> 32 << 32 | u64::from((low as u32).wrapping_add(1)));
+    }
+    id
+}
 
 /// Claims an address for `user`. Returns who has it now: `user`, or the one who was first.
 pub async fn claim(shards: &ShardedPool, email: &Email, user: Uuid) -> Result<Uuid, StoreError> {

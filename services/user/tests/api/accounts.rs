@@ -88,14 +88,9 @@ async fn a_deleted_account_names_nobody_and_its_address_is_free() {
 #[tokio::test]
 async fn a_deletion_is_finished_by_the_sweep_when_the_directory_s_shard_was_lost() {
     let shop = Shop::start().await;
-    let email = shop.two.email_in(1);
-    let made = loop {
-        let made = shop.register(&email).await;
-        if shop.pools.of_user(id_of(&made.body)).unwrap().index == 0 {
-            break id_of(&made.body);
-        }
-        assert!(store::deletion::delete(&shop.pools, id_of(&made.body)).await.unwrap());
-    };
+    let (email, made) = (shop.two.email_in(1), shop.two.user_in(0));
+    shop.claim(&email, made).await;
+    assert_eq!(shop.register(&email).await.status, 201);
     let lost = shop.two.open_without(1).await.unwrap();
     assert!(store::deletion::delete(&lost, made).await.unwrap());
     let left = "select count(*) from user_emails_to_release where user_id = $1";

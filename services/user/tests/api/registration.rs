@@ -51,18 +51,15 @@ async fn a_wrong_password_and_an_unknown_address_are_one_answer() {
     assert_eq!(shop.log_in("ada@example.com", &"a".repeat(1025)).await.status, 401);
 }
 
-/// With the shard of unknown accounts lost, an unknown address fails as a known one in it would: each costs a look-up
-/// in the account's shard.
 #[tokio::test]
-async fn an_unknown_address_costs_the_same_look_ups() {
-    let shop = Shop::start().await;
-    let app = shop.without(1).await;
-    let mut statuses = Vec::new();
-    for _ in 0..16 {
-        let body = json!({"email": shop.two.email_in(0), "password": PASSWORD});
-        statuses.push(call("POST", "/api/v1/sessions").json(body).send(&app).await.status);
+async fn a_customer_registers_and_logs_in_while_the_other_shard_is_lost() {
+    let mut shop = Shop::start().await;
+    shop.app = shop.without(1).await;
+    for _ in 0..8 {
+        let email = shop.two.email_in(0);
+        assert_eq!(shop.log_in(&email, PASSWORD).await.status, 401);
+        shop.customer(&email).await;
     }
-    assert!(statuses.contains(&401) && statuses.contains(&503), "{statuses:?}");
 }
 
 #[tokio::test]
@@ -84,13 +81,7 @@ async fn an_address_registers_once_however_many_try() {
 async fn a_registration_that_was_cut_short_is_finished_by_the_next() {
     let shop = Shop::start().await;
     let (email, user) = (shop.two.email_in(0), shop.two.user_in(1));
-    let directory = shop.pools.of_key(email.as_bytes()).unwrap();
-    sqlx::query("insert into user_emails (email, user_id) values ($1, $2)")
-        .bind(&email)
-        .bind(user)
-        .execute(directory.pool.executor())
-        .await
-        .unwrap();
+    shop.claim(&email, user).await;
     assert_eq!(shop.log_in(&email, PASSWORD).await.status, 401);
     let made = shop.register(&email).await;
     assert_eq!((made.status, id_of(&made.body)), (201, user));

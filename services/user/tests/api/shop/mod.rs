@@ -100,13 +100,15 @@ impl Shop {
 
     /// Another customer of the same shard: only there could one see what is the other's.
     pub async fn other_in_shard(&self, of: Uuid) -> (Uuid, Value) {
-        let shard = |user| self.pools.of_user(user).unwrap().index;
-        loop {
-            let (user, session) = self.customer(&self.two.email_in(0)).await;
-            if shard(user) == shard(of) {
-                return (user, session);
-            }
-        }
+        let shard = self.pools.of_user(of).unwrap().index;
+        self.customer(&self.two.email_in(shard)).await
+    }
+
+    /// The first half of a registration.
+    pub async fn claim(&self, email: &str, user: Uuid) {
+        let query = sqlx::query("insert into user_emails (email, user_id) values ($1, $2)");
+        let directory = self.pools.of_key(email.as_bytes()).unwrap().pool;
+        directory.execute(query.bind(email).bind(user)).await.unwrap();
     }
 
     /// The access token of a new account with this role.
