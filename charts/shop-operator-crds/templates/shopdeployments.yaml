@@ -2241,7 +2241,15 @@ spec:
                         maxItems: 256
                         type: array
                       loginsPerMinute:
-                        description: "Of each address: 1 to 60000; default 10."
+                        description: "Of each address, with changes of passwords: 1 to 60000; default 10."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 60000
+                          rule: self >= 1 && self <= 60000
+                      maxUnpaidOrders:
+                        description: "A customer with so many unpaid orders in the last 15 minutes gets 429 at the checkout: 1 to 60000; default 5."
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -2397,8 +2405,9 @@ spec:
                                 rule: self >= 1 && self <= 1000
                             panicThreshold:
                               description: |-
-                                While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50, for
-                                `recommendation` 0. With 0 a service whose pods all fail gets no requests, and its callers are answered at once.
+                                While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50, and 0
+                                for `recommendation` and with `degrade.mode` `Default` or `Omit`. With 0 a service whose pods all fail gets no
+                                requests, and its callers are answered at once.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2458,7 +2467,7 @@ spec:
                         timeout:
                           description: |-
                             An answer that is not whole after this, with all retries, becomes a 504: from `10ms` to `5m`; default `15s`,
-                            for `recommendation` `3s`.
+                            and `3s` for `recommendation` and, without `retry.perTryTimeout`, with `degrade.mode` `Default` or `Omit`.
                           maxLength: 12
                           minLength: 2
                           pattern: >-

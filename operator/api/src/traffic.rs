@@ -14,7 +14,7 @@ pub struct RateLimit {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub requests_per_minute: Option<u16>,
-    /// Of each address: 1 to 60000; default 10.
+    /// Of each address, with changes of passwords: 1 to 60000; default 10.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub logins_per_minute: Option<u16>,
@@ -26,6 +26,10 @@ pub struct RateLimit {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub checkouts_per_minute: Option<u16>,
+    /// A customer with so many unpaid orders in the last 15 minutes gets 429 at the checkout: 1 to 60000; default 5.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
+    pub max_unpaid_orders: Option<u16>,
     /// `Global` (default): the gateway's pods count together. `Local`: each allows its share, which is cheaper and less exact.
     pub scope: RateLimitScope,
     /// Requests beyond a limit are counted in the metrics, and served; default false.
@@ -48,7 +52,7 @@ pub enum RateLimitScope {
 #[schemars(extend("x-kubernetes-validations" = [rule::a_try_ends_before_the_request(), rule::a_target_is_below_the_timeout()]))]
 pub struct ServicePolicy {
     /// An answer that is not whole after this, with all retries, becomes a 504: from `10ms` to `5m`; default `15s`,
-    /// for `recommendation` `3s`.
+    /// and `3s` for `recommendation` and, without `retry.perTryTimeout`, with `degrade.mode` `Default` or `Omit`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::TIMEOUT)]))]
@@ -177,8 +181,9 @@ pub struct OutlierDetection {
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::EJECTION)]))]
     pub base_ejection_time: Option<String>,
-    /// While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50, for
-    /// `recommendation` 0. With 0 a service whose pods all fail gets no requests, and its callers are answered at once.
+    /// While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50, and 0
+    /// for `recommendation` and with `degrade.mode` `Default` or `Omit`. With 0 a service whose pods all fail gets no
+    /// requests, and its callers are answered at once.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 100)]))]
     pub panic_threshold: Option<u16>,

@@ -10,7 +10,7 @@ use tokio::sync::watch;
 const INTERVAL: Duration = Duration::from_secs(10);
 /// A count is told for so many intervals: the operator asks every 30 s.
 const REMEMBERED: usize = 4;
-const NAMES: &str = r"^shop\.degraded|\.(ejections_active|upstream_rq_(active|pending)_overflow|membership_healthy)$";
+const NAMES: &str = r"^shop\.degraded|\.(ejections_active|upstream_rq_(active|pending)_overflow|membership_healthy|failure_mode_allowed)$";
 
 type Statistics = BTreeMap<String, u64>;
 
@@ -44,6 +44,10 @@ fn between(before: &Statistics, now: &Statistics) -> BTreeSet<String> {
             ["cluster", "edge", _, "membership_healthy"] if *value < 2 => {
                 ("gateway", "an edge cache does not answer, and is bypassed")
             }
+            ["http", .., "failure_mode_allowed"] if has_grown => (
+                "gateway",
+                "pods do not answer each other in time, and each allows its share of the rate limit",
+            ),
             _ => return None,
         };
         Some(format!("{service}: {words}"))
@@ -64,9 +68,10 @@ mod tests {
                 ("cluster.service/c.upstream_rq_pending_overflow".into(), count),
                 ("cluster.service/d.membership_healthy".into(), 1),
                 ("cluster.edge/a.membership_healthy".into(), 2),
+                ("http.public.ext_authz.failure_mode_allowed".into(), count),
             ])
         };
         let named = |before, now| String::from_iter(between(&of(before), &of(now)).iter().map(|words| &words[..1]));
-        assert_eq!([named(3, 4), named(4, 4)], ["abc", "b"]);
+        assert_eq!([named(3, 4), named(4, 4)], ["abcg", "b"]);
     }
 }

@@ -24,7 +24,7 @@ pub fn complete(resources: &str, local: &Local) -> Result<Value> {
 fn fill_in(value: &mut Value, local: &Local, jwks: &str) {
     match value {
         Value::String(text) if text == TOKEN_KEYS => *text = jwks.into(),
-        Value::String(text) if text == SYNTHETIC_KEYS => text.clone_from(&local.synthetic_keys),
+        Value::String(text) if text == SYNTHETIC_KEYS => *text = any_of(&local.synthetic_keys),
         Value::Object(fields) if !local.has_ipv6 && fields.contains_key("ipv4_compat") => {
             fields.remove("ipv4_compat");
             fields.insert("address".into(), json!("0.0.0.0"));
@@ -33,6 +33,12 @@ fn fill_in(value: &mut Value, local: &Local, jwks: &str) {
         Value::Array(items) => items.iter_mut().for_each(|item| fill_in(item, local, jwks)),
         _ => {}
     }
+}
+
+/// A pattern for one of these lines. An empty header never fits.
+fn any_of(keys: &str) -> String {
+    let literal = |key: &str| format!(r"|\Q{}\E", key.replace(r"\E", r"\E\\E\Q"));
+    r"\n".to_owned() + &String::from_iter(keys.lines().filter(|key| !key.is_empty()).map(literal))
 }
 
 /// All of it as one configuration that asks nobody for listeners and clusters.

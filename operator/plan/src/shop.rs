@@ -120,6 +120,7 @@ pub struct RateLimit {
     pub logins: u16,
     pub registrations: u16,
     pub checkouts: u16,
+    pub unpaid_orders: u16,
     pub is_global: bool,
     pub is_enforced: bool,
     pub exempt: Vec<(IpAddr, u8)>,

@@ -10,7 +10,7 @@ pub const RESOURCES: &str = "resources.json";
 pub const VERSION: &str = "version";
 pub const MADE_FOR: &str = "made-for";
 
-/// Values in the resources that the agent replaces: by a JSON Web Key Set, and by the accepted keys, each in a line.
+/// Values in the resources that the agent replaces: by a JSON Web Key Set, and by a pattern (RE2) of the accepted keys.
 pub const TOKEN_KEYS: &str = "$(TOKEN_KEYS)";
 pub const SYNTHETIC_KEYS: &str = "$(SYNTHETIC_KEYS)";
 

@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 pub const LATENCY_TARGET: &str = "x-shop-latency-target";
 /// An [`OrderPolicy`] in JSON.
 pub const ORDER_POLICY: &str = "x-shop-order-policy";
+/// The request comes from a network that the rate limit exempts.
+pub const EXEMPT: &str = "x-shop-exempt";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -15,6 +17,8 @@ pub struct OrderPolicy {
     pub inventory: CallPolicy,
     /// In each shard.
     pub max_outbox_events: Option<u32>,
+    /// Of each customer.
+    pub max_unpaid_orders: Option<u16>,
 }
 
 /// How one service calls another.

@@ -4,11 +4,7 @@ use serde::{Deserialize, Serialize};
 use shop_contract::api::{OrderLine, PricedLine};
 use shop_kit_postgres::Time;
 use std::collections::BTreeMap;
-use std::time::Duration;
 use uuid::Uuid;
-
-/// How long stock is reserved for an order that is not paid.
-pub const RESERVATION_TTL: Duration = Duration::from_secs(15 * 60);
 
 /// A quantity of one product.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

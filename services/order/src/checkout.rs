@@ -1,7 +1,7 @@
 //! A checkout: the lines, their prices, their stock, and then everything at once in the customer's shard. RabbitMQ is
 //! not involved, so orders are accepted while it is down, up to a limit. Two round trips to the database with an idempotency
-//! key, one without, and one more for a cart. Requests with one key may run at the same time and place one order.
-//! See docs/decisions/checkout.md.
+//! key, one without, and one more each for a cart and a limit on unpaid orders. Requests with one key may run at the same
+//! time and place one order. See docs/decisions/checkout.md.
 
 use crate::SERVICE;
 use crate::lines::{self, PricedLines};
@@ -9,6 +9,7 @@ use crate::router::AppState;
 use crate::stock::OUT_OF_STOCK;
 use crate::store::place::{NewOrder, Outcome, PlaceError, place};
 use crate::store::{IDEMPOTENCY, cart, order};
+use crate::unpaid_limit::UnpaidLimit;
 use axum::http::StatusCode;
 use axum::response::Response;
 use shop_contract::api::{ORDERS, Order, OrderLine, OrderStatus, PlaceOrder};
@@ -40,6 +41,7 @@ pub struct Checkout {
     pub user: Uuid,
     pub synthetic: bool,
     pub request: RequestId,
+    pub unpaid_limit: Option<UnpaidLimit>,
     /// Validated, except for what needs the cart or the prices.
     pub body: PlaceOrder,
 }
@@ -56,6 +58,9 @@ impl Checkout {
     async fn place(&self, shard: &Shard, ticket: Option<Arc<Ticket>>) -> Result<Response, ApiError> {
         let begun = Instant::now();
         self.state.outbox.check(shard).await?;
+        if let Some(limit) = self.unpaid_limit {
+            limit.check(shard, self.user).await?;
+        }
         let cart = match &self.body.lines {
             Some(_) => None,
             None => Some(self.cart(shard).await?),

@@ -20,6 +20,7 @@ pub mod start;
 pub mod state;
 pub mod stock;
 pub mod store;
+mod unpaid_limit;
 
 use sqlx::migrate::Migrator;
 

@@ -7,12 +7,13 @@ use crate::prices::Prices;
 use crate::progress::Progress;
 use crate::service_client::ServiceClient;
 use crate::stock::Stock;
+use crate::unpaid_limit::UnpaidLimit;
 use axum::Router;
 use axum::extract::{FromRef, Request, State};
 use axum::middleware::map_request_with_state;
 use prometheus::Registry;
 use shop_contract::api::ORDERS;
-use shop_contract::policy::{ORDER_POLICY, OrderPolicy};
+use shop_contract::policy::{EXEMPT, ORDER_POLICY, OrderPolicy};
 use shop_kit_http::SyntheticKey;
 use shop_kit_http::openapi::{Document, document};
 use shop_kit_postgres::ShardedPool;
@@ -66,12 +67,18 @@ pub fn router(state: AppState) -> Router {
     router.merge(document.routes(ORDERS)).with_state(state)
 }
 
-async fn take_policy(State(state): State<AppState>, request: Request) -> Request {
+async fn take_policy(State(state): State<AppState>, mut request: Request) -> Request {
     let told = request.headers().get(ORDER_POLICY);
     if let Some(policy) = told.and_then(|told| serde_json::from_slice::<OrderPolicy>(told.as_bytes()).ok()) {
         state.prices.product.breaker.set(policy.product);
         state.stock.inventory.breaker.set(policy.inventory);
         state.outbox.set(policy.max_outbox_events);
+        if let Some(most) = policy
+            .max_unpaid_orders
+            .filter(|_| !request.headers().contains_key(EXEMPT))
+        {
+            request.extensions_mut().insert(UnpaidLimit(most));
+        }
     }
     request
 }

@@ -10,7 +10,7 @@ use k8s_openapi::api::discovery::v1::EndpointSlice;
 use kube::api::{Api, Patch, PatchParams};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use std::net::{IpAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::sync::{Arc, Mutex};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
@@ -51,10 +51,16 @@ pub async fn listen(shop: &Shop) -> Result<TcpListener> {
 
 /// Makes this machine one more endpoint of a Service, for as long as that exists. Gives its address.
 pub async fn serve_as(shop: &Shop, service: &str, name: &str, router: Router) -> Result<IpAddr> {
-    let found: Service = shop.cluster.api(shop.namespace()).get(service).await?;
     let listener = listen(shop).await?;
     let address = listener.local_addr()?;
     tokio::spawn(axum::serve(listener, router).into_future());
+    add_endpoint(shop, service, name, "http", address).await?;
+    Ok(address.ip())
+}
+
+/// As the EndpointSlice `name`. Whoever calls the Service gets there only if that has a `port` of this name.
+pub async fn add_endpoint(shop: &Shop, service: &str, name: &str, port: &str, address: SocketAddr) -> Result<()> {
+    let found: Service = shop.cluster.api(shop.namespace()).get(service).await?;
     let mut labels = found.metadata.labels.unwrap_or_default();
     labels.insert("kubernetes.io/service-name".into(), service.into());
     let owner = json!({"apiVersion": "v1", "kind": "Service", "name": service, "uid": found.metadata.uid});
@@ -64,11 +70,11 @@ pub async fn serve_as(shop: &Shop, service: &str, name: &str, router: Router) ->
         "metadata": {"name": name, "labels": labels, "ownerReferences": [owner]},
         "addressType": if address.is_ipv6() { "IPv6" } else { "IPv4" },
         "endpoints": [{"addresses": [address.ip()]}],
-        "ports": [{"name": "http", "port": address.port()}],
+        "ports": [{"name": port, "port": address.port()}],
     }));
     let slices: Api<EndpointSlice> = shop.cluster.api(shop.namespace());
     slices.patch(name, &PatchParams::apply("e2e"), &slice).await?;
-    Ok(address.ip())
+    Ok(())
 }
 
 /// A mail server that agrees to everything, and its section of a spec. Each mail is received at the path `mail`.

@@ -106,9 +106,9 @@ fn describe(facts: &ready::Facts, conditions: &mut Conditions) -> String {
     degraded::set(facts, &ready, conditions);
     redundant::set(facts, conditions);
     encrypted::set(facts.running, conditions);
-    programmed::set(facts, conditions);
     capacity::set(facts.running, conditions);
     conditions.generation = newest;
+    programmed::set(facts, conditions);
     if facts.refused.is_none() {
         reconciling::set(facts, &ready, conditions);
     }

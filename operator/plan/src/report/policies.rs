@@ -32,12 +32,7 @@ pub fn of(
         set_accepted(&name, refused, &mut conditions);
         match (refused, status.condition(PROGRAMMED)) {
             (None, Some(all)) => conditions.set(PROGRAMMED, &all.status, &all.reason, &all.message),
-            _ => conditions.set(
-                PROGRAMMED,
-                "False",
-                "Pending",
-                "the spec that was accepted last stays in force",
-            ),
+            _ => conditions.set(PROGRAMMED, "False", "Pending", super::programmed::REFUSED),
         }
         let conditions = conditions.done();
         PolicyStatus { name, conditions }

@@ -5,6 +5,8 @@ use super::ready::Facts;
 use crate::component::gateway::{Programming, programming};
 use shop_api::condition::PROGRAMMED;
 
+pub const REFUSED: &str = "the spec that was accepted last stays in force";
+
 pub fn of(facts: &Facts) -> Programming {
     programming(facts.running.shop, &facts.running.plan.objects, facts.seen)
 }
@@ -12,6 +14,7 @@ pub fn of(facts: &Facts) -> Programming {
 pub fn set(facts: &Facts, conditions: &mut Conditions) {
     let blocker = facts.running.shop.release.upgrade_blocker.clone();
     let (status, reason, message) = match of(facts) {
+        _ if facts.refused.is_some() => ("False", "Pending", REFUSED.to_owned()),
         Programming::Done => ("True", "Programmed", String::new()),
         Programming::Pending(why) => ("False", "Pending", why),
         Programming::Refused(why) => ("False", "Invalid", why),

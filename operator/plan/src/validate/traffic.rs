@@ -5,7 +5,7 @@ use crate::shop::{Gateway, RateLimit, ServicePolicy};
 use jiff::SignedDuration;
 use shop_api::ShopDeploymentSpec;
 use shop_api::rule::{self, Bounds, DEFAULT_TIMEOUT_SECONDS, NEEDS_ADDRESSES, NO_SUCH_SERVICE, SHORTER_THAN_TIMEOUT};
-use shop_api::spec::{self, ExternalTrafficPolicy, RateLimitScope};
+use shop_api::spec::{self, DegradeMode, ExternalTrafficPolicy, RateLimitScope};
 use shop_contract::service::{ALL, RECOMMENDATION};
 use std::collections::BTreeMap;
 
@@ -24,6 +24,7 @@ pub(super) fn rate_limit(spec: &ShopDeploymentSpec, problems: &mut Problems) -> 
         logins: per_minute("logins", limit.logins_per_minute, 10),
         registrations: per_minute("registrations", limit.registrations_per_minute, 5),
         checkouts: per_minute("checkouts", limit.checkouts_per_minute, 10),
+        unpaid_orders: problems.between(&format!("{field}.maxUnpaidOrders"), limit.max_unpaid_orders, 5, COUNT),
         is_global: limit.scope == RateLimitScope::Global,
         is_enforced: !limit.shadow_mode,
         exempt: gateway::networks(&format!("{field}.exempt"), limit.exempt.as_deref(), problems),
@@ -64,12 +65,13 @@ impl Gateway {
 
 fn policy(service: &str, written: &spec::ServicePolicy, problems: &mut Problems) -> ServicePolicy {
     let field = format!("spec.policies.services.{service}");
-    // Customers rather do without recommendations than wait for them.
-    let (seconds, panic_threshold) = if service == RECOMMENDATION.name {
-        (3, 0)
-    } else {
-        (DEFAULT_TIMEOUT_SECONDS, 50)
-    };
+    // Customers rather do without it than wait for it.
+    let mode = written.degrade.as_ref().map(|degrade| degrade.mode);
+    let is_optional = service == RECOMMENDATION.name || matches!(mode, Some(DegradeMode::Default | DegradeMode::Omit));
+    let panic_threshold = if is_optional { 0 } else { 50 };
+    // The API server holds `perTryTimeout` against the longer default.
+    let is_brief = service == RECOMMENDATION.name || is_optional && written.retry.per_try_timeout.is_none();
+    let seconds = if is_brief { 3 } else { DEFAULT_TIMEOUT_SECONDS };
     let (retry, breaker, outliers) = (&written.retry, &written.circuit_breaker, &written.outlier_detection);
     let mut lasts = |name, written: &Option<String>, bounds| {
         duration(format!("{field}.{name}"), written.as_ref()?, bounds, problems)

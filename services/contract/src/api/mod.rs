@@ -34,6 +34,8 @@ pub const JWKS: &str = "/.well-known/jwks.json";
 pub const INTERNAL: &str = "/internal";
 /// Below [`INTERNAL`].
 pub const RESERVATIONS: &str = "/internal/v1/reservations";
+/// For so long stock is reserved for an order that is not paid.
+pub const RESERVATION_TTL: std::time::Duration = std::time::Duration::from_secs(15 * 60);
 
 /// What an account may do; each route names the roles it serves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]

@@ -1,6 +1,7 @@
 //! Rows of `inventory_reservations`.
 
-use crate::reservation::{Allocation, RESERVATION_TTL, Reservation};
+use crate::reservation::{Allocation, Reservation};
+use shop_contract::api::RESERVATION_TTL;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction, parsed};
 use sqlx::Row;
 use sqlx::postgres::{PgArguments, PgRow};

@@ -2,8 +2,9 @@
 //! an error nothing was written, unless the connection broke.
 
 use crate::decide::Outcome;
-use crate::reservation::{Line, RESERVATION_TTL};
+use crate::reservation::Line;
 use crate::store::reservation;
+use shop_contract::api::RESERVATION_TTL;
 use shop_kit_postgres::{Pool, StoreError};
 use sqlx::Row;
 use sqlx::postgres::PgRow;

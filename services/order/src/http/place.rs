@@ -4,9 +4,10 @@ use crate::checkout::Checkout;
 use crate::lines;
 use crate::payment_token;
 use crate::router::AppState;
+use crate::unpaid_limit::UnpaidLimit;
 use axum::extract::{Extension, FromRequest, Request, State};
 use axum::response::Response;
-use shop_contract::api::{ORDERS, Order, PlaceOrder};
+use shop_contract::api::{ORDERS, Order, PlaceOrder, Role};
 use shop_contract::card::looks_like_card;
 use shop_contract::probe::SYNTHETIC_HEADER;
 use shop_contract::problem::FieldError;
@@ -27,6 +28,7 @@ use shop_kit_token::Caller;
     responses(
         (status = 201, body = Order, headers(("location" = String), ("idempotency-replayed" = Option<String>))),
         (status = 409, description = "Out of stock, or the cart changed meanwhile"),
+        (status = 429, description = "Too many of the customer's orders are not paid yet"),
     ),
 )]
 pub async fn place(
@@ -34,6 +36,7 @@ pub async fn place(
     caller: Caller,
     Synthetic(synthetic): Synthetic,
     Extension(request): Extension<RequestId>,
+    unpaid_limit: Option<Extension<UnpaidLimit>>,
     IdempotencyKey(key): IdempotencyKey,
     Body(mut body): Body,
 ) -> Result<Response, ApiError> {
@@ -47,6 +50,9 @@ pub async fn place(
         user: caller.user,
         synthetic,
         request,
+        unpaid_limit: unpaid_limit
+            .map(|limit| limit.0)
+            .filter(|_| caller.role == Role::Customer && !synthetic),
         body,
     };
     checkout.run(key).await

@@ -3,7 +3,7 @@
 use crate::store::row::{COLUMNS, StoredOrder, read};
 use futures::future::join_all;
 use serde::Serialize;
-use shop_contract::api::OrderStatus;
+use shop_contract::api::{OrderStatus, RESERVATION_TTL};
 use shop_kit_postgres::{Pool, Shard, ShardedPool, StoreError, Time};
 use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
@@ -29,6 +29,20 @@ pub async fn find_in_all_shards(shards: &ShardedPool, id: Uuid) -> Result<Option
         }
     }
     failure.map_or(Ok(None), Err)
+}
+
+/// A customer's unpaid orders whose stock may still be reserved. A cancellation gives it back by an event, which may wait too.
+pub async fn count_reserving(shard: &Shard, user: Uuid) -> Result<i64, StoreError> {
+    let since = (Time::now().0 - RESERVATION_TTL).as_millisecond().unsigned_abs();
+    let first = uuid::Builder::from_unix_timestamp_millis(since, &[0; 10]).into_uuid();
+    let query = sqlx::query(
+        "select count(*) from orders where user_id = $1 and id >= $2 and (status = 'placed' or cancel_reason = 'customer' \
+         and not exists (select from order_history where order_id = orders.id and status = 'confirmed'))",
+    );
+    shard
+        .pool
+        .fetch_one(query.bind(user).bind(first), |row| row.try_get(0))
+        .await
 }
 
 /// A customer's orders, newest first, older than `before`.

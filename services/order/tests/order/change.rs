@@ -6,7 +6,7 @@ use shop_contract::api::Role;
 use uuid::Uuid;
 
 impl Shop {
-    async fn command(&self, who: Uuid, role: Role, order: Uuid, verb: &str, headers: &[(&str, &str)]) -> Answer {
+    pub async fn command(&self, who: Uuid, role: Role, order: Uuid, verb: &str, headers: &[(&str, &str)]) -> Answer {
         let path = format!("/api/v1/orders/{order}/{verb}");
         call(&self.app, "POST", &path, &bearer(who, role), headers, None).await
     }

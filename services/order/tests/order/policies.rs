@@ -3,8 +3,9 @@
 use crate::fake_services::{KETTLE, behind_proxy};
 use crate::shop::{Shop, app_of, eventually, line, place};
 use serde_json::json;
+use shop_contract::api::Role;
 use shop_contract::degradation::DEGRADED;
-use shop_contract::policy::ORDER_POLICY;
+use shop_contract::policy::{EXEMPT, ORDER_POLICY};
 
 #[tokio::test]
 async fn calls_of_a_service_are_repeated_and_then_given_up_as_its_policy_says() {
@@ -47,6 +48,27 @@ async fn a_full_outbox_refuses_new_orders_in_its_shard_alone() {
     // As when they refill a broker.
     shop.run(0, "update outbox set attempts = 1").await;
     until(201).await;
+}
+
+#[tokio::test]
+async fn a_customer_with_too_many_unpaid_orders_waits_until_one_is_paid() {
+    let shop = Shop::start().await;
+    let (user, policy) = (shop.two.user_in(0), (ORDER_POLICY, r#"{"max_unpaid_orders": 1}"#));
+    let buy = async |user, headers: &[_]| place(&shop.app, user, headers, json!([line(KETTLE, 1)])).await;
+    let [first, second] = ["1", "2"].map(|key| [policy, ("idempotency-key", key)]);
+    let order = buy(user, &first).await.id();
+    assert_eq!(buy(user, &second).await.status, 429);
+    assert_eq!(buy(user, &first).await.id(), order);
+    assert_eq!(buy(shop.two.user_in(0), &[policy]).await.status, 201);
+    assert_eq!(
+        shop.command(user, Role::Customer, order, "cancel", &[]).await.status,
+        200
+    );
+    assert_eq!(buy(user, &second).await.status, 429);
+    assert_eq!(buy(user, &[policy, (EXEMPT, "exempt")]).await.status, 201);
+    shop.run(0, "update orders set status = 'confirmed', cancel_reason = null")
+        .await;
+    assert_eq!(buy(user, &second).await.status, 201);
 }
 
 #[tokio::test]

@@ -101,6 +101,15 @@ pub async fn what_they_promise(shop: &Shop, pods: &Pods) {
     // The operator's own customers are not limited, or this generation's order would fail.
     shop.until_condition(RECONCILING, "False", &["Settled"]).await;
     shop.is_ready().await.expect("its order has passed");
+
+    program(shop, json!({"policies": {"rateLimit": {"scope": "Local"}}}), 3).await;
+    eventually(SOON, "each gateway allows its share", || {
+        in_turn(&first, [200, 429, 200])
+    })
+    .await;
+    eventually(SOON, "each limit is its own", || limits(gateway, &customer)).await;
+    program(shop, json!({"policies": {"rateLimit": {"shadowMode": true}}}), 3).await;
+    eventually(SOON, "nobody is refused in shadow mode", || in_turn(&first, [200; 3])).await;
     program(shop, json!({"policies": {"rateLimit": null}}), 3).await;
 }
 
@@ -232,6 +241,16 @@ async fn together(gateways: &[Pod]) -> Result<()> {
     Ok(())
 }
 
+/// A new client asks one gateway twice, and then another.
+async fn in_turn(gateways: &[Pod], statuses: [u16; 3]) -> Result<()> {
+    let client = stranger();
+    for (gateway, status) in [0, 0, 1].into_iter().zip(statuses) {
+        let (got, answer) = ask(&gateways[gateway], &client, "GET /mine", "").await?;
+        ensure!(got == status, "gateway {gateway}: {answer}");
+    }
+    Ok(())
+}
+
 async fn limits(gateway: &Pod, (_, token): &(Uuid, String)) -> Result<()> {
     let are_limited = async |clients: &[&str], call, header| {
         let mut last = 0;
@@ -244,6 +263,20 @@ async fn limits(gateway: &Pod, (_, token): &(Uuid, String)) -> Result<()> {
     ensure!(!are_limited(&[EXEMPT; 9], "GET /mine", "").await?, "an exempt network");
     ensure!(are_limited(&[a, a], "POST /api/v1/sessions?x", "").await?, "log-ins");
     ensure!(!are_limited(&[a], "GET /mine", "").await?, "a request after log-ins");
+    ensure!(
+        are_limited(&[a], "POST /api/v1/sessions", token).await?,
+        "a log-in with a token"
+    );
+    let change = "PUT /api/v1/users/me/password";
+    ensure!(are_limited(&[c, c], change, token).await?, "changes of a password");
+    ensure!(!are_limited(&[d, d, d, d], "GET /healthz", "").await?, "a health check");
+    for (network, is_one) in [("2001:db8::", true), ("::ffff:", false)] {
+        let [a, b, c, d] = &[(); 4].map(|()| format!("{network}{}", stranger()));
+        ensure!(
+            are_limited(&[a, b, c, d], "POST /mine", "").await? == is_one,
+            "four addresses in {network}"
+        );
+    }
     ensure!(
         are_limited(&[a, b, c, d], "GET /mine", token).await?,
         "a customer at four addresses"
@@ -276,8 +309,13 @@ fn address(gateway: &Pod) -> String {
 
 /// The status, and all of the answer.
 pub async fn ask(gateway: &Pod, client: &str, call: &str, headers: &str) -> Result<(u16, String)> {
+    let (family, server) = if client.contains(':') {
+        (6, "2001:db8:1::1")
+    } else {
+        (4, "192.0.2.200")
+    };
     let head = format!(
-        "PROXY TCP4 {client} 192.0.2.200 40000 80\r\n{call} HTTP/1.1\r\nhost: shop\r\nconnection: close\r\n{headers}"
+        "PROXY TCP{family} {client} {server} 40000 80\r\n{call} HTTP/1.1\r\nhost: shop\r\nconnection: close\r\n{headers}"
     );
     let mut connection = TcpStream::connect(address(gateway)).await?;
     connection

@@ -36,10 +36,7 @@ async fn a_pod_fails_a_service_hangs_and_routes_change() {
             assert!((1.05..=1.3).contains(&tries));
 
             let degrade = json!({"mode": "Default", "body": "[]"});
-            policy(
-                json!({"timeout": "1s", "retry": null, "outlierDetection": {"panicThreshold": 0}, "degrade": degrade}),
-            )
-            .await;
+            policy(json!({"timeout": null, "retry": null, "degrade": degrade})).await;
             for what in ["a service begins to hang", "its breaker is open"] {
                 assert_eq!(
                     send(what, 100, 10, |_| get("/mine/hangs")).await.share("200 default"),

@@ -2,9 +2,9 @@
 
 use super::config::filter;
 use crate::shop::ValidatedShop;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use shop_api::spec::{AuthorizationRule, HttpMethod, Role};
-use shop_contract::api::{ANALYTICS, CART, FULFILLMENTS, NOTIFICATIONS, ORDERS, RECONCILIATION};
+use shop_contract::api::{ANALYTICS, CART, FULFILLMENTS, NOTIFICATIONS, ORDERS, RECONCILIATION, SESSIONS, USERS};
 use shop_contract::gateway::TOKEN_KEYS;
 use shop_contract::token::{AUDIENCE, ISSUER};
 
@@ -32,6 +32,9 @@ pub fn tokens(shop: &ValidatedShop) -> Value {
     let valid = json!({"provider_name": PROVIDER});
     let needed = |when| json!({"match": when, "requires": valid});
     let documents = [ORDERS, RECONCILIATION].map(|path| json!({"match": {"path": format!("{path}/openapi.json")}}));
+    // With a token, another pod would count them for the rate limit of their address.
+    let is_post = json!({"name": ":method", "string_match": {"exact": "POST"}});
+    let anonymous = [SESSIONS, USERS].map(|path| json!({"match": {"path": path, "headers": [is_post]}}));
     let optional = json!({"requires_any": {"requirements": [valid, {"allow_missing_or_failed": {}}]}});
     let provider = json!({
         "issuer": ISSUER,
@@ -44,7 +47,11 @@ pub fn tokens(shop: &ValidatedShop) -> Value {
         "jwt_cache_config": {"jwt_cache_size": 2000},
     });
     // The first that matches counts.
-    let rules = written.map(needed).chain(documents).chain(built_in.map(needed));
+    let rules = written
+        .map(needed)
+        .chain(documents)
+        .chain(anonymous)
+        .chain(built_in.map(needed));
     let rules = Vec::from_iter(rules.chain([json!({"match": {"prefix": "/"}, "requires": optional})]));
     filter(
         TOKENS,
@@ -66,12 +73,9 @@ pub fn roles(shop: &ValidatedShop) -> Value {
         });
         Some((format!("authorization.{index}"), policy))
     };
-    let policies = Value::from_iter(rules(shop).enumerate().filter_map(denial));
-    filter(
-        "roles",
-        "rbac.v3.RBAC",
-        json!({"rules": {"action": "DENY", "policies": policies}}),
-    )
+    let policies = Map::from_iter(rules(shop).enumerate().filter_map(denial));
+    let rules = (!policies.is_empty()).then(|| json!({"action": "DENY", "policies": policies}));
+    filter("roles", "rbac.v3.RBAC", json!({"rules": rules}))
 }
 
 fn rules(shop: &ValidatedShop) -> impl Iterator<Item = &AuthorizationRule> {

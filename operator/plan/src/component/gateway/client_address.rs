@@ -22,7 +22,7 @@ const OWN: [&str; 7] = [
     policy::ORDER_POLICY,
     authorization::USER,
     authorization::ROLE,
-    rate_limit::EXEMPT,
+    policy::EXEMPT,
     rate_limit::UNANSWERED,
 ];
 
@@ -63,6 +63,18 @@ pub fn find(manager: &mut Value, shop: &ValidatedShop) {
             "xff_trusted_cidrs": {"cidrs": cidrs},
         },
     }]);
+}
+
+/// A format of Envoy: the address, and of IPv6 its /64, all of which is one subscriber's.
+pub fn subscriber(shop: &ValidatedShop) -> String {
+    // A proxy may write one of IPv4 as `::ffff:192.0.2.1`, and all of these are in one /64.
+    let mapped =
+        r"%CEL(source.address.startsWith('[::ffff:') ? re.extract(source.address, r'([\d.]+)\]', r'\1') : '')%";
+    let has_proxy = !shop.gateway.trusted_proxies.is_empty() || proxy_protocol(shop).is_some();
+    format!(
+        "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT(64)%{}",
+        if has_proxy { mapped } else { "" }
+    )
 }
 
 /// A filter of listeners, which has to be the first.

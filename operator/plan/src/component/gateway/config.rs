@@ -63,8 +63,11 @@ pub fn bootstrap(shop: &ValidatedShop) -> Value {
         "admin": {"address": {"socket_address": {"address": "127.0.0.1", "port_value": GATEWAY_ADMIN}}},
         "static_resources": {"listeners": [metrics()], "clusters": [local(ADMIN, GATEWAY_ADMIN), local(AGENT, GATEWAY_AGENT)]},
         "dynamic_resources": {"cds_config": agent, "lds_config": agent},
-        // Else Envoy refuses the pattern of a long origin or path.
-        "layered_runtime": {"layers": [{"name": "shop", "static_layer": {"re2.max_program_size.error_level": 10_000}}]},
+        "layered_runtime": {"layers": [{"name": "shop", "static_layer": {
+            // Else Envoy refuses the pattern of a long origin or path.
+            "re2.max_program_size.error_level": 10_000,
+            "envoy.reloadable_features.enable_formatter_for_ratelimit_action_descriptor_value": true,
+        }}]},
         // A socket for each query. Envoy 1.40 crashes when the kernel refuses to send on one that other queries share, as it
         // does for a firewall in the pod's network. A new source port also gets a query past a DNS server that is lost.
         "typed_dns_resolver_config": {

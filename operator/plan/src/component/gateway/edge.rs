@@ -4,8 +4,8 @@
 
 use super::cluster::{self, Upstream};
 use super::config::{self, seconds};
-use super::reply;
 use super::route::{self, set_header};
+use super::{reply, service_policy};
 use crate::shop::{Bytes, ValidatedShop};
 use jiff::SignedDuration;
 use serde_json::{Value, json};
@@ -74,7 +74,9 @@ fn through_cache(shop: &ValidatedShop, prefix: &str, upstream: &Upstream<'_>, ca
     set_header(&mut route, SERVICE, upstream.name);
     set_header(&mut route, CACHE, if policy.is_cached { cache } else { "off" });
     set_header(&mut route, MAX_STALE, &seconds(policy.max_staleness));
-    set_header(&mut route, MODE, &format!("{:?}", policy.mode));
+    if matches!(policy.mode, DegradeMode::Default | DegradeMode::Omit) {
+        set_header(&mut route, MODE, &format!("{:?}", policy.mode));
+    }
     if policy.mode == DegradeMode::Default {
         // Only `recommendation` may have no body.
         set_header(&mut route, DEFAULT, policy.body.as_deref().unwrap_or(r#"{"items":[]}"#));
@@ -144,6 +146,7 @@ pub fn origin(shop: &ValidatedShop) -> Value {
         let mut route = route::get("/", &upstream);
         route["match"]["headers"] = json!([{"name": SERVICE, "string_match": {"exact": upstream.name}}]);
         route["name"] = json!(upstream.name);
+        service_policy::tell(&mut route, shop, &upstream);
         route
     };
     let changes = catalogue(shop).map(|_| {

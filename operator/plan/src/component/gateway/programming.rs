@@ -81,7 +81,7 @@ pub fn programming(shop: &ValidatedShop, objects: &[Object], seen: &Observed) ->
     if let Some(why) = refusal(shop, seen) {
         return Programming::Refused(why);
     }
-    let is_behind = |report: Option<&Report>| report.map(|report| report.version.as_str()) != planned;
+    let is_behind = |report: Option<&Report>| report.is_none_or(|report| Some(report.version.as_str()) != planned);
     match reports.iter().find(|(_, report)| is_behind(*report)) {
         None if reports.is_empty() => Programming::Unasked,
         None => Programming::Done,

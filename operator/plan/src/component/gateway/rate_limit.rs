@@ -1,14 +1,17 @@
 //! Each client's token bucket is in one gateway pod, which a hash of the client chooses and all others ask. If that one does
 //! not answer in time, the pod that has the request allows its own share. See docs/decisions/rate-limits.md.
 
+use super::authorization::{ROLE, TOKENS, USER};
 use super::config::{self, filter};
-use super::{authorization, cluster, route, tls};
+use super::{client_address, cluster, tls};
 use crate::names;
 use crate::shop::{RateLimit, ValidatedShop};
 use serde_json::{Value, json};
 use shop_contract::api::{ORDERS, PAYMENTS, SESSIONS, USERS};
 use shop_contract::gateway::{Endpoints, SYNTHETIC_KEYS};
+use shop_contract::policy::EXEMPT;
 use shop_contract::port::GATEWAY_RATE_LIMIT;
+use shop_contract::probe::SYNTHETIC_HEADER;
 
 const NAME: &str = "rate-limit";
 /// Of the answer of another pod.
@@ -16,50 +19,92 @@ const DEADLINE: &str = "0.04s";
 /// For each limit in each pod. The bucket that was not used for longest makes room.
 const MAX_BUCKETS: u32 = 20_000;
 
-/// Set for the networks of `exempt`. No client can send it.
-pub const EXEMPT: &str = "x-shop-exempt";
-/// Of the question to the other pod.
-const LIMIT: &str = "x-shop-limit";
-const CLIENT: &str = "x-shop-client";
+/// Filters.
+const QUESTION: &str = "ask-owner";
+const SHARE: &str = "share";
+
+/// Of the question to the other pod, which has the request's method and path.
+const ADDRESS: &str = "x-shop-address";
 /// Envoy sets it when the other pod has not answered.
 pub const UNANSWERED: &str = "x-envoy-auth-failure-mode-allowed";
 
 /// Adds the filters to a public connection manager.
 pub fn apply(manager: &mut Value, shop: &ValidatedShop) {
     let Some(limit) = &shop.gateway.rate_limit else { return };
+    let address = client_address::subscriber(shop);
+    let only = limit.is_global.then(|| has(UNANSWERED, true));
     let ours = [
         exemptions(limit),
-        Some(classifier()),
-        limit.is_global.then(question),
-        Some(share(limit, shop.gateway.replicas.min())),
+        limit.is_global.then(|| question(&address)),
+        Some(buckets(
+            SHARE,
+            limit,
+            shop.gateway.replicas.min(),
+            &rules(&address, only.as_slice()),
+        )),
     ];
     // After the token is checked, and before a body is taken in.
     if let Some(filters) = manager["http_filters"].as_array_mut() {
-        let tokens = filters
-            .iter()
-            .position(|filter| filter["name"] == authorization::TOKENS);
+        let tokens = filters.iter().position(|filter| filter["name"] == TOKENS);
         let at = tokens.map_or(0, |at| at + 1);
         filters.splice(at..at, ours.into_iter().flatten());
     }
 }
 
-fn classifier() -> Value {
-    let settings = json!({
-        format!("POST {SESSIONS}"): "logins",
-        format!("POST {USERS}"): "registrations",
-        format!("POST {ORDERS}"): "checkouts",
-        // A provider calls from few addresses, and signs.
-        format!("POST {PAYMENTS}/webhooks"): "none",
-        format!("GET {}", route::HEALTH): "none",
-        format!("HEAD {}", route::HEALTH): "none",
-        "synthetic-keys": SYNTHETIC_KEYS,
-    });
-    let script = json!({"inline_string": include_str!("rate_limit.lua")});
-    filter(
-        "limit-of",
-        "lua.v3.Lua",
-        json!({"default_source_code": script, "filter_context": settings}),
-    )
+/// For a route whose requests are not counted.
+pub fn disabled() -> Value {
+    let off = json!({"@type": "type.googleapis.com/envoy.config.route.v3.FilterConfig", "disabled": true});
+    json!({QUESTION: off, SHARE: off})
+}
+
+/// Which limit a request counts against, and whose bucket of it, if it fits the matchers `only`. `address` is a format.
+fn rules(address: &str, only: &[Value]) -> Vec<Value> {
+    let method = |name| json!({"name": ":method", "string_match": {"exact": name}});
+    let path = |paths: &str| fits(":path", &format!(r"(?:{paths})(?:\?\C*)?"));
+    let (customer, is_customer) = (
+        &format!("%REQ({USER})%"),
+        [has(USER, true), not(fits(ROLE, "merchant|support|admin"))],
+    );
+    let is_limited = [has(EXEMPT, false), not(fits(SYNTHETIC_HEADER, SYNTHETIC_KEYS))];
+    let rule = |limit, call: &[Value], who: &[Value], client: &str| {
+        let headers = [only, call, who, &is_limited].concat();
+        json!({"actions": [
+            {"header_value_match": {"descriptor_key": "limit", "descriptor_value": limit, "headers": headers}},
+            {"generic_key": {"descriptor_key": "client", "descriptor_value": client}},
+        ]})
+    };
+    let mut rules = vec![
+        rule("logins", &[method("POST"), path(SESSIONS)], &[], address),
+        // It checks a password too, and waits for the same processors.
+        rule(
+            "logins",
+            &[method("PUT"), path(&format!("{USERS}/me/password"))],
+            &[],
+            address,
+        ),
+        rule("registrations", &[method("POST"), path(USERS)], &[], address),
+        rule("checkouts", &[method("POST"), path(ORDERS)], &is_customer, customer),
+    ];
+    // A payment provider calls from few addresses, and signs.
+    let is_ordinary = not(path(&format!("{SESSIONS}|{USERS}|{ORDERS}|{PAYMENTS}/webhooks")));
+    for call in [&[not(method("POST"))][..], &[method("POST"), is_ordinary]] {
+        rules.push(rule("requests", call, &is_customer, customer));
+        rules.push(rule("requests", call, &[has(USER, false)], address));
+    }
+    rules
+}
+
+fn has(header: &str, is_present: bool) -> Value {
+    json!({"name": header, "present_match": is_present})
+}
+
+fn fits(header: &str, regex: &str) -> Value {
+    json!({"name": header, "string_match": {"safe_regex": {"regex": regex}}, "treat_missing_header_as_empty": true})
+}
+
+fn not(mut matcher: Value) -> Value {
+    matcher["invert_match"] = json!(true);
+    matcher
 }
 
 fn exemptions(limit: &RateLimit) -> Option<Value> {
@@ -69,36 +114,25 @@ fn exemptions(limit: &RateLimit) -> Option<Value> {
     (!limit.exempt.is_empty()).then(|| filter("exempt", "ip_tagging.v3.IPTagging", settings))
 }
 
-fn question() -> Value {
-    let noted = |header, key| json!({"key": header, "value": format!("%DYNAMIC_METADATA(shop:{key})%")});
+fn question(address: &str) -> Value {
+    let told = [USER, ROLE, EXEMPT, SYNTHETIC_HEADER].map(|header| json!({"exact": header}));
     let standing = json!({"patterns": [{"prefix": "x-ratelimit-"}, {"exact": "retry-after"}]});
     let settings = json!({
-        "filter_enabled_metadata": {"filter": "shop", "path": [{"key": "limit"}], "value": {"present_match": true}},
+        "allowed_headers": {"patterns": told},
         "http_service": {
             "server_uri": {"uri": NAME, "cluster": NAME, "timeout": DEADLINE},
-            "authorization_request": {"headers_to_add": [noted(LIMIT, "limit"), noted(CLIENT, "client")]},
+            "authorization_request": {"headers_to_add": [{"key": ADDRESS, "value": address}]},
             "authorization_response": {"allowed_client_headers": standing, "allowed_client_headers_on_success": standing},
         },
         "disallowed_headers": {"patterns": [{"exact": "authorization"}]},
         "failure_mode_allow": true,
         "failure_mode_allow_header_add": true,
     });
-    filter("ask-owner", "ext_authz.v3.ExtAuthz", settings)
+    filter(QUESTION, "ext_authz.v3.ExtAuthz", settings)
 }
 
-fn share(limit: &RateLimit, pods: u16) -> Value {
-    let noted =
-        |key| json!({"metadata": {"descriptor_key": key, "metadata_key": {"key": "shop", "path": [{"key": key}]}}});
-    let unanswered = limit.is_global.then(|| header(UNANSWERED, "unanswered"));
-    buckets("share", limit, pods, [noted("limit"), noted("client")], unanswered)
-}
-
-fn header(name: &str, key: &str) -> Value {
-    json!({"request_headers": {"header_name": name, "descriptor_key": key}})
-}
-
-/// A filter that allows one of so many `parts` of each limit, to requests that have the header `only`.
-fn buckets(name: &str, limit: &RateLimit, parts: u16, actions: [Value; 2], only: Option<Value>) -> Value {
+/// A filter that allows one of so many `parts` of each limit.
+fn buckets(name: &str, limit: &RateLimit, parts: u16, rules: &[Value]) -> Value {
     let limits = [
         ("requests", limit.requests),
         ("logins", limit.logins),
@@ -106,14 +140,10 @@ fn buckets(name: &str, limit: &RateLimit, parts: u16, actions: [Value; 2], only:
         ("checkouts", limit.checkouts),
     ];
     let descriptor = |(name, whole): (&str, u16)| {
-        // An entry without a value has a bucket for each.
-        let entries = [json!({"key": "limit", "value": name}), json!({"key": "client"})];
-        let further = only
-            .iter()
-            .map(|only| json!({"key": only["request_headers"]["descriptor_key"], "value": "true"}));
         let tokens = whole.div_ceil(parts);
         json!({
-            "entries": Vec::from_iter(entries.into_iter().chain(further)),
+            // An entry without a value has a bucket for each.
+            "entries": [{"key": "limit", "value": name}, {"key": "client"}],
             "token_bucket": {"max_tokens": tokens, "tokens_per_fill": tokens, "fill_interval": "60s"},
         })
     };
@@ -122,7 +152,7 @@ fn buckets(name: &str, limit: &RateLimit, parts: u16, actions: [Value; 2], only:
         "stat_prefix": name,
         "filter_enabled": percent(true),
         "filter_enforced": percent(limit.is_enforced),
-        "rate_limits": [{"actions": Vec::from_iter(actions.iter().chain(&only))}],
+        "rate_limits": rules,
         "descriptors": limits.map(descriptor),
         "max_dynamic_descriptors": MAX_BUCKETS,
         "always_consume_default_token_bucket": false,
@@ -142,13 +172,7 @@ fn own_host(shop: &ValidatedShop) -> String {
 
 /// Where a pod answers for its clients: 200 or 429.
 pub fn listener(shop: &ValidatedShop) -> Option<Value> {
-    let buckets = buckets(
-        "whole",
-        global(shop)?,
-        1,
-        [header(LIMIT, "limit"), header(CLIENT, "client")],
-        None,
-    );
+    let buckets = buckets("whole", global(shop)?, 1, &rules(&format!("%REQ({ADDRESS})%"), &[]));
     let routes = json!([{"match": {"prefix": ""}, "direct_response": {"status": 200}}]);
     let mut listener = config::inner(NAME, GATEWAY_RATE_LIMIT, Some(buckets), routes);
     if shop.is_encrypted {
@@ -163,7 +187,7 @@ pub fn cluster(shop: &ValidatedShop) -> Option<Value> {
     let (service, port) = (&names::gateway(&shop.name), GATEWAY_RATE_LIMIT);
     let http = json!({
         "explicit_http_config": {"http2_protocol_options": {}},
-        "hash_policy": [{"header": {"header_name": CLIENT}}],
+        "hash_policy": [{"header": {"header_name": USER}, "terminal": true}, {"header": {"header_name": ADDRESS}}],
     });
     let mut cluster = cluster::of_pods(NAME, Endpoints::Pods { service, port }, http);
     cluster["lb_policy"] = json!("MAGLEV");

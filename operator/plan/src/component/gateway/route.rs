@@ -4,12 +4,13 @@
 use super::cluster::{self, Upstream};
 use super::config::seconds;
 use super::telemetry::{self, CHECKOUT};
-use super::{edge, service_policy};
+use super::{edge, rate_limit, service_policy};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
 use serde_json::{Value, json};
-use shop_contract::api::INTERNAL;
+use shop_contract::api::{INTERNAL, PRODUCTS};
+use std::cmp::Reverse;
 
 /// Where the gateway itself says that it lives.
 pub const HEALTH: &str = "/healthz";
@@ -27,13 +28,19 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
     for upstream in &upstreams {
         prefixes.extend(upstream.routes.iter().map(|route| (*route, upstream)));
     }
-    // Envoy takes the first match: the longest prefix has to come first.
-    prefixes.sort_by(|(a, _), (b, _)| b.len().cmp(&a.len()).then(a.cmp(b)));
-    let all = |(prefix, upstream)| {
-        let routes = edge::routes(shop, prefix, upstream)
-            .into_iter()
-            .chain([get(prefix, upstream), other(prefix, upstream)]);
-        routes.map(move |route| completed(route, shop, upstream))
+    // Envoy tries one after the other: a prefix has to come before those above it, and most requests are for products.
+    prefixes.sort_by_key(|(prefix, _)| {
+        (
+            Reverse(prefix.split_terminator('/').count()),
+            *prefix != PRODUCTS,
+            *prefix,
+        )
+    });
+    let all = |(prefix, upstream): (_, &Upstream<'_>)| {
+        let cached = edge::routes(shop, prefix, upstream).into_iter();
+        let cached = cached.map(|route| telemetry::propagating(route, shop, upstream.service));
+        let direct = [get(prefix, upstream), other(prefix, upstream)].map(|route| completed(route, shop, upstream));
+        Vec::from_iter(cached.chain(direct))
     };
     [health(), internal]
         .into_iter()
@@ -63,6 +70,7 @@ pub fn health() -> Value {
         "match": {"path": HEALTH},
         "direct_response": {"status": 200, "body": {"inline_string": "ok"}},
         "tracing": telemetry::sampled(0),
+        "typed_per_filter_config": rate_limit::disabled(),
     })
 }
 

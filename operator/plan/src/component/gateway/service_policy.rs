@@ -17,10 +17,12 @@ pub fn tell(route: &mut Value, shop: &ValidatedShop, upstream: &Upstream<'_>) {
         set_header(route, LATENCY_TARGET, &milliseconds(target).to_string());
     }
     if ORDER.routes.iter().any(|prefix| route["name"] == *prefix) {
+        let limit = shop.gateway.rate_limit.as_ref().filter(|limit| limit.is_enforced);
         let policy = OrderPolicy {
             product: calls(&shop.gateway.policy(PRODUCT.name)),
             inventory: calls(&shop.gateway.policy(INVENTORY.name)),
             max_outbox_events: Some(shop.gateway.max_outbox_events),
+            max_unpaid_orders: limit.map(|limit| limit.unpaid_orders),
         };
         set_header(route, ORDER_POLICY, &json!(policy).to_string());
     }

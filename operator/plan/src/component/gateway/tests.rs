@@ -20,7 +20,9 @@ fn is_edge(cluster: &Value) -> bool {
 
 #[test]
 fn every_route_has_its_cluster_and_longer_prefixes_come_first() {
-    let shop = shop_of("services: {all: {image: 'registry.example/all:1', port: 3000, route: /api/v1/a}}");
+    let shop = shop_of(
+        "services: {a: {image: a, port: 3000, route: /api/v1/a}, b: {image: b, port: 3000, route: /api/v1/a/b}}",
+    );
     let routes = route::routes(&shop);
     let prefixes: Vec<&str> = routes
         .iter()
@@ -30,7 +32,8 @@ fn every_route_has_its_cluster_and_longer_prefixes_come_first() {
     for prefix in ALL.iter().flat_map(|service| service.routes) {
         assert_eq!(prefixes.iter().filter(|found| *found == prefix).count(), 2, "{prefix}");
     }
-    assert_eq!(prefixes.last(), Some(&"/api/v1/a"));
+    let place = |prefix| prefixes.iter().position(|found| *found == prefix).unwrap();
+    assert!(place("/api/v1/a/b") < place("/api/v1/a"));
     let all = configuration(&shop);
     let clusters = all["clusters"].as_array().unwrap();
     for target in routes.iter().filter_map(|route| route["route"]["cluster"].as_str()) {

@@ -26,6 +26,7 @@ fn every_problem_is_told_and_ready_stays() {
     assert_eq!(condition(&shop, "Stalled"), ("True", "SpecInvalid"));
     assert_eq!(condition(&shop, "Ready"), ("True", "CheckoutSucceeds"));
     assert_eq!(find(&shop, "Valid").observed_generation, Some(2));
+    assert_eq!(condition(&shop, "Programmed"), ("False", "Pending"));
     assert_eq!(
         find(&shop, "Ready").observed_generation,
         Some(1),
