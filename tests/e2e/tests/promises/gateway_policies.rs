@@ -321,8 +321,16 @@ pub async fn ask(gateway: &Pod, client: &str, call: &str, headers: &str) -> Resu
     connection
         .write_all(format!("{}\r\n\r\n", head.trim_end()).as_bytes())
         .await?;
-    let mut answer = String::new();
-    connection.read_to_string(&mut answer).await?;
+    // After an answer of its own Envoy waits a second for the client to close.
+    let mut answer = Vec::new();
+    while connection.read_buf(&mut answer).await? > 0 && is_whole(&answer) != Some(true) {}
+    let answer = String::from_utf8(answer)?;
     let status = answer.split(' ').nth(1).context("no answer")?.parse()?;
     Ok((status, answer))
+}
+
+fn is_whole(answer: &[u8]) -> Option<bool> {
+    let (head, body) = str::from_utf8(answer).ok()?.split_once("\r\n\r\n")?;
+    let length = head.lines().find_map(|line| line.strip_prefix("content-length: "))?;
+    Some(body.len() >= length.parse().ok()?)
 }
