@@ -12,7 +12,7 @@ use std::sync::atomic::Ordering::SeqCst;
 async fn a_pod_fails_a_service_hangs_and_routes_change() {
     alone()
         .with_demo_shop(|demo| async move {
-            let image = image_of(&demo, "demo-product").await;
+            let image = image_of(&demo, "demo-gateway").await;
             let service = |route| json!({"image": image, "port": 8080, "route": route, "replicas": 1});
             program(&demo, json!({"services": {"mine": service("/mine")}}), 2).await;
             let pods = Pods::of(&demo, "demo-mine").await;

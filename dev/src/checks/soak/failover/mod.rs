@@ -347,8 +347,11 @@ impl<'a> Target<'a> {
                 let node = self.node(role)?;
                 // A dying kernel closes no connection.
                 network::set_cable(node, false)?;
+                // Nor does it take the others' processors and disk, as ending and unmounting its containers does for seconds.
+                let frozen = cluster.cgroups().freeze(&node.handle(), true);
+                let outcome = frozen.and_then(|()| meanwhile(now, true));
                 let killed = node::kill(place, &cluster, node);
-                (killed.and_then(|()| meanwhile(now, true)), cluster.start_node(node))
+                (outcome.and(killed), cluster.start_node(node))
             }
             Some((Strike::PowerCut, _)) => {
                 let killed = Node::all(cluster.count).try_for_each(|node| node::kill(place, &cluster, node));
