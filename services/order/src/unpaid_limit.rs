@@ -2,6 +2,7 @@
 
 use crate::store::order;
 use axum::http::StatusCode;
+use shop_contract::api::RESERVATION_TTL;
 use shop_kit_http::ApiError;
 use shop_kit_postgres::Shard;
 use uuid::Uuid;
@@ -16,7 +17,10 @@ impl UnpaidLimit {
         if unpaid < i64::from(self.0) {
             return Ok(());
         }
-        let detail = format!("{unpaid} of your latest orders are not paid, and nothing was ordered: try again later");
+        let detail = format!(
+            "nothing was ordered: of your orders in the last {} minutes, {unpaid} wait for their payment or were cancelled before it",
+            RESERVATION_TTL.as_secs() / 60
+        );
         Err(ApiError {
             retry_after_seconds: Some(10),
             ..ApiError::new(StatusCode::TOO_MANY_REQUESTS, "unpaid-orders", detail)

@@ -193,7 +193,7 @@ mod tests {
         assert_eq!(watched.after(1), (Route::Member(OLD), false));
         assert_eq!(watched.after(24), (Route::HoldFor(NEW), true));
         watched.0.hear(OLD, writes(4));
-        assert_eq!(watched.after(25).0, Route::HoldFor(NEW));
+        assert_eq!([watched.after(0).0, watched.after(25).0], [Route::HoldFor(NEW); 2]);
         watched.0.hear(NEW, Answer::Standby { has_lock: true });
         assert_eq!(watched.after(1).0, Route::Member(OLD));
     }
