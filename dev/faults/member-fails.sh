@@ -1,4 +1,4 @@
-# A member of a shard fails without warning: SHARD primary|replica deleted|killed|frozen|patroni-frozen|disk-frozen|narrow
+# A member of a shard fails without warning: SHARD primary|replica deleted|killed|frozen|patroni-frozen|postmaster-frozen|disk-frozen|narrow
 member=$(pod "${2:?which shard?}" "${3:?which role?}")
 victim=$(uid "$member")
 case ${4:?how?} in
@@ -8,9 +8,13 @@ case ${4:?how?} in
         defer signal CONT "$victim"
         signal STOP "$victim"
         ;;
-    patroni-frozen)
+    patroni-frozen | postmaster-frozen)
         for pid in $(processes "$victim"); do
-            grep -qsx patroni "/proc/$pid/comm" || continue
+            if [[ $4 == patroni-* ]]; then
+                grep -qsx patroni "/proc/$pid/comm" || continue
+            else
+                grep -qsxz '/.*/bin/postgres' "/proc/$pid/cmdline" || continue
+            fi
             defer eval "kill -CONT $pid || true"
             kill -STOP "$pid"
         done

@@ -87,7 +87,13 @@ tests:
     interval: 1m
     input_series:
       - series: pg_sentinels{namespace="shops", shop="demo", part="orders-0", pod="demo-orders-0-1", beside="pooler"}
-        values: 2x4 0x30 2x10
+        values: 2x4 0x10 1x19 2x10
+      - series: pgbouncer_up{namespace="shops", shop="demo", part="orders-0-pooler", pod="a"}
+        values: 1x50
+      - series: pgbouncer_up{namespace="shops", shop="demo", part="orders-0-pooler", pod="b"}
+        values: 1x50
+      - series: pgbouncer_up{namespace="shops", shop="demo", part="orders-0-pooler", pod="on-a-lost-node"}
+        values: 0x50
       - series: pg_sentinels{namespace="shops", shop="demo", part="orders-0", pod="demo-orders-0-1", beside="member"}
         values: 1x50
       - series: patroni_sync_standby{namespace="shops", shop="demo", part="orders-0", pod="demo-orders-0-1"}
@@ -103,8 +109,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, part: orders-0, pod: demo-orders-0-1, severity: warning}
             exp_annotations:
-              summary: Standby demo-orders-0-1 of shops/demo hears no sentinels
-              description: Customers notice nothing yet. A failover to it would take 25 s instead of 3.
+              summary: Standby demo-orders-0-1 of shops/demo does not hear all sentinels
+              description: Customers notice nothing yet. A failover to it may take 25 s instead of 3.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSentinelsMissing.md
       - {eval_time: 40m, alertname: ShopSentinelsMissing}

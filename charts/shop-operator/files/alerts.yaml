@@ -551,16 +551,21 @@ groups:
             http://localhost:3000/d/shop-drills?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDrillOverdue.md
 
-      # A takeover needs the standby's own sentinel, and the vote of a pooler's.
+      # A takeover needs the standby's own sentinel, and most votes, also without the poolers on the primary's node.
       - alert: ShopSentinelsMissing
         expr: |
-          min by (namespace, shop, part, pod) (pg_sentinels) == 0
+          (
+            min by (namespace, shop, part, pod) (pg_sentinels) == 0
+            or min by (namespace, shop, part, pod) (pg_sentinels{beside="pooler"})
+              < on (namespace, shop, part) group_left ()
+              sum by (namespace, shop, part) (label_replace(pgbouncer_up, "part", "$1", "part", "(.*)-pooler"))
+          )
           and on (namespace, shop, pod) patroni_sync_standby == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Standby {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} hears no sentinels
-          description: Customers notice nothing yet. A failover to it would take 25 s instead of 3.
+          summary: Standby {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} does not hear all sentinels
+          description: Customers notice nothing yet. A failover to it may take 25 s instead of 3.
           dashboard_url: >-
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSentinelsMissing.md

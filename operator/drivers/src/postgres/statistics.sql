@@ -31,4 +31,4 @@ union all
 -- Sentinels that have asked this server a moment ago: its own, and those of poolers.
 select 'pg_sentinels', name,
     (select count(*) from pg_stat_activity where application_name like pattern and query_start > now() - interval '3 s')
-from (values ('member', 'shop-sentinel'), ('pooler', 'sentinel %')) as kinds (name, pattern)
+from (values ('member', 'shop-sentinel%'), ('pooler', 'sentinel %')) as kinds (name, pattern)

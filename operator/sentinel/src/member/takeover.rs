@@ -94,11 +94,6 @@ pub async fn take_over(records: &impl Records, case: &Case<'_>) -> Result<String
     let asked = records.read(Name::Switchover).await?;
     let is_asked = !asked.get("leader").is_empty() || !asked.get("member").is_empty();
     let is_now = is_asked && asked.get("scheduled_at").is_empty();
-    ensure!(
-        !is_now || case.failure.overdue > SWITCHOVER,
-        "a switchover is under way"
-    );
-
     let lock = records.read(Name::Lock).await?;
     let sync = records.read(Name::Sync).await?;
     let (former, holder) = (sync.get("leader"), lock.get("leader"));
@@ -114,13 +109,17 @@ pub async fn take_over(records: &impl Records, case: &Case<'_>) -> Result<String
         sync.get("sync_standby") == case.me,
         "this member is not the synchronous standby"
     );
-    if case.failure.evidence == Evidence::PodMissing {
+    let is_deleted = async || anyhow::Ok(!holder.is_empty() && !records.is_member(holder).await?);
+    if is_now && case.failure.overdue <= SWITCHOVER {
+        // A drain that somebody has lost patience with.
+        ensure!(is_deleted().await?, "a switchover is under way");
+    } else if case.failure.evidence == Evidence::PodMissing {
         ensure!(!holder.is_empty(), "the leader lock is free");
-        ensure!(!records.is_member(holder).await?, "{holder} is there");
+        ensure!(is_deleted().await?, "{holder} is there");
     }
     let failovers = match guard(&lock, case) {
         // Somebody has lost patience with the silent primary, and deleted it by force.
-        Err(_) if !holder.is_empty() && !records.is_member(holder).await? => lock.get(FAILOVERS).to_owned(),
+        Err(_) if is_deleted().await? => lock.get(FAILOVERS).to_owned(),
         failovers => failovers?,
     };
 

@@ -15,6 +15,10 @@ const DEADLINE: Duration = Duration::from_secs(4);
 const PAUSE_ANSWER: Duration = Duration::from_millis(50);
 /// A primary has all clients held back for two seconds at most before it stops.
 const FORGOTTEN_PAUSE: Duration = Duration::from_secs(3);
+/// For transactions on a former primary that still writes. Its successor's promotion takes about as long.
+const GRACE: Duration = Duration::from_millis(300);
+/// For those that came through the Service, which may have led to the successor.
+const SERVICE_GRACE: Duration = Duration::from_secs(2);
 const STATE_INTERVAL: Duration = Duration::from_secs(1);
 
 pub struct Console {
@@ -29,6 +33,8 @@ pub struct Console {
     route: Option<Route>,
     /// The last member that clients were sent to.
     member: Option<IpAddr>,
+    /// When the transactions that are left on a former one count as stuck.
+    stuck: Option<Instant>,
     may_hold: bool,
     /// When its state was last asked for, and when it was last known that no pause is forgotten.
     asked: Instant,
@@ -54,6 +60,7 @@ impl Console {
             port,
             route: Some(Route::Service),
             member: None,
+            stuck: None,
             may_hold: false,
             asked: Instant::now(),
             in_order: Instant::now(),
@@ -66,6 +73,9 @@ impl Console {
             self.in_order = Instant::now();
         }
         if self.route == Some(route) {
+            timeout(DEADLINE, self.end_stuck())
+                .await
+                .context("it does not answer")??;
             if self.asked.elapsed() < STATE_INTERVAL {
                 return Ok(());
             }
@@ -75,13 +85,13 @@ impl Console {
             return done.context("it does not answer")?;
         }
         let before = self.route.take();
-        let done = timeout(DEADLINE, self.change(before, route)).await;
+        let done = timeout(DEADLINE, self.change(before, route, serves)).await;
         done.context("it does not answer")??;
         self.route = Some(route);
         Ok(())
     }
 
-    async fn change(&mut self, before: Option<Route>, route: Route) -> Result<()> {
+    async fn change(&mut self, before: Option<Route>, route: Route, serves: bool) -> Result<()> {
         match route {
             Route::Hold => {
                 log!("INFO", "the primary has stopped serving: clients wait");
@@ -90,11 +100,12 @@ impl Console {
             Route::HoldFor(address) => {
                 log!("INFO", "{address} has the leader lock: clients wait");
                 self.pause().await?;
-                self.lead_to(address).await
+                self.lead_to(address, GRACE * u32::from(serves)).await
             }
             Route::Member(address) => {
                 if before != Some(Route::HoldFor(address)) {
-                    self.lead_to(address).await?;
+                    self.lead_to(address, SERVICE_GRACE * u32::from(before == Some(Route::Service)))
+                        .await?;
                 }
                 self.resume().await?;
                 log!("INFO", "connecting to {address}; clients go on");
@@ -128,7 +139,7 @@ impl Console {
         Ok(())
     }
 
-    async fn lead_to(&mut self, address: IpAddr) -> Result<()> {
+    async fn lead_to(&mut self, address: IpAddr, grace: Duration) -> Result<()> {
         let Self { database, port, .. } = &self;
         let base = std::fs::read_to_string(&self.base)?;
         let rest = base.lines().find_map(|line| Some(line.split_once(" dbname=")?.1));
@@ -140,11 +151,10 @@ impl Console {
         if self.member.is_some_and(|before| before != address) {
             // A primary that stops in order has the pooler paused itself.
             self.may_hold = true;
-            let ended = self.end_stuck().await?;
-            log!("INFO", "{ended} transactions on a former primary were ended");
+            self.stuck = Some(Instant::now() + grace);
         }
         self.member = Some(address);
-        Ok(())
+        self.end_stuck().await
     }
 
     async fn reload(&mut self, settings: String) -> Result<()> {
@@ -174,7 +184,10 @@ impl Console {
     }
 
     /// Clients that wait for a server of the former route would do so until a timeout, and keep its place in the pool.
-    async fn end_stuck(&mut self) -> Result<usize> {
+    async fn end_stuck(&mut self) -> Result<()> {
+        if self.stuck.is_none_or(|stuck| Instant::now() < stuck) {
+            return Ok(());
+        }
         let servers = self.tell("SHOW SERVERS").await?;
         let former = servers.iter().filter(|server| text(server, "close_needed") == "1");
         let links: Vec<&str> = former.map(|server| text(server, "link")).collect();
@@ -183,7 +196,9 @@ impl Console {
         for client in &clients {
             self.toggle(&format!("KILL_CLIENT {}", text(client, "id"))).await?;
         }
-        Ok(clients.len())
+        self.stuck = None;
+        log!("INFO", "{} transactions on a former primary were ended", clients.len());
+        Ok(())
     }
 
     /// A command that is refused when things are so already.

@@ -2,6 +2,7 @@
 //! takes writes. Neither Service, DNS nor API server has to know of a new primary first.
 
 mod console;
+mod postmaster;
 mod probe;
 mod route;
 

@@ -1,6 +1,7 @@
 //! One member, asked again and again over one connection. A primary has to write to its disk for each answer.
 
 use super::News;
+use super::postmaster::Postmaster;
 use super::route::Route;
 use crate::vote::{HAS_LOCK, PROBE_INTERVAL, Vote};
 use crate::{AUTHORITIES, CERTIFICATE, KEY, Once, certificate_folder, password};
@@ -9,7 +10,7 @@ use sqlx::{ConnectOptions, Connection, PgConnection};
 use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::net::IpAddr;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::net::TcpStream;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout};
@@ -24,6 +25,8 @@ const URGENT_CONNECT: Duration = Duration::from_millis(100);
 const URGENT_FOR: Duration = Duration::from_secs(30);
 /// Then it begins anew. To the router this time is silence like any other.
 const PATIENCE: Duration = Duration::from_secs(5);
+/// The same for a standby, which may have been promoted behind a short cut: the kernel's next retransmission comes after 6 s.
+const STANDBY_PATIENCE: Duration = Duration::from_secs(3);
 /// Between two attempts to reach a member that was silent. The kernel would repeat one after a second at the earliest.
 const KNOCK: Duration = Duration::from_millis(200);
 
@@ -79,14 +82,16 @@ pub async fn run(address: IpAddr, port: u16, mut outlook: watch::Receiver<Outloo
         }
         let Outlook { route, vote } = *outlook.borrow_and_update();
         // One that writes and is not used yet may be a successor that is about to tell of its lock.
-        let pings = match (was_primary, route == Route::Member(address)) {
-            (true, true) => PINGS,
-            (true, false) => 1,
-            (false, _) => 0,
+        let pings = match route {
+            _ if !was_primary => 0,
+            Route::Member(primary) if primary == address => PINGS,
+            Route::HoldFor(successor) if successor != address => PINGS,
+            _ => 1,
         };
+        let was_standby = matches!(last, Some(Answer::Standby { .. }));
         // A promotion is a write too, and the checkpoint that follows it keeps the disk busy.
-        let flushes = !matches!(last, Some(Answer::Standby { .. }));
-        last = match timeout(PATIENCE, ask(&mut connection, (address, port), vote, pings, flushes)).await {
+        let asking = ask(&mut connection, (address, port), vote, pings, !was_standby);
+        last = match timeout(if was_standby { STANDBY_PATIENCE } else { PATIENCE }, asking).await {
             Ok(Ok((answer, standbys))) => {
                 // DNS may name a new member only after it has become the primary.
                 if !standbys.is_empty() {
@@ -134,23 +139,24 @@ async fn reach(at: (IpAddr, u16)) {
 
 /// With the standbys that follow it. Only a connection that has answered is kept.
 async fn ask(
-    kept: &mut Option<PgConnection>,
+    kept: &mut Option<(PgConnection, Postmaster)>,
     at: (IpAddr, u16),
     vote: Vote,
     pings: u32,
     flushes: bool,
 ) -> sqlx::Result<(Answer, BTreeSet<IpAddr>)> {
-    let mut connection = match kept.take() {
-        Some(connection) => connection,
-        None => login(at)?.connect().await?,
+    let (mut connection, mut postmaster) = match kept.take() {
+        Some(kept) => kept,
+        None => (login(at)?.connect().await?, Postmaster::new(at)),
     };
     for _ in 0..pings {
+        postmaster.keeps_up(Instant::now()).await;
         connection.ping().await?;
         sleep(PROBE_INTERVAL / PINGS).await;
     }
     let probe = sqlx::query_as(PROBE).bind(vote.text()).bind(HAS_LOCK).bind(flushes);
     let (timeline, has_lock, standbys): (Option<String>, _, Vec<String>) = probe.fetch_one(&mut connection).await?;
-    *kept = Some(connection);
+    *kept = Some((connection, postmaster));
     let timeline = timeline.and_then(|digits| u32::from_str_radix(&digits, 16).ok());
     let answer = timeline.map_or(Answer::Standby { has_lock }, |timeline| Answer::Primary {
         timeline,

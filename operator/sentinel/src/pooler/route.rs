@@ -6,7 +6,7 @@ use crate::vote::{PROBE_INTERVAL, Vote};
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
-/// So long clients wait in the pooler for a successor. After that they are better told that there is none.
+/// So long clients wait in the pooler for the successor of a primary that has stopped. After that they are better told that there is none.
 const LONGEST_HOLD: Duration = Duration::from_secs(5);
 /// A primary that has written within this time is left only for one that is known to have the leader lock.
 const STILL_SERVING: Duration = Duration::from_millis(1500);
@@ -50,8 +50,8 @@ struct Successor {
     address: IpAddr,
     /// The first look after it said so.
     since: Option<Instant>,
-    /// A late write of the primary changes nothing then: that is fenced.
-    is_awaited: bool,
+    /// It was not promoted in time.
+    is_given_up: bool,
 }
 
 impl Router {
@@ -61,7 +61,7 @@ impl Router {
             self.successor.get_or_insert(Successor {
                 address,
                 since: None,
-                is_awaited: false,
+                is_given_up: false,
             });
         } else if !matches!(answer, Answer::Primary { .. }) {
             self.successor.take_if(|successor| successor.address == address);
@@ -109,15 +109,16 @@ impl Router {
             overdue: self.lasted.saturating_sub(PROBE_INTERVAL),
             is_gone: is_gone(primary.last),
         };
-        let is_connected = matches!(primary.last, Answer::Primary { .. });
+        let is_usable = matches!(primary.last, Answer::Primary { .. }) && self.lasted < LONGEST_SILENCE;
         let awaited = self.successor.as_mut().and_then(|successor| {
-            successor.is_awaited |= !is_connected || !vote.is_calm();
-            let is_due = now - *successor.since.get_or_insert(now) < LONGEST_HOLD;
-            (successor.is_awaited && is_due).then_some(successor.address)
+            let is_late = now - *successor.since.get_or_insert(now) >= LONGEST_HOLD;
+            // Nobody is better off with a silent primary.
+            successor.is_given_up |= is_late && (vote.is_calm() || !is_usable);
+            (!successor.is_given_up).then_some(successor.address)
         });
         let route = match awaited {
             Some(address) => Route::HoldFor(address),
-            _ if is_connected && self.lasted < LONGEST_SILENCE => Route::Member(primary.address),
+            _ if is_usable => Route::Member(primary.address),
             _ if self.lasted < LONGEST_HOLD => Route::Hold,
             _ => Route::Service,
         };
@@ -187,15 +188,21 @@ mod tests {
     }
 
     #[test]
-    fn clients_of_a_silent_primary_wait_for_the_standby_that_has_the_lock_but_not_for_ever() {
-        let mut watched = Watched::new();
-        watched.0.hear(NEW, Answer::Standby { has_lock: true });
-        assert_eq!(watched.after(1), (Route::Member(OLD), false));
-        assert_eq!(watched.after(24), (Route::HoldFor(NEW), true));
+    fn clients_wait_for_the_standby_that_has_the_lock_and_go_back_only_to_a_primary_that_writes() {
+        let late = || {
+            let mut watched = Watched::new();
+            watched.0.hear(NEW, Answer::Standby { has_lock: true });
+            watched.0.hear(OLD, writes(4));
+            assert_eq!(watched.after(0), (Route::HoldFor(NEW), false));
+            assert_eq!(watched.after(60), (Route::HoldFor(NEW), true));
+            watched
+        };
+        assert_eq!(late().after(40).0, Route::Service);
+        let mut watched = late();
         watched.0.hear(OLD, writes(4));
-        assert_eq!([watched.after(0).0, watched.after(25).0], [Route::HoldFor(NEW); 2]);
+        assert_eq!(watched.after(0).0, Route::Member(OLD));
         watched.0.hear(NEW, Answer::Standby { has_lock: true });
-        assert_eq!(watched.after(1).0, Route::Member(OLD));
+        assert_eq!(watched.after(20).0, Route::Member(OLD));
     }
 
     #[test]

@@ -40,10 +40,10 @@ poolers() {
   done < <(timeout 1 getent ahosts "$POOLERS")
 }
 
-# Patroni tells of a promotion before Postgres accepts writes.
+# Patroni tells of a promotion before Postgres accepts writes. Each look takes processor time from that promotion.
 until_writable() {
   until [ ! -e $DATA/standby.signal ] && [[ $(pg_controldata $DATA) == *'in production'* ]]; do
-    sleep 0.02
+    sleep 0.2
   done
 }
 

@@ -175,4 +175,7 @@ async fn without_votes_only_a_primary_whose_pod_is_gone_is_replaced() {
     world.set(Name::Lock, json!({"leader": "deleted"}));
     world.set(Name::Sync, json!({"leader": "deleted"}));
     assert_eq!(world.take_over(PodMissing).await.as_deref(), Ok("deleted"));
+    world.set(Name::Lock, json!({"leader": "deleted"}));
+    world.set(Name::Switchover, json!({"leader": "deleted"}));
+    assert_eq!(world.take_over(PodMissing).await.as_deref(), Ok("deleted"));
 }
