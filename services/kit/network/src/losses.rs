@@ -10,9 +10,11 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 /// At once. The Service chooses a pod for each.
 const TRIALS: usize = 4;
-/// Between trials that are answered. They fill the accept queue of a busy peer, and when that is full it seems lost.
+/// Between trials that are answered. They fill the accept queue of a busy peer.
 const LONGEST_PAUSE: Duration = Duration::from_secs(1);
-/// For so long one that was lost counts.
+/// For so long one that was lost counts. When the node is back logins are slow, and further attempts make them slower.
+const LOSS_COUNTS: Duration = Duration::from_millis(500);
+/// Then the pauses begin anew.
 const REMEMBERED: Duration = Duration::from_secs(10);
 
 /// Of one address. However many ask, one tries.
@@ -27,24 +29,22 @@ struct Seen {
 }
 
 impl Losses {
-    /// Ends when an attempt to connect has had no answer of late.
+    /// Ends when some attempts to connect have had no answer of late, and others have. When none has, more attempts find no
+    /// other pod: this one may be cut off, and they would all arrive at once when it is back.
     pub async fn noticed(&self, address: SocketAddr) {
         let mut seen = self.0.lock().await;
-        while seen.lost.is_none_or(|lost| lost.elapsed() > REMEMBERED) {
+        while seen.lost.is_none_or(|lost| lost.elapsed() > LOSS_COUNTS) {
             let before = seen.answered.filter(|(at, _)| at.elapsed() < REMEMBERED);
             if let Some((at, pause)) = before {
                 sleep_until(at + pause).await;
             }
             let trial = |_| async move { timeout(ATTEMPT_DELAY, TcpStream::connect(address)).await.is_err() };
-            if JoinSet::from_iter((0..TRIALS).map(trial))
-                .join_all()
-                .await
-                .contains(&true)
-            {
-                seen.lost = Some(Instant::now());
-            } else {
+            let lost = JoinSet::from_iter((0..TRIALS).map(trial)).join_all().await;
+            if !lost.contains(&true) {
                 let pause = before.map_or(ATTEMPT_DELAY, |(_, pause)| LONGEST_PAUSE.min(pause * 2));
                 seen.answered = Some((Instant::now(), pause));
+            } else if lost.contains(&false) {
+                (seen.lost, seen.answered) = (Some(Instant::now()), None);
             }
         }
     }
@@ -69,16 +69,28 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_peer_that_is_merely_busy_is_not_lost() {
+    async fn a_loss_is_forgotten_within_a_second_when_all_are_answered_again() {
+        let (peer, losses) = (std::net::TcpListener::bind("127.0.0.1:0").unwrap(), Losses::default());
+        losses.0.lock().await.lost = Some(Instant::now() - Duration::from_secs(1));
+        let noticed = timeout(ATTEMPT_DELAY, losses.noticed(peer.local_addr().unwrap())).await;
+        assert!(noticed.is_err());
+    }
+
+    #[tokio::test]
+    async fn it_is_a_loss_only_when_some_attempts_are_answered_and_some_are_not() {
         // Nobody accepts. Beyond its backlog the kernel is silent, as that of a lost node.
-        let is_lost = async |backlog, within| {
+        let is_lost = async |backlog, waiting, within| {
             let socket = TcpSocket::new_v4().unwrap();
             socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
             let peer = socket.listen(backlog).unwrap();
+            for _ in 0..waiting {
+                TcpStream::connect(peer.local_addr().unwrap()).await.unwrap();
+            }
             let noticed = timeout(within, Losses::default().noticed(peer.local_addr().unwrap())).await;
             noticed.is_ok()
         };
-        assert!(!is_lost(100, ATTEMPT_DELAY * 3).await);
-        assert!(is_lost(1, REMEMBERED).await);
+        assert!(!is_lost(100, 0, ATTEMPT_DELAY * 3).await);
+        assert!(is_lost(1, 0, REMEMBERED).await);
+        assert!(!is_lost(1, 2, ATTEMPT_DELAY * 3).await);
     }
 }

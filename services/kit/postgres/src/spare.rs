@@ -31,8 +31,9 @@ pub(crate) struct Spare {
     patience: Mutex<Patience>,
     /// For the attempt on the first way that may outlive its race. More would fill the pool while they lead to a lost node.
     outliving: Arc<Semaphore>,
-    /// While no connection is lost, one at a time tries this way: the pooler may be merely busy.
-    without_loss: Semaphore,
+    /// While no connection is lost, one at a time tries this way: the pooler may be merely busy. Its login outlives its race:
+    /// otherwise each slow request would cost that pooler a handshake for nothing.
+    without_loss: Arc<Semaphore>,
 }
 
 /// With the first way: four times what that has taken of late. It halves each second, however many connections are taken
@@ -67,7 +68,7 @@ impl Spare {
             looked_up: Mutex::default(),
             patience: Mutex::new(Patience(ATTEMPT_DELAY, Instant::now())),
             outliving: Arc::new(Semaphore::new(1)),
-            without_loss: Semaphore::new(1),
+            without_loss: Arc::new(Semaphore::new(1)),
         }
     }
 
@@ -84,7 +85,7 @@ impl Spare {
         let begun = Instant::now();
         let delay = patience().at(begun);
         let first_way = async {
-            let outcome = self.seen_through(first).await;
+            let outcome = log_in(first.clone(), self.outliving.clone().try_acquire_owned().ok()).await;
             if outcome.as_ref().is_err_and(is_of_dns) && self.address().is_some() {
                 sleep(MOST_PATIENCE + ATTEMPT_DELAY).await;
             }
@@ -94,19 +95,6 @@ impl Spare {
             connection = first_way => connection.inspect(|_| patience().learn(begun.elapsed(), Instant::now())),
             connection = self.acquire(delay) => Ok(connection),
         }
-    }
-
-    /// A login goes on when the second way was sooner, and then serves the next request.
-    async fn seen_through(&self, first: &PgPool) -> sqlx::Result<PoolConnection<Postgres>> {
-        let acquire = first.acquire();
-        let Ok(permit) = self.outliving.clone().try_acquire_owned() else {
-            return acquire.await;
-        };
-        let attempt = tokio::spawn(async move {
-            let _permit = permit;
-            acquire.await
-        });
-        attempt.await.unwrap_or(Err(sqlx::Error::WorkerCrashed))
     }
 
     /// Begins when the first way has had its time, and goes on until there is a connection. While connections are lost, further
@@ -122,12 +110,12 @@ impl Spare {
         let options = self.pool.connect_options().as_ref().clone();
         address.set_port(options.get_port());
         // The first way was slow of late, but perhaps because it led to a lost node.
-        let _turn = tokio::select! {
+        let turn = tokio::select! {
             () = self.losses.noticed(address) => None,
             turn = async {
                 sleep(patience.saturating_sub(ATTEMPT_DELAY)).await;
-                self.without_loss.acquire().await
-            } => turn.ok(),
+                self.without_loss.clone().acquire_owned().await
+            } => turn.ok().map(Arc::new),
         };
         let options = options.host(&address.ip().to_string());
         self.pool
@@ -135,7 +123,7 @@ impl Spare {
         let (mut attempts, mut delay) = (JoinSet::new(), ATTEMPT_DELAY);
         loop {
             if attempts.len() < ATTEMPTS as usize {
-                attempts.spawn(self.pool.acquire());
+                attempts.spawn(log_in(self.pool.clone(), turn.clone().filter(|_| attempts.is_empty())));
             }
             tokio::select! {
                 Some(ended) = attempts.join_next() => match ended {
@@ -162,6 +150,18 @@ impl Spare {
     pub(crate) async fn close(&self) {
         self.pool.close().await;
     }
+}
+
+/// With a permit it goes on when another way was sooner, and then serves the next request.
+async fn log_in(pool: PgPool, permit: Option<impl Send + 'static>) -> sqlx::Result<PoolConnection<Postgres>> {
+    if permit.is_none() {
+        return pool.acquire().await;
+    }
+    let attempt = tokio::spawn(async move {
+        let _permit = permit;
+        pool.acquire().await
+    });
+    attempt.await.unwrap_or(Err(sqlx::Error::WorkerCrashed))
 }
 
 /// The standard library gives such an error no kind of its own.
