@@ -63,6 +63,16 @@ fn choose(kept: Option<Choice>, nodes: Option<u8>, size: Option<Size>, ipv6: boo
     if ipv6 && kept.is_some_and(|kept| kept.family != Family::Ipv6) {
         return Err(only_anew("IPv4 addresses, IPv6 was asked for", "--ipv6"));
     }
+    // Shards of orders and of Redis stay as they were made.
+    match (kept.map(|kept| kept.size), size) {
+        (Some(Size::Small | Size::Medium), Some(Size::Lean)) => {
+            return Err(only_anew("a shop with more shards than a lean one", "--size lean"));
+        }
+        (Some(Size::Lean), Some(Size::Small | Size::Medium)) => {
+            return Err(only_anew("a lean shop, which cannot get more shards", "--size small"));
+        }
+        _ => {}
+    }
     Ok(Choice {
         nodes,
         size: size.unwrap_or(before.size),

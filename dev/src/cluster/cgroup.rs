@@ -111,6 +111,13 @@ impl Cgroups {
         self.set_cpu_weight(&format!("{node}/host"), 50)
     }
 
+    /// For measuring what customers notice. On machines of their own, pods would not wait for the containers that other nodes
+    /// start, nor for the control plane.
+    pub fn favour_pods(&self, node: &str) -> Result<()> {
+        self.count_twice(node)?;
+        self.set_cpu_weight(&format!("{node}/host"), 12)
+    }
+
     fn set_cpu_weight(&self, group: &str, percent: u32) -> Result<()> {
         let (folder, file, weight) = match self {
             Cgroups::V1 { .. } => (Path::new(ROOT).join("cpu"), "cpu.shares", percent * 1024 / 100),

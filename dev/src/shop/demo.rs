@@ -24,7 +24,7 @@ pub fn gateway(place: &Place) -> String {
 pub fn apply(place: &Place, kube: &Kube, size: Size, node_port: bool) -> Result<()> {
     let name = match size {
         Size::Tiny => "tiny",
-        Size::Small => "small",
+        Size::Lean | Size::Small => "small",
         Size::Medium => "medium",
     };
     let mut drill = example(place, "drill")?;
@@ -33,7 +33,13 @@ pub fn apply(place: &Place, kube: &Kube, size: Size, node_port: bool) -> Result<
     drill["spec"]["guards"]["errorBudgetLeft"] = json!(0);
     // Two processors have little to spare.
     drill["spec"]["ordersPerSecond"] = json!(1);
-    kube.apply(&[as_demo(example(place, name)?, node_port), drill])
+    let mut shop = as_demo(example(place, name)?, node_port);
+    if size == Size::Lean {
+        shop["spec"]["observability"]["mode"] = json!("none");
+        shop["spec"]["postgres"]["orders"]["shards"] = json!(1);
+        shop["spec"]["redis"] = json!({"shards": 1, "replicas": 0});
+    }
+    kube.apply(&[shop, drill])
 }
 
 fn example(place: &Place, name: &str) -> Result<Value> {

@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::OnceLock;
 
 use anyhow::{Context, Result};
 
@@ -100,8 +101,13 @@ pub fn command(place: &Place, kube: &Kube, program: &Path) -> Result<Command> {
     Ok(command)
 }
 
+/// The same for all rounds of a soak: finding it reads every source file, and after an edit compiles.
 pub fn program(place: &Place) -> Result<PathBuf> {
-    binary(place, "shop-load")
+    static FOUND: OnceLock<PathBuf> = OnceLock::new();
+    if let Some(found) = FOUND.get().filter(|found| found.is_file()) {
+        return Ok(found.clone());
+    }
+    binary(place, "shop-load").inspect(|found| drop(FOUND.set(found.clone())))
 }
 
 fn binary(place: &Place, name: &str) -> Result<PathBuf> {

@@ -55,6 +55,8 @@ pub struct Up {
 #[serde(rename_all = "lowercase")]
 pub enum Size {
     Tiny,
+    /// Small with one shard, one Redis and no observability, for measuring failovers on a slow machine
+    Lean,
     Small,
     Medium,
 }

@@ -8,6 +8,8 @@ pub struct Kind {
     pub strikes: &'static [Strike],
     /// Seconds in which nobody of a shard can buy, at most. No request that comes later may fail.
     pub goal: f64,
+    /// Of the median pause, once it has had its runs.
+    pub median_goal: f64,
     /// Seconds for which it lasts at least.
     pub lasts: u64,
     /// It also lasts until another member takes writes.
@@ -34,6 +36,7 @@ const fn failover(name: &'static str, goal: f64, strikes: &'static [Strike]) -> 
         name,
         strikes,
         goal,
+        median_goal: goal,
         lasts: 0,
         fails_over: true,
         checkouts_may_fail: true,
@@ -84,9 +87,11 @@ pub const IN_EVERY_TEST: &str = "cut-from-poolers";
 
 #[rustfmt::skip]
 pub const ALL: &[Kind] = &[
-    failover("primary-deleted", 3.0, &[DELETED]),
+    Kind { median_goal: 2.0, ..failover("primary-deleted", 3.0, &[DELETED]) },
     other("primary-killed", 3.0, 0, &[Script("member-fails SHARD primary killed")]),
     failover("primary-frozen", 8.0, &[FROZEN]),
+    // Sessions go on until the promotion.
+    failover("postmaster-frozen", 25.0, &[Script("member-fails SHARD primary postmaster-frozen")]),
     failover("disk-frozen", 8.0, &[Script("member-fails SHARD primary disk-frozen")]),
     failover("node-cut", 6.0, &[NodeCut("primary")]),
     failover("node-killed", 6.0, &[NodeKilled("primary")]),

@@ -19,7 +19,7 @@ use super::Round;
 use super::customers::{Impact, under_load};
 use super::processors::Usage;
 use crate::cluster::address::{Node, host_port};
-use crate::cluster::{Cluster, network};
+use crate::cluster::{Cluster, cgroup, network};
 use crate::place::Place;
 use crate::shop::act::Admin;
 use crate::shop::demo::{self, NAME};
@@ -59,7 +59,7 @@ pub(super) fn is_complete(place: &Place, rate: u16) -> Result<bool> {
 
 pub(super) fn print(place: &Place, rate: u16) -> Result<()> {
     let missed = table::print(place, &runs(place, rate)?)?;
-    ensure!(missed == 0, "{missed} runs have missed their goal");
+    ensure!(missed == 0, "{missed} goals were missed");
     Ok(())
 }
 
@@ -94,6 +94,10 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
         seed: round.seed,
         ..Run::default()
     };
+    let (cgroups, nodes) = (cgroup::detect()?, target.admin.nodes);
+    if !round.is_check {
+        Node::all(nodes).try_for_each(|node| cgroups.favour_pods(&node.handle()))?;
+    }
     let outcome = measure(round, kind, target, &mut run).and_then(|()| judge(kind, &run));
     if round.is_check {
         return outcome;
@@ -101,6 +105,7 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
     // A round that has failed is kept too: the next call must not pass without it.
     run.missed = outcome.as_ref().err().map(ToString::to_string).or(run.missed);
     table::add(round.place, &run)?;
+    Node::all(nodes).try_for_each(|node| cgroups.share_with_daemons(&node.handle()))?;
     let missed = run.missed.map(|why| format!("; MISSED: {why}"));
     Ok(outcome? + &missed.unwrap_or_default())
 }
@@ -213,7 +218,8 @@ fn name(pod: &Value) -> String {
 impl<'a> Target<'a> {
     fn choose(round: &'a Round<'_>) -> Result<Target<'a>> {
         let mut admin = Admin::new(round.place, &round.kube, round.seed)?;
-        let shard = format!("orders-{}", admin.random.below(2));
+        let shards = admin.shop()?["spec"]["postgres"]["orders"]["shards"].as_u64();
+        let shard = format!("orders-{}", admin.random.below(shards.unwrap_or(2)));
         let mut target = Target {
             admin,
             shard,

@@ -11,6 +11,8 @@ use crate::place::Place;
 
 /// Of fewer runs it would be the maximum under another name.
 const RUNS_FOR_P99: usize = 100;
+/// Seconds after a promotion by which the poolers should have followed.
+const FOLLOWED_IN_TIME: f64 = 0.2;
 
 #[derive(Default, Serialize, Deserialize)]
 pub struct Run {
@@ -47,6 +49,7 @@ struct Row {
     median_promotion_seconds: Option<f64>,
     median_followed_seconds: Option<f64>,
     max_followed_seconds: Option<f64>,
+    runs_followed_late: usize,
     failed_requests: u64,
     acknowledged_writes: usize,
     lost_writes: usize,
@@ -67,18 +70,18 @@ pub fn add(place: &Place, run: &Run) -> Result<()> {
     writeln!(file, "{}", serde_json::to_string(run)?).context("the run cannot be kept")
 }
 
-/// On the screen, and as JSON. Returns how many runs have missed their goal.
+/// On the screen, and as JSON. Returns how many goals were missed, by a run or by a median.
 pub fn print(place: &Place, runs: &[Run]) -> Result<usize> {
     let rows: Vec<Row> = kinds::ALL.iter().filter_map(|kind| row(kind, runs)).collect();
     screen_line!("\nseconds in which nobody of a shard could buy");
     screen_line!(
-        "fault                  runs  median    max   goal  promotion  followed  failed  writes  lost  2nd primary  missed  CPU before"
+        "fault                  runs  median    max   goal  promotion  followed  late  failed  writes  lost  2nd primary  missed  CPU before"
     );
     for row in &rows {
         let promotion = row.median_promotion_seconds.map(|seconds| format!("{seconds:.1}"));
         let followed = row.median_followed_seconds.map(|seconds| format!("{seconds:.2}"));
         screen_line!(
-            "{:<22} {:>4} {:>7.1} {:>6.1} {:>6} {:>10} {:>9} {:>7} {:>7} {:>5} {:>12} {:>7} {:>11}",
+            "{:<22} {:>4} {:>7.1} {:>6.1} {:>6} {:>10} {:>9} {:>5} {:>7} {:>7} {:>5} {:>12} {:>7} {:>11}",
             row.fault,
             row.runs,
             row.median_seconds,
@@ -86,6 +89,7 @@ pub fn print(place: &Place, runs: &[Run]) -> Result<usize> {
             row.goal_seconds,
             promotion.unwrap_or_default(),
             followed.unwrap_or_default(),
+            row.runs_followed_late,
             row.failed_requests,
             row.acknowledged_writes,
             row.lost_writes,
@@ -105,6 +109,7 @@ pub fn print(place: &Place, runs: &[Run]) -> Result<usize> {
 fn row(kind: &Kind, runs: &[Run]) -> Option<Row> {
     let runs = || runs.iter().filter(|run| run.fault == kind.name);
     let pause = |percent| percentile(runs().map(|run| run.pause.unwrap_or(f64::INFINITY)), percent);
+    let is_median_missed = runs().count() >= kind.runs && pause(50)? >= kind.median_goal;
     Some(Row {
         fault: kind.name,
         runs: runs().count(),
@@ -115,11 +120,12 @@ fn row(kind: &Kind, runs: &[Run]) -> Option<Row> {
         median_promotion_seconds: percentile(runs().filter_map(|run| run.promotion), 50),
         median_followed_seconds: percentile(runs().filter_map(|run| run.followed), 50),
         max_followed_seconds: percentile(runs().filter_map(|run| run.followed), 100),
+        runs_followed_late: runs().filter(|run| run.followed > Some(FOLLOWED_IN_TIME)).count(),
         failed_requests: runs().map(|run| run.failed_requests).sum(),
         acknowledged_writes: runs().map(|run| run.acknowledged).sum(),
         lost_writes: runs().map(|run| run.lost).sum(),
         writes_by_a_second_primary: runs().map(|run| run.by_a_second_primary).sum(),
-        missed_goals: runs().filter(|run| run.missed.is_some()).count(),
+        missed_goals: runs().filter(|run| run.missed.is_some()).count() + usize::from(is_median_missed),
         median_busy_percent: percentile(runs().filter_map(|run| Some(run.busy_percent? as f64)), 50),
     })
 }
@@ -129,4 +135,23 @@ fn percentile(values: impl Iterator<Item = f64>, percent: usize) -> Option<f64> 
     let mut values: Vec<f64> = values.collect();
     values.sort_by(f64::total_cmp);
     values.get(values.len() * percent / 100).or(values.last()).copied()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn runs_that_each_keep_their_goal_can_miss_that_of_the_median() {
+        let kind = kinds::ALL.iter().find(|kind| kind.name == "primary-deleted").unwrap();
+        let missed = |runs, pause| {
+            let run = |_| Run {
+                fault: kind.name.into(),
+                pause: Some(pause),
+                ..Run::default()
+            };
+            row(kind, &Vec::from_iter((0..runs).map(run))).unwrap().missed_goals
+        };
+        assert_eq!([missed(10, 1.9), missed(10, 2.9), missed(1, 2.9)], [0, 1, 0]);
+    }
 }
