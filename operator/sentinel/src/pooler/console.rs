@@ -94,7 +94,7 @@ impl Console {
     async fn change(&mut self, before: Option<Route>, route: Route, serves: bool) -> Result<()> {
         match route {
             Route::Hold => {
-                log!("INFO", "the primary has stopped serving: clients wait");
+                log!("INFO", "the primary has stopped, or cannot commit: clients wait");
                 self.pause().await
             }
             Route::HoldFor(address) => {

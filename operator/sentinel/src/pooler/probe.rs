@@ -35,6 +35,8 @@ const PROBE: &str = "select case when not pg_is_in_recovery()
         then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', $3)), 8) end,
     exists (select from pg_stat_activity where usename = 'postgres' and application_name = $2),
     array(select host(client_addr) from pg_stat_replication where client_addr is not null),
+    case when current_setting('synchronous_standby_names') <> ''
+        then (select coalesce(max(flush_lsn) - '0/0', 0)::int8 from pg_stat_replication) end,
     set_config('application_name', $1, false)";
 /// Between two writes, so that a primary that stops is noticed soon. Its own sleep would last as long as its clock goes back.
 const PINGS: u32 = 5;
@@ -46,6 +48,8 @@ pub enum Answer {
         timeline: u32,
         /// Its sentinel says so. Without a sentinel it may have it too.
         has_lock: bool,
+        /// Its commits wait for a standby, and none has confirmed anything since the last probe.
+        is_stranded: bool,
     },
     Standby {
         has_lock: bool,
@@ -137,30 +141,45 @@ async fn reach(at: (IpAddr, u16)) {
     }
 }
 
+struct Session {
+    connection: PgConnection,
+    postmaster: Postmaster,
+    /// How far its standbys had got in the WAL, if it waits for one.
+    confirmed: Option<i64>,
+}
+
 /// With the standbys that follow it. Only a connection that has answered is kept.
 async fn ask(
-    kept: &mut Option<(PgConnection, Postmaster)>,
+    kept: &mut Option<Session>,
     at: (IpAddr, u16),
     vote: Vote,
     pings: u32,
     flushes: bool,
 ) -> sqlx::Result<(Answer, BTreeSet<IpAddr>)> {
-    let (mut connection, mut postmaster) = match kept.take() {
-        Some(kept) => kept,
-        None => (login(at)?.connect().await?, Postmaster::new(at)),
+    let mut session = match kept.take() {
+        Some(session) => session,
+        None => Session {
+            connection: login(at)?.connect().await?,
+            postmaster: Postmaster::new(at),
+            confirmed: None,
+        },
     };
     for _ in 0..pings {
-        postmaster.keeps_up(Instant::now()).await;
-        connection.ping().await?;
+        session.postmaster.keeps_up(Instant::now()).await;
+        session.connection.ping().await?;
         sleep(PROBE_INTERVAL / PINGS).await;
     }
     let probe = sqlx::query_as(PROBE).bind(vote.text()).bind(HAS_LOCK).bind(flushes);
-    let (timeline, has_lock, standbys): (Option<String>, _, Vec<String>) = probe.fetch_one(&mut connection).await?;
-    *kept = Some((connection, postmaster));
+    let (timeline, has_lock, standbys, confirmed): (Option<String>, _, Vec<String>, Option<i64>) =
+        probe.fetch_one(&mut session.connection).await?;
+    // It falls when the primary gives up the connection to its standby.
+    let is_stranded = confirmed.is_some() && confirmed <= session.confirmed;
+    *kept = Some(Session { confirmed, ..session });
     let timeline = timeline.and_then(|digits| u32::from_str_radix(&digits, 16).ok());
     let answer = timeline.map_or(Answer::Standby { has_lock }, |timeline| Answer::Primary {
         timeline,
         has_lock,
+        is_stranded,
     });
     Ok((answer, standbys.iter().filter_map(|text| text.parse().ok()).collect()))
 }

@@ -4,6 +4,7 @@ use super::probe::Answer;
 use crate::silence::Silence;
 use crate::vote::{PROBE_INTERVAL, Vote};
 use std::net::IpAddr;
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 /// So long clients wait in the pooler for the successor of a primary that has stopped. After that they are better told that there is none.
@@ -12,6 +13,9 @@ const LONGEST_HOLD: Duration = Duration::from_secs(5);
 const STILL_SERVING: Duration = Duration::from_millis(1500);
 /// After so long without a write the Service may know better: it leads to whoever has the leader lock.
 const LONGEST_SILENCE: Duration = Duration::from_secs(10);
+/// A stranded primary may have been fenced behind a cut. When that ends, clients come before the successor is found. One that is
+/// not cut off mostly goes on alone before this time, and Patroni stops one that is within it.
+const HOLD_OF_STRANDED: Range<Duration> = Duration::from_secs(3)..Duration::from_secs(20);
 /// By then Patroni has demoted a former primary, and an earlier timeline is that of a database that was made anew.
 const TIMELINE_KEPT: Duration = Duration::from_secs(60);
 
@@ -34,6 +38,7 @@ pub struct Router {
     has_written: bool,
     silence: Silence,
     lasted: Duration,
+    stranded_since: Option<Instant>,
 }
 
 #[derive(Clone, Copy)]
@@ -66,7 +71,7 @@ impl Router {
         } else if !matches!(answer, Answer::Primary { .. }) {
             self.successor.take_if(|successor| successor.address == address);
         }
-        if let Answer::Primary { timeline, has_lock } = answer {
+        if let Answer::Primary { timeline, has_lock, .. } = answer {
             // Somebody may have promoted it by hand. Patroni will undo that, with all that was written there.
             let serves =
                 |primary: Primary| matches!(primary.last, Answer::Primary { .. }) && primary.address != address;
@@ -78,6 +83,8 @@ impl Router {
             if !is_former || self.lasted > TIMELINE_KEPT {
                 self.successor
                     .take_if(|_| self.primary.is_none_or(|primary| primary.timeline != timeline));
+                self.stranded_since
+                    .take_if(|_| self.primary.is_none_or(|primary| primary.address != address));
                 self.has_written = true;
                 self.primary = Some(Primary {
                     address,
@@ -116,8 +123,12 @@ impl Router {
             successor.is_given_up |= is_late && (vote.is_calm() || !is_usable);
             (!successor.is_given_up).then_some(successor.address)
         });
+        let is_stranded = matches!(primary.last, Answer::Primary { is_stranded: true, .. });
+        self.stranded_since = is_stranded.then(|| self.stranded_since.unwrap_or(now));
+        let stranded_for = now - self.stranded_since.unwrap_or(now);
         let route = match awaited {
             Some(address) => Route::HoldFor(address),
+            _ if is_usable && HOLD_OF_STRANDED.contains(&stranded_for) => Route::Hold,
             _ if is_usable => Route::Member(primary.address),
             _ if self.lasted < LONGEST_HOLD => Route::Hold,
             _ => Route::Service,
@@ -142,6 +153,7 @@ mod tests {
         Answer::Primary {
             timeline,
             has_lock: false,
+            is_stranded: false,
         }
     }
 
@@ -206,6 +218,29 @@ mod tests {
     }
 
     #[test]
+    fn clients_wait_for_a_while_when_a_primary_cannot_commit_and_nobody_votes_against_it() {
+        let mut watched = Watched::new();
+        let mut after = |seconds, is_stranded| {
+            for _ in 0..seconds {
+                let (timeline, has_lock) = (4, true);
+                watched.0.hear(
+                    OLD,
+                    Answer::Primary {
+                        timeline,
+                        has_lock,
+                        is_stranded,
+                    },
+                );
+                assert!(!watched.after(10).1);
+            }
+            watched.after(0).0
+        };
+        let (used, held) = (Route::Member(OLD), Route::Hold);
+        assert_eq!([after(1, true), after(3, true), after(1, false)], [used, held, used]);
+        assert_eq!([after(19, true), after(2, true)], [held, used]);
+    }
+
+    #[test]
     fn the_wait_for_a_successor_ends_with_its_promotion() {
         let mut watched = Watched::new();
         watched.0.hear(OLD, Answer::Closed);
@@ -225,6 +260,7 @@ mod tests {
             Answer::Primary {
                 timeline: 5,
                 has_lock: true,
+                is_stranded: false,
             },
         );
         assert_eq!(watched.after(0), (Route::Member(NEW), false));
