@@ -35,8 +35,8 @@ const PROBE: &str = "select case when not pg_is_in_recovery()
         then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', $3)), 8) end,
     exists (select from pg_stat_activity where usename = 'postgres' and application_name = $2),
     array(select host(client_addr) from pg_stat_replication where client_addr is not null),
-    case when current_setting('synchronous_standby_names') <> ''
-        then (select coalesce(max(flush_lsn) - '0/0', 0)::int8 from pg_stat_replication) end,
+    case when current_setting('synchronous_standby_names') <> '' and pg_has_role('pg_read_all_stats', 'usage')
+        then (select coalesce(max(flush_lsn) - '0/0', 0)::int8 from pg_stat_replication where sync_state <> 'async') end,
     set_config('application_name', $1, false)";
 /// Between two writes, so that a primary that stops is noticed soon. Its own sleep would last as long as its clock goes back.
 const PINGS: u32 = 5;
@@ -78,7 +78,7 @@ impl Outlook {
 }
 
 pub async fn run(address: IpAddr, port: u16, mut outlook: watch::Receiver<Outlook>, tell: mpsc::Sender<News>) {
-    let (mut connection, mut last, mut refusal) = (None, None, Once::default());
+    let (mut kept, mut last, mut refusal) = (Kept::default(), None, Once::default());
     loop {
         let was_primary = matches!(last, Some(Answer::Primary { .. }));
         if last.is_none() {
@@ -94,7 +94,7 @@ pub async fn run(address: IpAddr, port: u16, mut outlook: watch::Receiver<Outloo
         };
         let was_standby = matches!(last, Some(Answer::Standby { .. }));
         // A promotion is a write too, and the checkpoint that follows it keeps the disk busy.
-        let asking = ask(&mut connection, (address, port), vote, pings, !was_standby);
+        let asking = ask(&mut kept, (address, port), vote, pings, !was_standby);
         last = match timeout(if was_standby { STANDBY_PATIENCE } else { PATIENCE }, asking).await {
             Ok(Ok((answer, standbys))) => {
                 // DNS may name a new member only after it has become the primary.
@@ -144,24 +144,29 @@ async fn reach(at: (IpAddr, u16)) {
 struct Session {
     connection: PgConnection,
     postmaster: Postmaster,
-    /// How far its standbys had got in the WAL, if it waits for one.
+}
+
+/// From one question to the next.
+#[derive(Default)]
+struct Kept {
+    session: Option<Session>,
+    /// How far the standby had got in the WAL, if it waits for one.
     confirmed: Option<i64>,
 }
 
 /// With the standbys that follow it. Only a connection that has answered is kept.
 async fn ask(
-    kept: &mut Option<Session>,
+    kept: &mut Kept,
     at: (IpAddr, u16),
     vote: Vote,
     pings: u32,
     flushes: bool,
 ) -> sqlx::Result<(Answer, BTreeSet<IpAddr>)> {
-    let mut session = match kept.take() {
+    let mut session = match kept.session.take() {
         Some(session) => session,
         None => Session {
             connection: login(at)?.connect().await?,
             postmaster: Postmaster::new(at),
-            confirmed: None,
         },
     };
     for _ in 0..pings {
@@ -173,8 +178,8 @@ async fn ask(
     let (timeline, has_lock, standbys, confirmed): (Option<String>, _, Vec<String>, Option<i64>) =
         probe.fetch_one(&mut session.connection).await?;
     // It falls when the primary gives up the connection to its standby.
-    let is_stranded = confirmed.is_some() && confirmed <= session.confirmed;
-    *kept = Some(Session { confirmed, ..session });
+    let is_stranded = confirmed.is_some() && confirmed <= kept.confirmed;
+    (kept.session, kept.confirmed) = (Some(session), confirmed);
     let timeline = timeline.and_then(|digits| u32::from_str_radix(&digits, 16).ok());
     let answer = timeline.map_or(Answer::Standby { has_lock }, |timeline| Answer::Primary {
         timeline,
