@@ -31,17 +31,30 @@ pub async fn find_in_all_shards(shards: &ShardedPool, id: Uuid) -> Result<Option
     failure.map_or(Ok(None), Err)
 }
 
-/// A customer's unpaid orders whose stock may still be reserved. A cancellation gives it back by an event, which may wait too.
-pub async fn count_reserving(shard: &Shard, user: Uuid) -> Result<i64, StoreError> {
+/// A customer's unpaid orders whose stock may still be reserved.
+pub struct Reserving {
+    pub count: i64,
+    /// The age in seconds of those that are cancelled, newest first. Their stock comes back by an event, which may wait too.
+    pub cancelled: Vec<i32>,
+}
+
+pub async fn reserving(shard: &Shard, user: Uuid) -> Result<Reserving, StoreError> {
     let since = (Time::now().0 - RESERVATION_TTL).as_millisecond().unsigned_abs();
     let first = uuid::Builder::from_unix_timestamp_millis(since, &[0; 10]).into_uuid();
     let query = sqlx::query(
-        "select count(*) from orders where user_id = $1 and id >= $2 and (status = 'placed' or cancel_reason = 'customer' \
+        "select count(*), coalesce(array_agg(extract(epoch from now() - created_at)::int order by id desc) \
+         filter (where status <> 'placed'), '{}') \
+         from orders where user_id = $1 and id >= $2 and (status = 'placed' or cancel_reason = 'customer' \
          and not exists (select from order_history where order_id = orders.id and status = 'confirmed'))",
     );
     shard
         .pool
-        .fetch_one(query.bind(user).bind(first), |row| row.try_get(0))
+        .fetch_one(query.bind(user).bind(first), |row| {
+            Ok(Reserving {
+                count: row.try_get(0)?,
+                cancelled: row.try_get(1)?,
+            })
+        })
         .await
 }
 

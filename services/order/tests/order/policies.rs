@@ -57,14 +57,19 @@ async fn a_customer_with_too_many_unpaid_orders_waits_until_one_is_paid() {
     let buy = async |user, headers: &[_]| place(&shop.app, user, headers, json!([line(KETTLE, 1)])).await;
     let [first, second] = ["1", "2"].map(|key| [policy, ("idempotency-key", key)]);
     let order = buy(user, &first).await.id();
-    assert_eq!(buy(user, &second).await.status, 429);
+    let seconds_to_wait = async || {
+        let refused = buy(user, &second).await;
+        assert_eq!(refused.status, 429);
+        refused.headers["retry-after"].to_str().unwrap().parse::<u32>().unwrap()
+    };
+    assert_eq!(seconds_to_wait().await, 10);
     assert_eq!(buy(user, &first).await.id(), order);
     assert_eq!(buy(shop.two.user_in(0), &[policy]).await.status, 201);
     assert_eq!(
         shop.command(user, Role::Customer, order, "cancel", &[]).await.status,
         200
     );
-    assert_eq!(buy(user, &second).await.status, 429);
+    assert!((600..=901).contains(&seconds_to_wait().await));
     assert_eq!(buy(user, &[policy, (EXEMPT, "exempt")]).await.status, 201);
     shop.run(0, "update orders set status = 'confirmed', cancel_reason = null")
         .await;
