@@ -118,6 +118,15 @@ mod tests {
     }
 
     #[test]
+    fn a_shop_keeps_its_shards() {
+        let lean = choose(None, None, Some(Size::Lean), false).unwrap();
+        for (kept, size) in [(lean, Size::Small), (DEFAULT, Size::Lean)] {
+            let refused = choose(Some(kept), None, Some(size), false).unwrap_err();
+            assert!(refused.way_out.unwrap().contains("--purge"));
+        }
+    }
+
+    #[test]
     fn a_cluster_keeps_its_kind_of_addresses() {
         let refused = choose(Some(DEFAULT), None, None, true).unwrap_err();
         assert!(refused.way_out.unwrap().contains("./shop up --ipv6"));

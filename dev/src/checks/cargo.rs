@@ -75,10 +75,11 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 pub const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 15] = [
+pub const LONG: [&str; 16] = [
     "follows_its_load",
     "degradation_ladder",
     "policies_under_load",
+    "edited_by_hand",
     "fenced_member",
     "hard_days",
     "hung_broker",

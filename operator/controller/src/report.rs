@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use shop_api::condition::{CAPACITY_SUFFICIENT, READY, REDUNDANT, STALLED, VALID};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 use shop_plan::Observed;
+use shop_plan::component::Database;
 use shop_plan::component::postgres::records;
 use shop_plan::decide::Refused;
 use shop_plan::report::{Outcome, report};
@@ -42,7 +43,10 @@ pub async fn write(
     if let Some(running) = outcome.running {
         context.metrics.capacity(namespace, name, &running.plan.capacity);
     }
-    tell_switchovers(context, shop, memory, &status).await;
+    let databases = outcome
+        .running
+        .map_or(&[][..], |running| &running.shop.datastores.databases);
+    tell_switchovers(context, shop, memory, &status, databases).await;
     let blocked = matches!(outcome.refused, Some(Refused::Blocked(_))).then_some(BLOCKED);
     if shop.status.as_ref() == Some(&status) {
         return blocked;
@@ -128,7 +132,13 @@ fn name_what_is_gone(patch: &mut Value, before: &Value) {
 }
 
 /// An event for each database that has another primary than before, planned or not.
-async fn tell_switchovers(context: &Context, shop: &ShopDeployment, memory: &Shared, status: &ShopDeploymentStatus) {
+async fn tell_switchovers(
+    context: &Context,
+    shop: &ShopDeployment,
+    memory: &Shared,
+    status: &ShopDeploymentStatus,
+    databases: &[Database],
+) {
     let counter = |database: &str| {
         let labels = [&shop.namespace().unwrap_or_default(), &shop.name_any(), database];
         context.metrics.primary_changes.with_label_values(&labels)
@@ -153,11 +163,16 @@ async fn tell_switchovers(context: &Context, shop: &ShopDeployment, memory: &Sha
             (Some(_), None) => ", which handed over or let its leader lock expire".to_owned(),
             (None, None) => String::new(),
         };
+        let exhaustion = lock.as_ref().and_then(|lock| {
+            let policy = databases.iter().find(|it| database.starts_with(&it.name))?.failover?;
+            policy.exhaustion(&records::failovers(lock), jiff::Timestamp::now())
+        });
+        let change = format!("{now} is the primary of {database} now; before it was {before}{how}");
         let text = EventText {
-            warning: failure.is_some(),
+            warning: failure.is_some() || exhaustion.is_some(),
             action: "Reconcile",
             reason: "PrimaryChanged",
-            note: &format!("{now} is the primary of {database} now; before it was {before}{how}"),
+            note: &Vec::from_iter([change].into_iter().chain(exhaustion)).join("; "),
         };
         events::publish(context, shop, text).await;
     }
@@ -207,8 +222,10 @@ async fn tell(context: &Context, shop: &ShopDeployment, memory: &Shared, status:
     let was_ready = before(READY).is_some_and(|ready| ready.status == "True");
     for kind in [VALID, STALLED, READY, REDUNDANT, CAPACITY_SUFFICIENT] {
         let Some(now) = status.condition(kind) else { continue };
-        if kind == REDUNDANT && before(kind).is_none_or(|before| before.status != "True") {
-            // It only starts, or was never meant to be redundant.
+        let was_as_meant =
+            before(kind).is_some_and(|it| it.status == "True" || (was_ready && it.reason == "SingleInstance"));
+        if kind == REDUNDANT && !was_as_meant {
+            // It only starts, or the loss has been told.
             continue;
         }
         let turned = before(kind).is_none_or(|before| {

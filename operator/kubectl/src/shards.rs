@@ -54,6 +54,10 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
         screen.table(["shard", "member", "role", "state", "node", "lag"], &rows);
         for shard in &shards {
             let has_none = |role| !shard.members.iter().any(|member| member.role == role && member.ready);
+            let now = jiff::Timestamp::now();
+            if let Some(words) = shard.policy.and_then(|policy| policy.exhaustion(&shard.failovers, now)) {
+                screen.coloured(Some(console::Color::Yellow), &shard.name, &words);
+            }
             let problem = match () {
                 () if has_none(Role::Primary) => "has no primary that is ready",
                 () if shard.paused => "does not fail over: Patroni is paused",

@@ -198,6 +198,7 @@ pub mod tests {
             ["Degraded", "False", "AsExpected", ""],
             ["Redundant", "True", "NoSingleInstance", ""],
             ["Encrypted", "True", "MutualTls", ""],
+            ["Programmed", "True", "Programmed", ""],
             ["Stalled", "False", "NotStalled", ""],
             ["Reconciling", "False", "Settled", ""],
         ];

@@ -13,6 +13,7 @@ use kube::api::{DeleteParams, Patch, PatchParams, Preconditions};
 use kube::{Api, Client};
 use serde_json::json;
 use shop_contract::shard_map::ShardMap;
+use shop_plan::component::{DatastoreTask, postgres};
 use shop_plan::task::{SecretRef, Task};
 
 /// What was done, or why it failed, in words.
@@ -27,9 +28,15 @@ pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task,
             read.map_err(|error| format!("a Secret cannot be read: {error}"))?;
             let values = |wanted: &SecretRef| secrets::value(memory, wanted);
             let tls = memory.lock().certificates.tls.clone();
-            shop_drivers::run(task, &shop_drivers::Secrets { values: &values, tls })
-                .await
-                .map_err(|error| error.to_string())
+            let done = shop_drivers::run(task, &shop_drivers::Secrets { values: &values, tls }).await;
+            let done = done.map_err(|error| error.to_string())?;
+            if let DatastoreTask::Postgres(postgres::Task::EnsureConfig { scope, .. }) = task
+                && !done.is_empty()
+            {
+                let note = format!("the operator has set, in Patroni's configuration of {scope}: {done}");
+                tell(context, key, false, "DatabaseConfigured", &note).await;
+            }
+            Ok(done)
         }
         Task::RestartPod { pod, uid, reason } => restart(context, key, pod, uid, reason).await,
         Task::GrowVolume { claim, from, to, .. } => grow(context, key, claim, from, to).await,
@@ -82,16 +89,20 @@ async fn replace(context: &Context, key: &ShopKey, claim: &str, uid: &str, node:
     }
     let note = format!("volume {claim} went with node {node}; its member gets a new one and the data of the others");
     tracing::warn!(shop = %key, claim, node, "volume is replaced");
+    tell(context, key, true, "VolumeReplaced", &note).await;
+    Ok(note)
+}
+
+async fn tell(context: &Context, key: &ShopKey, warning: bool, reason: &str, note: &str) {
     if let Some(shop) = context.cache.shop(key) {
         let text = EventText {
-            warning: true,
+            warning,
             action: "Reconcile",
-            reason: "VolumeReplaced",
-            note: &note,
+            reason,
+            note,
         };
         events::publish(context, &shop, text).await;
     }
-    Ok(note)
 }
 
 /// Unless its node has come back since it was last missed; whether it was deleted.

@@ -92,8 +92,7 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
         Task::EnsureConfig { members, config, .. } => {
             let ensure =
                 |password: String| async move { Ok(patroni::ensure_config(members, tls, &password, config).await?) };
-            let wrote = as_operator(members, secrets, ensure).await?;
-            Ok(if wrote { "configuration written" } else { "" }.to_owned())
+            Ok(as_operator(members, secrets, ensure).await?.join(", "))
         }
         Task::Switchover { members, from, to, .. } => {
             let switch =

@@ -159,7 +159,12 @@ fn state(shop: &Shop, operator: &Operator, problems: &[Check]) -> (State, Option
         ("changes", STALLED),
         ("redundant", REDUNDANT),
     ];
-    let failed = kinds.into_iter().filter(|(name, _)| has_failed(*name));
+    // With a single instance of anything, `Redundant` has been false since long before a standby was lost.
+    let lost_standby =
+        has_failed("parts") && condition(REDUNDANT).is_some_and(|it| it.reason == "NoSynchronousReplica");
+    let failed = kinds
+        .into_iter()
+        .filter(|(name, kind)| has_failed(*name) && !(*kind == REDUNDANT && lost_standby));
     match condition(READY).map(|ready| ready.status.as_str()) {
         _ if matches!(operator, Operator::Away(_)) => (State::Unknown, None),
         Some("False") if shop.is_suspended() => (State::Suspended, since(READY)),

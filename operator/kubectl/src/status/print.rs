@@ -6,7 +6,7 @@ use crate::shop::Shop;
 use crate::terminal::Screen;
 use console::Color;
 use jiff::Timestamp;
-use shop_api::condition::RECONCILING;
+use shop_api::condition::{PROGRAMMED, RECONCILING};
 use shop_api::status::{ComponentState, ComponentStatus, ShopDeploymentStatus};
 use std::collections::BTreeMap;
 
@@ -45,6 +45,7 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
             &format!("{requests:.1} req/s, {percent:.2} % fail{slowest} (last 5m)"),
         );
     }
+    list(screen, None, "rate limit", rate_limit(shop).map(str::to_owned));
     components(screen, &status.components);
     list(
         screen,
@@ -83,6 +84,18 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
     );
     list(screen, None, "not shown", overview.not_shown.iter().cloned());
     problems(screen, shop, overview);
+}
+
+/// Shadow mode is easily forgotten after an incident.
+fn rate_limit(shop: &Shop) -> Option<&'static str> {
+    let limit = shop.spec()["policies"].get("rateLimit")?;
+    let programmed = shop.status.condition(PROGRAMMED);
+    let is_in_force = shop.is_observed() && programmed.is_some_and(|it| it.status == "True");
+    Some(match limit["shadowMode"].as_bool() {
+        _ if !is_in_force => "not known to be in force as written: see the condition Programmed",
+        Some(true) => "in shadow mode: nothing is refused",
+        _ => "enforced",
+    })
 }
 
 fn capacity(screen: &mut Screen, status: &ShopDeploymentStatus) {

@@ -22,7 +22,13 @@ async fn a_degraded_shop_says_why_and_what_to_do() {
         {"name": "prerequisites", "state": "Ready"},
     ]);
     let spec = json!({"observability": {"alerts": {"runbooksUrl": "https://r.example/"}}});
-    let shop = shop(&spec, &conditions, &components);
+    let mut shop = shop(&spec, &conditions, &components);
+    let never_redundant = shop
+        .status
+        .conditions
+        .iter_mut()
+        .find(|it| it.reason == "NoSynchronousReplica");
+    never_redundant.unwrap().last_transition_time = "2026-01-01T00:00:00Z".into();
     let metrics = Metrics {
         traffic: Some(metrics::Traffic {
             requests_per_second: 200.0,
@@ -50,6 +56,22 @@ do           https://r.example/ShopDegraded.md
              https://r.example/ShopNotRedundant.md
 ";
     assert_eq!(screen.text, wanted.replace("VERSION", shop_operator::VERSION));
+}
+
+#[tokio::test]
+async fn a_rate_limit_is_called_enforced_only_when_the_gateways_refuse() {
+    for (is_shadow, programmed, told) in [
+        (false, "True", "enforced"),
+        (true, "True", "in shadow"),
+        (false, "False", "not known"),
+    ] {
+        let spec = json!({"policies": {"rateLimit": {"shadowMode": is_shadow}}});
+        let shop = shop(&spec, &[["Programmed", programmed, "", ""]], &json!([]));
+        let overview = overview(&shop, &Operator::Runs, Ok(Metrics::default()), Ok(Vec::new()));
+        let mut screen = Screen::new(80);
+        print::overview(&mut screen, &shop, &overview, jiff::Timestamp::now());
+        assert!(screen.text.contains(&format!("rate limit   {told}")), "{}", screen.text);
+    }
 }
 
 #[tokio::test]

@@ -11,6 +11,7 @@ mod datastore_without_redundancy;
 mod degradation_ladder;
 mod deletion;
 mod deletion_leftovers;
+mod edited_by_hand;
 mod failover_loses_nothing;
 mod faults_leave_the_books_right;
 mod fenced_member;

@@ -52,18 +52,27 @@ pub async fn reinitialize(standby: &Patroni, tls: Option<&Tls>, password: &str) 
 }
 
 /// Makes the keys of `config` so in Patroni's dynamic configuration and leaves all others alone; a null removes one, and a
-/// parameter of Postgres that `config` does not name is removed. Writes only what differs; true when it wrote.
+/// parameter of Postgres that `config` does not name is removed. Writes only what differs, and names that.
 pub async fn ensure_config(
     members: &[Patroni],
     tls: Option<&Tls>,
     password: &str,
     config: &Value,
-) -> Result<bool, PostgresError> {
+) -> Result<Vec<String>, PostgresError> {
     let answer = rest::get(members, tls, "/config", "reading the configuration").await?;
-    match shape::difference(&answer.body, config) {
-        None => Ok(false),
-        Some(patch) => rest::patch_config(members, tls, password, &patch).await.map(|()| true),
-    }
+    let Some(patch) = shape::difference(&answer.body, config) else {
+        return Ok(Vec::new());
+    };
+    rest::patch_config(members, tls, password, &patch).await?;
+    Ok(settings_of(&patch))
+}
+
+fn settings_of(patch: &Value) -> Vec<String> {
+    let names = |(name, value): (&String, &Value)| match value {
+        Value::Object(_) => settings_of(value),
+        _ => vec![name.clone()],
+    };
+    patch.as_object().into_iter().flatten().flat_map(names).collect()
 }
 
 /// Switches over from `from` to `to` and waits until `to` runs as the primary; nothing to do when it does already.

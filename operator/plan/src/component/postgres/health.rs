@@ -1,7 +1,7 @@
 //! How a database does: it serves when each shard has a running primary behind a pooler; it is Ready when every standby
 //! streams and, where commits wait for one, one is in sync.
 
-use super::config::ENOUGH_SPACE;
+use super::config::{ENOUGH_SPACE, ROLE_LABEL};
 use super::pooler::Upstream;
 use super::view::{CAUGHT_UP, FAR_BEHIND, Member, View};
 use super::{NAME, Shard, tasks};
@@ -9,6 +9,7 @@ use crate::component::claim_of;
 use crate::component::workload_status::{WorkloadStatus, only_rolls_out, services_exist, stateless};
 use crate::health::{Health, ShardStatus, State};
 use crate::observed::{Observed, Seen};
+use crate::pod;
 use crate::task::Task;
 
 pub fn health(shards: &[Shard<'_>], seen: &Observed) -> Health {
@@ -99,7 +100,19 @@ fn without_primary(
         );
         return (State::Unavailable, why);
     }
-    (State::Progressing, "no primary yet".into())
+    (State::Progressing, why_no_ready_primary(pods))
+}
+
+/// A deleted primary may still serve. Who reads that there is none might delete it by force.
+pub fn why_no_ready_primary(pods: &WorkloadStatus<'_>) -> String {
+    let mut terminating = pods.pods.iter().filter(|it| pod::is_terminating(it));
+    match terminating.find(|it| pod::label(it, ROLE_LABEL) == Some("primary")) {
+        Some(it) => format!(
+            "primary {} is terminating, and may serve until a standby can take over",
+            pod::name(it)
+        ),
+        None => "no primary yet".into(),
+    }
 }
 
 /// The first thing that keeps a serving shard from being Ready.

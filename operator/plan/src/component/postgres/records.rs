@@ -23,6 +23,12 @@ pub fn takeover(lock: &BTreeMap<String, String>) -> Option<&str> {
     (lock.get("acquireTime")? == time).then_some(reason)
 }
 
+/// When sentinels replaced a silent primary, in the hour up to the last time.
+pub fn failovers(lock: &BTreeMap<String, String>) -> Vec<Timestamp> {
+    let times = lock.get(FAILOVERS).map_or("", String::as_str);
+    times.split(' ').filter_map(|time| time.parse().ok()).collect()
+}
+
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Shard {
@@ -39,7 +45,7 @@ pub struct Shard {
     /// Of its sentinels.
     #[serde(skip)]
     pub policy: Option<Policy>,
-    /// When they replaced a silent primary, in the hour up to the last time.
+    /// See [`failovers`].
     #[serde(skip)]
     pub failovers: Vec<Timestamp>,
     /// Why one of them gave the primary its lock.
@@ -161,11 +167,7 @@ fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard
     };
     Shard {
         policy: Policy::deserialize(&config["sentinel"]).ok(),
-        failovers: Vec::from_iter(
-            recorded(&scope, FAILOVERS)
-                .split(' ')
-                .filter_map(|time| time.parse().ok()),
-        ),
+        failovers: annotations(&scope).map(failovers).unwrap_or_default(),
         takeover: annotations(&scope).and_then(takeover).map(str::to_owned),
         name: names::label(id),
         database: id.database.clone(),

@@ -6,7 +6,7 @@ use crate::names::NAME;
 use crate::observed::Observed;
 use crate::pod;
 use crate::validate::Problems;
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use shop_api::rule::{AT_MOST_AN_HOUR, DETECTION_TOO_LONG, DETECTION_TOO_SHORT};
 use shop_api::spec::Failover;
@@ -21,6 +21,17 @@ pub struct Policy {
     detection_milliseconds: i64,
     pub cool_down_seconds: i64,
     pub max_per_hour: u16,
+}
+
+impl Policy {
+    /// In words, if the sentinels' `failovers`, oldest first, have used up those of an hour.
+    pub fn exhaustion(&self, failovers: &[Timestamp], now: Timestamp) -> Option<String> {
+        let oldest = failovers.get(failovers.len().checked_sub(self.max_per_hour.into())?)?;
+        let until = oldest.checked_add(SignedDuration::from_hours(1)).ok()?;
+        (now < until).then(|| {
+            format!("until {until:.0} a silent primary is replaced only when its lock expires: {FIELD}.maxPerHour is reached")
+        })
+    }
 }
 
 /// Gives each database that can have it the policy.
@@ -89,3 +100,24 @@ pub const BESIDE_POOLER: &str = r#"while command -v shop-sentinel > /dev/null; d
   kill -HUP 1
   kill -USR2 1
 done &"#;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn failovers_are_used_up_until_enough_of_them_are_an_hour_old() {
+        let at = |time| format!("2026-01-05T{time}:00Z").parse().unwrap();
+        let policy = Policy {
+            voters: 3,
+            detection_milliseconds: 2000,
+            cool_down_seconds: 60,
+            max_per_hour: 2,
+        };
+        let failovers = ["10:00", "10:10", "10:20"].map(at);
+        let told = policy.exhaustion(&failovers, at("11:05")).unwrap();
+        assert!(told.starts_with("until 2026-01-05T11:10:00Z"), "{told}");
+        assert_eq!(policy.exhaustion(&failovers, at("11:10")), None);
+        assert_eq!(policy.exhaustion(&failovers[..1], at("10:05")), None);
+    }
+}

@@ -148,7 +148,9 @@ fn require_ready_primary(shard: &Shard<'_>, seen: &Observed) -> Result<(), Strin
         .pods
         .iter()
         .any(|pod| pod::is_ready(pod) && primary.is_some_and(|primary| primary.name == pod::name(pod)));
-    ready.then_some(()).ok_or_else(|| waits("no primary yet"))
+    ready
+        .then_some(())
+        .ok_or_else(|| waits(&super::health::why_no_ready_primary(&status)))
 }
 
 fn settings(shard: &Shard<'_>, members: Vec<Patroni>, seen: &Observed) -> Task {

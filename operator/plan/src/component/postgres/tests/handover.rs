@@ -1,9 +1,11 @@
 //! Who hands over when pods of several databases are stopped.
 
 use super::super::handover::handover;
+use super::super::health::why_no_ready_primary;
 use super::{View, set_view};
 use crate::component::DatastoreTask;
 use crate::component::postgres::Task;
+use crate::component::workload_status::WorkloadStatus;
 use crate::fixtures::{datastores, empty_world, pod, stranded, without_image};
 use crate::observed::{Observed, Seen, TaskOutcome};
 use k8s_openapi::api::core::v1::Pod;
@@ -32,6 +34,25 @@ fn to(scope: &str, seen: &Observed) -> Option<String> {
             Some(to)
         }
         other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_primary_that_waits_to_hand_over_is_not_called_missing() {
+    for (role, words) in [
+        ("primary", "demo-orders-0-0 is terminating"),
+        ("replica", "no primary yet"),
+    ] {
+        let mut seen = stopping(&["demo-orders-0-0"]);
+        if let Seen::Known(pods) = &mut seen.pods {
+            pods[0]
+                .metadata
+                .labels
+                .get_or_insert_default()
+                .insert("role".into(), role.into());
+        }
+        let told = why_no_ready_primary(&WorkloadStatus::of(&seen, "postgres", "orders").unwrap());
+        assert!(told.contains(words), "{told}");
     }
 }
 
