@@ -1,6 +1,6 @@
 //! An HTTP client for another service of the shop. In: a path and a body. Out: the response, or an error that names the
-//! service as the failed tier. A call whose connection broke, as happens when a pod is replaced, is repeated as the
-//! service's policy says, so each must be idempotent. The timeout is for all attempts together.
+//! service as the failed tier. A call whose connection broke, as happens when a pod is replaced, or that a pod answered
+//! with 500, is repeated as the service's policy says, so each must be idempotent. The timeout is for all attempts together.
 
 use crate::circuit_breaker::CircuitBreaker;
 use reqwest::{Client, Method, RequestBuilder, StatusCode};
@@ -111,20 +111,15 @@ impl ServiceClient {
         };
         let attempts = async {
             loop {
-                match send(request()).await {
-                    Err(error) => {
-                        let Some(pause) = call.retry() else { return Err(error) };
-                        tracing::debug!(tier = self.tier, "trying again: {error}");
-                        tokio::time::sleep(pause).await;
-                    }
-                    response => return response,
-                }
+                let sent = send(request()).await;
+                let Some(pause) = is_pods_fault(&sent).then(|| call.retry()).flatten() else {
+                    return sent;
+                };
+                tokio::time::sleep(pause).await;
             }
         };
         let ended = tokio::time::timeout(timeout, attempts).await;
-        // With 503 and 504 a service tells of its datastores.
-        let is_well = matches!(&ended, Ok(Ok(response)) if !(500..503).contains(&response.status.as_u16()));
-        call.end(!is_well, Instant::now());
+        call.end(ended.as_ref().map_or(true, is_pods_fault), Instant::now());
         let detail = match ended {
             Ok(Ok(response)) => return Ok(response),
             Ok(Err(error)) => {
@@ -135,6 +130,12 @@ impl ServiceClient {
         };
         Err(ApiError::unavailable(self.tier, format!("{} {detail}", self.tier)))
     }
+}
+
+/// With 503 and 504 a service tells of its datastores.
+fn is_pods_fault(sent: &reqwest::Result<Response>) -> bool {
+    sent.as_ref()
+        .map_or(true, |response| (500..503).contains(&response.status.as_u16()))
 }
 
 async fn send(request: RequestBuilder) -> reqwest::Result<Response> {

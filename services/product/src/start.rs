@@ -21,11 +21,15 @@ pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> B
     async move {
         let catalog = config.catalog.pool();
         let reads = Reads::of_catalog(&config.catalog, catalog.clone());
+        // Searches take half of the connections to a server. Some of the primary's are left for prices.
+        let parts = if config.catalog.replica.is_some() { 2 } else { 4 };
         let state = AppState {
             catalog,
             reads: reads.clone(),
             cache: cache(config.redis, registry, stop.clone())?,
-            uncached: Arc::new(Semaphore::new(config.catalog.timeouts.connections.div_ceil(2) as usize)),
+            uncached: Arc::new(Semaphore::new(
+                config.catalog.timeouts.connections.div_ceil(parts) as usize
+            )),
             search: Arc::new(PostgresSearch::new(reads, config.catalog.timeouts.connections)),
             images: Arc::new(NotSupported),
             verifier: config.verifier,

@@ -1,11 +1,11 @@
 //! The best sellers, cached in the process. One request at a time reads them again when they are too old; the others go on
-//! with the old list, and so does everybody while the database does not answer.
+//! with the old list, and so does everybody while the database does not answer. All wait for the first list.
 
 use crate::store::sales;
 use shop_kit_postgres::Pool;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{Duration, Instant};
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, OwnedMutexGuard};
 use uuid::Uuid;
 
 const MAX_AGE: Duration = Duration::from_secs(30);
@@ -37,26 +37,37 @@ impl BestSellers {
         }
     }
 
-    pub async fn ranking(&self) -> Ranking {
-        let cached = self.cached.read().unwrap_or_else(PoisonError::into_inner).clone();
-        if let Some((read_at, ranking)) = &cached
-            && read_at.elapsed() < self.max_age
-        {
-            return ranking.clone();
-        }
-        let old = cached.map(|(_, ranking)| ranking).unwrap_or_default();
-        let Ok(_refreshing) = self.refreshing.try_lock() else {
-            return old;
+    /// `None` until this process has read one.
+    pub async fn ranking(&self) -> Option<Ranking> {
+        let turn = match self.cached() {
+            Some((read_at, ranking)) if read_at.elapsed() < self.max_age => return Some(ranking),
+            Some((_, old)) => match self.refreshing.clone().try_lock_owned() {
+                Ok(turn) => turn,
+                Err(_) => return Some(old),
+            },
+            None => match (self.refreshing.clone().lock_owned().await, self.cached()) {
+                (_, Some((_, first))) => return Some(first),
+                (turn, None) => turn,
+            },
         };
+        // It may take longer than any request waits.
+        tokio::spawn(self.clone().refresh(turn)).await.ok()?
+    }
+
+    fn cached(&self) -> Option<(Instant, Ranking)> {
+        self.cached.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    async fn refresh(self, _turn: OwnedMutexGuard<()>) -> Option<Ranking> {
         let ranking = match sales::best_sellers(&self.pool, CACHED_PRODUCTS).await {
             Ok(ranking) => Arc::new(ranking),
             Err(error) => {
                 tracing::warn!("the best sellers are not refreshed: {error}");
-                old
+                self.cached()?.1
             }
         };
         let mut cached = self.cached.write().unwrap_or_else(PoisonError::into_inner);
         *cached = Some((Instant::now(), ranking.clone()));
-        ranking
+        Some(ranking)
     }
 }

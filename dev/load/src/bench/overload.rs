@@ -16,6 +16,7 @@ const ONSET: Duration = Duration::from_secs(10);
 /// Requests a second at first. Each step is a third more, until less than nine in ten are answered in time twice.
 const FIRST_RATE: f64 = 15.0;
 const MOST_STEPS: i32 = 20;
+const PAIRS: u32 = 3;
 
 pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()> {
     let (mut peak, mut misses) = (1.0_f64, 0);
@@ -28,8 +29,12 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
             break;
         }
     }
-    report.add("goodput at its peak /s", peak);
-    report.add("goodput at twice that load /s", offer(setup, 2.0 * peak, ONSET).await?);
+    // The best of several steps has had the machine's best seconds. So both sides are measured anew, in turn.
+    report.add("goodput of the best step /s", peak);
+    for _ in 0..PAIRS {
+        report.add("goodput at its peak /s", offer(setup, peak, ONSET).await?);
+        report.add("goodput at twice that load /s", offer(setup, 2.0 * peak, ONSET).await?);
+    }
     Ok(())
 }
 

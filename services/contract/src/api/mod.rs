@@ -32,6 +32,9 @@ pub const RECONCILIATION: &str = "/api/v1/reconciliation";
 pub const JWKS: &str = "/.well-known/jwks.json";
 /// Paths below it are for calls between services; the gateway lets none of them in.
 pub const INTERNAL: &str = "/internal";
+
+/// Of a request to a built-in service.
+pub const MAX_BODY_BYTES: usize = 64 << 10;
 /// Below [`INTERNAL`].
 pub const RESERVATIONS: &str = "/internal/v1/reservations";
 /// For so long stock is reserved for an order that is not paid.

@@ -6,10 +6,11 @@ use crate::error::problem_response;
 use crate::{ApiError, audit, span};
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, MatchedPath, Request, State};
-use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Version, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
+use shop_contract::api::MAX_BODY_BYTES;
 use shop_contract::problem::Problem;
 use shop_kit_telemetry::{Metrics, Scope};
 use std::panic::AssertUnwindSafe;
@@ -44,7 +45,7 @@ impl HttpLayer {
             service,
             metrics,
             deadline: Duration::from_secs(10),
-            body_limit: 64 * 1024,
+            body_limit: MAX_BODY_BYTES,
             admission: Admission::new(),
         }
     }
@@ -99,13 +100,20 @@ async fn run(layer: &HttpLayer, request: Request, route: &str, next: Next) -> Re
     let Some(admitted) = layer.admission.admit(&request, route) else {
         return admission::refusal(tier(layer));
     };
-    let work = AssertUnwindSafe(next.run(request)).catch_unwind();
-    let response = match tokio::time::timeout(layer.deadline, work).await {
+    let is_http1 = request.version() < Version::HTTP_2;
+    let work = AssertUnwindSafe(admitted.during(next.run(request))).catch_unwind();
+    let mut response = match tokio::time::timeout(layer.deadline, work).await {
         Ok(Ok(response)) => response,
         Ok(Err(_panic)) => ApiError::internal(tier(layer), "a handler panicked").into_response(),
         Err(_late) => deadline_exceeded(layer).into_response(),
     };
     admitted.end(response.status());
+    if is_http1 && response.status() == StatusCode::INTERNAL_SERVER_ERROR {
+        // So whoever calls the Service's address is soon left with connections to the pods that work.
+        response
+            .headers_mut()
+            .insert(header::CONNECTION, HeaderValue::from_static("close"));
+    }
     response
 }
 

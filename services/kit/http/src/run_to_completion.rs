@@ -1,12 +1,15 @@
 //! Work that continues when its client disconnects: a change that was started is finished or rolled back, not cut off.
 
 use crate::ApiError;
+use crate::admission::Admitted;
+use futures::FutureExt;
 use shop_kit_telemetry::Scope;
 
 pub async fn run_to_completion<T: Send + 'static>(
     work: impl Future<Output = Result<T, ApiError>> + Send + 'static,
 ) -> Result<T, ApiError> {
-    let task = tokio::spawn(Scope::current().run(work));
+    let place = Admitted::current();
+    let task = tokio::spawn(Scope::current().run(work).inspect(|_| drop(place)));
     // It panicked: the client gets an answer all the same.
     task.await
         .unwrap_or_else(|error| Err(ApiError::internal("service", error)))

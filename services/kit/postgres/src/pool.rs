@@ -10,6 +10,7 @@ use sqlx::postgres::{PgConnectOptions, PgPoolOptions};
 use sqlx::{AssertSqlSafe, Connection, PgConnection, SqlSafeStr, SqlStr};
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 /// A connection that does not answer for this long after its use is closed. Without it, a peer that vanished (a node
@@ -20,6 +21,9 @@ pub(crate) const LOST: Duration = Duration::from_secs(5);
 /// process. One that was idle for longer is, because there may have been a failover.
 pub(crate) const FRESH: Duration = Duration::from_secs(1);
 
+/// Between two attempts to reach a server that is away.
+const PROBE_PAUSE: Duration = Duration::from_millis(200);
+
 /// Cloning shares the connections.
 #[derive(Clone, Debug)]
 pub struct Pool {
@@ -27,6 +31,7 @@ pub struct Pool {
     tier: Arc<str>,
     /// For the answer to one statement.
     limit: Duration,
+    is_away: Arc<AtomicBool>,
 }
 
 impl Pool {
@@ -58,6 +63,7 @@ impl Pool {
             connections: Arc::new(Connections::new(pool, spare, timeouts.acquire)),
             tier: tier.into(),
             limit: timeouts.statement * 2,
+            is_away: Arc::default(),
         }
     }
 
@@ -99,6 +105,27 @@ impl Pool {
 
     pub async fn begin(&self) -> Result<Transaction, StoreError> {
         Transaction::begin(self, SqlStr::from_static("begin")).await
+    }
+
+    /// Once the server was waited for in vain, this fails at once until it answers again. For the work of a queue that other
+    /// shards share, which would wait behind each attempt.
+    pub async fn begin_unless_away(&self) -> Result<Transaction, StoreError> {
+        if self.is_away.load(Relaxed) {
+            let (tier, detail) = (self.tier.clone(), "it is still away".to_owned());
+            return Err(StoreError::Unavailable { tier, detail });
+        }
+        let begun = self.begin().await;
+        if begun.as_ref().is_err_and(StoreError::is_unavailable) && !self.is_away.swap(true, Relaxed) {
+            tokio::spawn(self.clone().probe());
+        }
+        begun
+    }
+
+    async fn probe(self) {
+        while !self.connections.pool().is_closed() && self.begin().await.is_err_and(|error| error.is_unavailable()) {
+            tokio::time::sleep(PROBE_PAUSE).await;
+        }
+        self.is_away.store(false, Relaxed);
     }
 
     /// For reading; the server ends each of its statements after `limit`. There is nothing to commit.

@@ -62,7 +62,7 @@ fn notice(message: &Message) -> Result<Notice, HandleError> {
 }
 
 async fn apply(shard: &Shard, notices: &[Notice], progress: &Progress) -> Result<(), HandleError> {
-    let mut transaction = shard.pool.begin().await?;
+    let mut transaction = shard.pool.begin_unless_away().await?;
     let events: Vec<Uuid> = notices.iter().map(|notice| notice.event).collect();
     let mut new = record_new_events(&mut transaction, &TABLES, ORDER_WORK.name, &events).await?;
     if new.is_empty() {

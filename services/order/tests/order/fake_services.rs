@@ -181,3 +181,25 @@ pub async fn behind_proxy(services: &FakeServices, closed: usize) -> (String, Ar
     });
     (url, requests)
 }
+
+/// The address of a Service of two pods, which get its connections in turn: one that answers 500, and these services.
+pub async fn beside_a_broken_pod(services: &FakeServices) -> String {
+    let listen = async || TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let (service, broken) = (listen().await, listen().await);
+    let url = format!("http://{}", service.local_addr().unwrap());
+    let pods = [
+        broken.local_addr().unwrap().to_string(),
+        services.url.replace("http://", ""),
+    ];
+    let routes = Router::new().route(RESERVATIONS, post(StatusCode::INTERNAL_SERVER_ERROR));
+    let app = HttpLayer::new("broken", Metrics::new("broken").unwrap()).wrap(routes);
+    tokio::spawn(axum::serve(broken, app).into_future());
+    tokio::spawn(async move {
+        for pod in pods.iter().cycle() {
+            let (mut client, _) = service.accept().await.unwrap();
+            let mut server = TcpStream::connect(pod).await.unwrap();
+            tokio::spawn(async move { copy_bidirectional(&mut client, &mut server).await });
+        }
+    });
+    url
+}

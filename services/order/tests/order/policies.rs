@@ -1,6 +1,6 @@
 //! The policy that comes with a request, and what customers are told while orders wait.
 
-use crate::fake_services::{KETTLE, behind_proxy};
+use crate::fake_services::{KETTLE, behind_proxy, beside_a_broken_pod};
 use crate::shop::{Shop, app_of, eventually, line, place};
 use serde_json::json;
 use shop_contract::api::Role;
@@ -25,6 +25,17 @@ async fn calls_of_a_service_are_repeated_and_then_given_up_as_its_policy_says() 
     assert_eq!((buy(strict).await.status, requests.lock().unwrap().len()), (503, 4));
     assert_eq!(buy(strict).await.headers[DEGRADED], "breaker-open");
     assert_eq!(buy("{}").await.status, 201);
+}
+
+#[tokio::test]
+async fn a_pod_of_inventory_that_answers_500_fails_no_checkout() {
+    let shop = Shop::start().await;
+    let inventory = beside_a_broken_pod(&shop.services).await;
+    let app = app_of(shop.state(shop.pools.clone(), &shop.services.url, &inventory));
+    for _ in 0..4 {
+        let placed = place(&app, shop.two.user_in(0), &[], json!([line(KETTLE, 1)])).await;
+        assert_eq!(placed.status, 201, "{placed:?}");
+    }
 }
 
 #[tokio::test]

@@ -13,6 +13,7 @@ use shop_kit_telemetry::Scope;
 use sqlx::postgres::PgRow;
 use sqlx::{Postgres, QueryBuilder, Row};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
@@ -23,6 +24,8 @@ const PERMIT_TIMEOUT: Duration = Duration::from_secs(1);
 /// So many wait as long as for a connection instead: while the primary changes, no permit comes back.
 const PATIENT_SEARCHES: usize = 32;
 const PATIENT_TIMEOUT: Duration = Duration::from_secs(5);
+/// After so many searches for words in a row have taken too long, one is tried at a time, and the others fail at once.
+const TIMEOUTS_IN_A_ROW: u32 = 5;
 
 pub struct PostgresSearch {
     reads: Reads,
@@ -30,6 +33,8 @@ pub struct PostgresSearch {
     /// Lists without words go on while searches take all other permits.
     for_lists: Arc<Semaphore>,
     patient: Semaphore,
+    timeouts_in_a_row: Arc<AtomicU32>,
+    trial: Arc<Semaphore>,
 }
 
 impl PostgresSearch {
@@ -41,7 +46,28 @@ impl PostgresSearch {
             permits: Arc::new(Semaphore::new(permits)),
             for_lists: Arc::new(Semaphore::new(usize::from(connections > 2))),
             patient: Semaphore::new(PATIENT_SEARCHES),
+            timeouts_in_a_row: Arc::default(),
+            trial: Arc::new(Semaphore::new(1)),
         }
+    }
+
+    /// With a circuit breaker, so that nobody waits for what stands in for a search.
+    async fn find_words(&self, query: SearchQuery) -> Result<SearchPage, StoreError> {
+        let timeouts = self.timeouts_in_a_row.clone();
+        let trial = (timeouts.load(Relaxed) >= TIMEOUTS_IN_A_ROW).then(|| self.trial.clone().try_acquire_owned());
+        let trial = trial
+            .transpose()
+            .map_err(|_| too_slow("the latest searches have all timed out"))?;
+        let counted = move |pool| {
+            // The trial lasts as long as the search, also when its client leaves.
+            let (_trial, timeouts) = (&trial, timeouts.clone());
+            find(pool, query.clone()).inspect(move |found| match found {
+                Err(StoreError::TimedOut { .. }) => _ = timeouts.fetch_add(1, Relaxed),
+                Err(_) => {}
+                Ok(_) => timeouts.store(0, Relaxed),
+            })
+        };
+        self.run(false, counted).await
     }
 
     /// Runs to completion although the client has hung up: the server goes on too, so the connection is not free.
@@ -78,17 +104,21 @@ impl PostgresSearch {
             permit = self.for_lists.clone().acquire_owned(), if is_list => permit.ok(),
             () = tokio::time::sleep(limit) => None,
         };
-        permit.ok_or_else(|| StoreError::TimedOut {
-            tier: TIER.into(),
-            detail: "too many searches at the same time".to_owned(),
-        })
+        permit.ok_or_else(|| too_slow("too many searches at the same time"))
     }
+}
+
+fn too_slow(detail: &str) -> StoreError {
+    let (tier, detail) = (TIER.into(), detail.to_owned());
+    StoreError::TimedOut { tier, detail }
 }
 
 impl Search for PostgresSearch {
     fn find(&self, query: SearchQuery) -> BoxFuture<'_, Result<SearchPage, StoreError>> {
-        self.run(query.filter.text.is_none(), move |pool| find(pool, query.clone()))
-            .boxed()
+        match query.filter.text {
+            Some(_) => self.find_words(query).boxed(),
+            None => self.run(true, move |pool| find(pool, query.clone())).boxed(),
+        }
     }
 
     fn count(&self, filter: Filter) -> BoxFuture<'_, Result<Facets, StoreError>> {

@@ -10,6 +10,7 @@ mod merchant;
 mod price;
 mod roles;
 mod search;
+mod slow_searches;
 
 use catalogue::Catalogue;
 use serde_json::json;

@@ -1,14 +1,12 @@
 //! Lists and searches: ranking, filters, facets, pages, replicas.
 
-use crate::catalogue::{Catalogue, TIER, TIMEOUT, database, insert, nowhere};
+use crate::catalogue::{Catalogue, TIER, TIMEOUT, database, nowhere};
 use serde_json::{Value, json};
-use shop_kit_postgres::Pool;
 use shop_product::job::seed::seed;
 use std::collections::BTreeSet;
-use std::time::Duration;
 use uuid::Uuid;
 
-async fn names(shop: &Catalogue, query: &str) -> Vec<String> {
+pub async fn names(shop: &Catalogue, query: &str) -> Vec<String> {
     let (status, page) = shop.get(&format!("/api/v1/products?{query}")).await;
     assert_eq!(status, 200, "{query}: {page}");
     let items = page["items"].as_array().unwrap();
@@ -332,81 +330,4 @@ async fn lists_come_from_the_replica_and_from_the_primary_when_it_is_lost() {
     shop.pool.close().await;
     let (status, body): (u16, Value) = shop.get("/api/v1/products").await;
     assert_eq!((status, &body["tier"]), (503, &json!(TIER)));
-}
-
-/// From now on every search for words sleeps; nothing else does.
-async fn make_searches_slow(pool: &Pool) {
-    sqlx::raw_sql(
-        "alter table products enable row level security; alter table products force row level security; \
-         create policy slow on products using \
-             (case when current_query() like '%websearch%' then pg_sleep(60) is not null else true end)",
-    )
-    .execute(pool.executor())
-    .await
-    .unwrap();
-}
-
-async fn asleep(pool: &Pool) -> i64 {
-    let text = "select count(*) from pg_stat_activity \
-                where datname = current_database() and state = 'active' and query like '%websearch_to%' \
-                and pid <> pg_backend_pid()";
-    sqlx::query_scalar(text).fetch_one(pool.executor()).await.unwrap()
-}
-
-#[tokio::test]
-async fn a_search_that_takes_too_long_fails_alone() {
-    let replica = database().await;
-    let shop = Catalogue::start_with(&nowhere(), "none", false, Some(replica.clone())).await;
-    shop.create(json!({"name": "On the primary"})).await;
-    insert(&replica, Uuid::now_v7(), "On the replica").await;
-    make_searches_slow(&replica).await;
-    let (status, body) = shop.get("/api/v1/products?q=replica").await;
-    assert_eq!(
-        (status, &body["type"], &body["tier"]),
-        (504, &json!("urn:shop:problem:too-slow"), &json!(TIER)),
-        "{body}"
-    );
-    assert_eq!(names(&shop, "").await, ["On the replica"], "it is avoided");
-}
-
-/// As while the poolers hold everybody back for a switchover.
-#[tokio::test]
-async fn searches_wait_for_a_database_that_pauses() {
-    let shop = Catalogue::uncached().await;
-    let held = futures::future::try_join_all((0..4).map(|_| shop.pool.begin())).await;
-    let resume = async {
-        tokio::time::sleep(Duration::from_millis(1_500)).await;
-        drop(held.unwrap());
-    };
-    let search = async |number: usize| shop.get(&format!("/api/v1/products?q=kettle{number}")).await.0;
-    let (statuses, ()) = tokio::join!(futures::future::join_all((0..4).map(search)), resume);
-    assert_eq!(statuses, [200; 4]);
-}
-
-/// Also when nobody waits for their answers any more.
-#[tokio::test]
-async fn slow_searches_leave_connections_for_everybody_else() {
-    let shop = Catalogue::uncached().await;
-    let id = shop.create(json!({"name": "Kettle"})).await;
-    make_searches_slow(&shop.pool).await;
-    let search = |number: usize| {
-        let path = format!("/api/v1/products?q=kettle{number}");
-        let shop = &shop;
-        async move { shop.get(&path).await.0 }
-    };
-    for number in 0..8 {
-        let left = tokio::time::timeout(Duration::from_millis(50), search(number)).await;
-        assert!(left.is_err(), "{left:?}");
-    }
-    let searches = futures::future::join_all((0..8).map(search));
-    let others = async {
-        let (sold, asleep) = (names(&shop, &format!("ids={id}")).await, asleep(&shop.pool).await);
-        assert!(sold == ["Kettle"] && asleep <= 2, "{sold:?}, {asleep} of 4 connections");
-    };
-    tokio::select! {
-        biased;
-        statuses = searches => panic!("the searches were answered first: {statuses:?}"),
-        () = others => {}
-    }
-    assert_eq!(futures::future::join_all((0..8).map(search)).await, [504; 8]);
 }

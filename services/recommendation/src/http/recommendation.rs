@@ -1,5 +1,5 @@
-//! `GET /api/v1/recommendations/…`. Never fails because of the database: best sellers fill the list up, and when there are
-//! none of those either, it is shorter or empty.
+//! `GET /api/v1/recommendations/…`. Without the database, best sellers fill the list up. A process that has never read them
+//! fails instead: an empty list would take the place of those that the edge cache has.
 
 use super::query_error;
 use crate::router::AppState;
@@ -47,7 +47,7 @@ pub async fn bought_together(
 ) -> Result<Response, ApiError> {
     let limit = query.limit()?;
     let related = or_empty(pairs::bought_with(&state.pool, &[product], &[product], limit).await);
-    for_everybody(&public, &with_best_sellers(&state, related, &[product], limit).await.0)
+    for_everybody(&public, &with_best_sellers(&state, related, &[product], limit).await?.0)
 }
 
 /// What the caller may like, after what they bought last.
@@ -71,7 +71,7 @@ pub async fn for_you(
         [] => Vec::new(),
         basis => or_empty(pairs::bought_with(&state.pool, basis, &bought, limit).await),
     };
-    Ok(with_best_sellers(&state, related, &bought, limit).await)
+    with_best_sellers(&state, related, &bought, limit).await
 }
 
 /// What sold most in the last seven days.
@@ -89,7 +89,7 @@ pub async fn best_sellers(
     Query(query): Query<LimitQuery>,
 ) -> Result<Response, ApiError> {
     let limit = query.limit()?;
-    for_everybody(&public, &with_best_sellers(&state, Vec::new(), &[], limit).await.0)
+    for_everybody(&public, &with_best_sellers(&state, Vec::new(), &[], limit).await?.0)
 }
 
 fn for_everybody(public: &Public, list: &Recommendations) -> Result<Response, ApiError> {
@@ -103,7 +103,7 @@ async fn with_best_sellers(
     related: Vec<(Uuid, f64)>,
     excluded: &[Uuid],
     limit: i64,
-) -> Json<Recommendations> {
+) -> Result<Json<Recommendations>, ApiError> {
     let limit = usize::try_from(limit).unwrap_or_default();
     let recommend = |reason| {
         move |(product_id, score)| Recommendation {
@@ -114,7 +114,8 @@ async fn with_best_sellers(
     };
     let mut items: Vec<Recommendation> = related.into_iter().map(recommend(Reason::BoughtTogether)).collect();
     if items.len() < limit {
-        let ranking = state.best_sellers.ranking().await;
+        let unknown = || ApiError::unavailable(&**state.pool.tier(), "the best sellers have not been read yet");
+        let ranking = state.best_sellers.ranking().await.ok_or_else(unknown)?;
         let more = ranking
             .iter()
             .filter(|(product, _)| !excluded.contains(product) && items.iter().all(|item| item.product_id != *product))
@@ -123,7 +124,7 @@ async fn with_best_sellers(
         let more: Vec<Recommendation> = more.take(limit - items.len()).collect();
         items.extend(more);
     }
-    Json(Recommendations { items })
+    Ok(Json(Recommendations { items }))
 }
 
 fn or_empty<T>(read: Result<Vec<T>, StoreError>) -> Vec<T> {

@@ -151,6 +151,13 @@ async fn an_empty_and_a_lost_database_give_empty_lists() {
 }
 
 #[tokio::test]
+async fn best_sellers_that_were_never_read_are_no_empty_list() {
+    let shop = Shop::start().await;
+    shop.pool.close().await;
+    assert_eq!(shop.get("/api/v1/recommendations/best-sellers", None).await.0, 503);
+}
+
+#[tokio::test]
 async fn best_sellers_outlive_their_database() {
     let shop = Shop::start().await;
     handle(&shop, &[bought(&[1]), bought(&[1, 2])]).await;

@@ -37,7 +37,7 @@ impl Handler for Mails {
 impl Mails {
     async fn add(&self, pool: &Pool, mails: Vec<(Uuid, NewMail)>) -> Result<(), HandleError> {
         let events: Vec<Uuid> = mails.iter().map(|(event, _)| *event).collect();
-        let mut transaction = pool.begin().await?;
+        let mut transaction = pool.begin_unless_away().await?;
         let first = record_new_events(&mut transaction, &TABLES, EMAIL_WORK.name, &events).await?;
         let mails = mails.into_iter().filter(|(event, _)| first.contains(event));
         let mails: Vec<NewMail> = mails.map(|(_, mail)| mail).collect();

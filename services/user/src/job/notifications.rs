@@ -40,7 +40,7 @@ impl Handler for Notifications {
 /// Returns how many deliveries are new.
 async fn add(pool: &Pool, events: &[(&Message, OrderEvent)]) -> Result<u64, HandleError> {
     let ids: Vec<Uuid> = events.iter().map(|(message, _)| message.id).collect();
-    let mut transaction = pool.begin().await?;
+    let mut transaction = pool.begin_unless_away().await?;
     let first = record_new_events(&mut transaction, &TABLES, NOTIFICATION_WORK.name, &ids).await?;
     let new = || events.iter().filter(|(message, _)| first.contains(&message.id));
     let feed = new().map(|(message, event)| NewNotification {

@@ -29,9 +29,13 @@ pub enum Priority {
 
 pub struct Limit {
     under_way: u32,
+    /// Those of them without a target.
+    calls: u32,
     most: Option<f64>,
     /// Answers a second, while there is a limit.
     capacity: f64,
+    /// Answers a second in the latest windows that were late. One alone may have a burst of them.
+    rate: f64,
     routes: HashMap<String, Route>,
     window_began: Instant,
     answers: u32,
@@ -65,6 +69,8 @@ impl Limit {
     pub fn new(now: Instant) -> Self {
         Self {
             under_way: 0,
+            calls: 0,
+            rate: 0.0,
             most: None,
             capacity: 0.0,
             routes: HashMap::new(),
@@ -85,9 +91,10 @@ impl Limit {
             self.routes.entry(route.to_owned()).or_default(),
             f64::from(priority as u8) / 100.0,
         );
-        // When the limit falls, no checkout is refused for the other requests that are still under way.
+        // When the limit falls, no checkout is refused for the other requests that are still under way. Where one process
+        // runs all services, the limit has places for their calls too.
         let under_way = if priority == Priority::Checkout {
-            route.under_way
+            route.under_way + self.calls.min(route.under_way)
         } else {
             self.under_way
         };
@@ -99,10 +106,12 @@ impl Limit {
         route.target = target.or(route.target);
         route.under_way += 1;
         self.under_way += 1;
+        self.calls += u32::from(target.is_none());
         true
     }
 
-    pub fn release(&mut self, route: &str, took: Option<Duration>) {
+    pub fn release(&mut self, route: &str, target: Option<Duration>, took: Option<Duration>) {
+        self.calls -= u32::from(target.is_none());
         self.under_way -= 1;
         let Some(route) = self.routes.get_mut(route) else {
             return;
@@ -123,14 +132,22 @@ impl Limit {
         // A route that is slow by nature says nothing while most requests under way are others.
         let is_late = time > all / 2;
         self.late_windows = if is_late { self.late_windows + 1 } else { 0 };
+        let mean = time
+            .checked_div(late().map(|route| route.answers).sum())
+            .unwrap_or_default();
+        if is_late {
+            // A quick answer counts as a fraction of a late one.
+            let latest = all.div_duration_f64(mean) / lasted.as_secs_f64();
+            // When answers turn late there is a gap between them, so the very first window is left out.
+            let is_first = self.most.is_none() && self.late_windows <= 2;
+            self.rate = if is_first { latest } else { self.rate.midpoint(latest) };
+        }
+        let rate = self.rate;
         self.most = match self.most {
             None if self.late_windows < LATE_WINDOWS || self.under_way < CROWD => None,
             most if is_late => {
                 self.last_needed = now;
                 let target = late().filter_map(|route| route.target).max().unwrap_or_default();
-                let mean = time / late().map(|route| route.answers).sum();
-                // A quick answer counts as a fraction of a late one.
-                let rate = all.div_duration_f64(mean) / lasted.as_secs_f64();
                 // The rate before there was a limit is kept. Behind a disk that is slow whatever the load, each lower limit
                 // would else lower the rate, and that the limit.
                 self.capacity = match most {

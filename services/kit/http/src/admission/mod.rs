@@ -13,19 +13,26 @@ use limit::{Limit, Priority};
 use shop_contract::api::{ANALYTICS, NOTIFICATIONS, ORDERS, PRODUCTS, RECOMMENDATIONS, RECONCILIATION};
 use shop_contract::degradation::Degradation;
 use shop_contract::policy::LATENCY_TARGET;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
+
+/// A client's mistake that is answered sooner has waited for nothing.
+const AT_ONCE: Duration = Duration::from_millis(5);
+
+tokio::task_local! {
+    static CURRENT: Arc<Admitted>;
+}
 
 #[derive(Clone)]
 pub struct Admission(Arc<Mutex<Limit>>);
 
-/// A request under way.
-pub struct Admitted<'a> {
-    admission: &'a Admission,
-    route: &'a str,
+/// A request under way. It has its place until this is dropped.
+pub struct Admitted {
+    admission: Admission,
+    route: String,
+    target: Option<Duration>,
     since: Instant,
-    /// Whether its duration tells of load. That of a client who leaves does.
-    is_sample: bool,
+    status: OnceLock<StatusCode>,
 }
 
 impl Admission {
@@ -33,7 +40,7 @@ impl Admission {
         Self(Arc::new(Mutex::new(Limit::new(Instant::now()))))
     }
 
-    pub fn admit<'a>(&'a self, request: &Request, route: &'a str) -> Option<Admitted<'a>> {
+    pub fn admit(&self, request: &Request, route: &str) -> Option<Arc<Admitted>> {
         let target = request.headers().get(LATENCY_TARGET);
         let target = target.and_then(|target| target.to_str().ok()?.parse().ok());
         let (target, since) = (target.map(Duration::from_millis), Instant::now());
@@ -46,11 +53,14 @@ impl Admission {
             route => route,
         };
         let is_admitted = self.limit().admit(route, priority, target, since);
-        is_admitted.then(|| Admitted {
-            admission: self,
-            route,
-            since,
-            is_sample: true,
+        is_admitted.then(|| {
+            Arc::new(Admitted {
+                admission: self.clone(),
+                route: route.to_owned(),
+                target,
+                since,
+                status: OnceLock::new(),
+            })
         })
     }
 
@@ -59,17 +69,39 @@ impl Admission {
     }
 }
 
-impl Admitted<'_> {
-    /// A datastore that is away is no overload, and a request that was malformed has waited for nothing.
-    pub fn end(mut self, status: StatusCode) {
-        self.is_sample = ![400, 403, 422, 503].contains(&status.as_u16());
+impl Admitted {
+    /// For work that outlasts its client.
+    pub fn current() -> Option<Arc<Self>> {
+        CURRENT.try_with(Clone::clone).ok()
+    }
+
+    pub fn during<F: Future>(self: &Arc<Self>, work: F) -> impl Future<Output = F::Output> {
+        CURRENT.scope(self.clone(), work)
+    }
+
+    pub fn end(&self, status: StatusCode) {
+        let _ = self.status.set(status);
     }
 }
 
-impl Drop for Admitted<'_> {
+impl Drop for Admitted {
     fn drop(&mut self) {
-        let took = self.is_sample.then(|| self.since.elapsed());
-        self.admission.limit().release(self.route, took);
+        let took = self.since.elapsed();
+        let is_sample = tells_of_load(self.status.get().map(StatusCode::as_u16), took, self.target);
+        self.admission
+            .limit()
+            .release(&self.route, self.target, is_sample.then_some(took));
+    }
+}
+
+/// Whether the time that a request took does. Without a `status` its client has left.
+fn tells_of_load(status: Option<u16>, took: Duration, target: Option<Duration>) -> bool {
+    match status {
+        // A datastore that is away is no overload.
+        Some(503) => false,
+        Some(400..500) => took > AT_ONCE,
+        Some(_) => true,
+        None => target.is_some_and(|target| took > target),
     }
 }
 

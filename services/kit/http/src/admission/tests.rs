@@ -1,7 +1,10 @@
 //! The limit in front of a simulated server that answers 200 requests a second, in the order of their arrival.
 
 use super::limit::{Limit, Priority};
+use super::{Admission, tells_of_load};
+use futures::FutureExt;
 use std::collections::VecDeque;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 const TARGET: Option<Duration> = Some(Duration::from_millis(500));
@@ -49,9 +52,9 @@ impl Server {
             }
             // Five times as many are answered from a cache.
             assert!(self.limit.admit("cached", Priority::Low, TARGET, self.now));
-            self.limit.release("cached", Some(Duration::from_millis(1)));
+            self.limit.release("cached", TARGET, Some(Duration::from_millis(1)));
             if let Some((route, since)) = self.queue.pop_front_if(|_| millisecond % 5 == 0 && !self.is_stalled) {
-                self.limit.release(route, Some(self.now - since));
+                self.limit.release(route, TARGET, Some(self.now - since));
                 outcome.good += u32::from(self.now - since < Duration::from_secs(1));
             }
         }
@@ -91,7 +94,7 @@ fn the_customers_of_one_slow_shard_keep_no_others_out() {
         now += Duration::from_millis(5);
         assert!(limit.admit("route", Priority::Low, TARGET, now));
         if request > 500 {
-            limit.release("route", Some(Duration::from_millis([10, 5000][request % 2])));
+            limit.release("route", TARGET, Some(Duration::from_millis([10, 5000][request % 2])));
         }
     }
 }
@@ -110,7 +113,7 @@ fn answers_that_are_a_little_late_whatever_the_load_do_not_close_the_shop() {
     for _ in 0..100_000 {
         now += Duration::from_millis(5);
         if ends.pop_front_if(|end| *end <= now).is_some() {
-            limit.release("route", Some(took));
+            limit.release("route", TARGET, Some(took));
         }
         if limit.admit("route", Priority::Checkout, TARGET, now) {
             ends.push_back(now + took);
@@ -118,4 +121,38 @@ fn answers_that_are_a_little_late_whatever_the_load_do_not_close_the_shop() {
         }
     }
     assert!(admitted > 60_000, "{admitted}");
+}
+
+#[tokio::test]
+async fn work_that_outlasts_its_client_keeps_its_place() {
+    let admitted = Admission::new().admit(&Default::default(), "route").unwrap();
+    let work = crate::run_to_completion::<()>(std::future::pending());
+    assert!(admitted.during(work).now_or_never().is_none());
+    assert!(Arc::into_inner(admitted).is_none());
+}
+
+#[test]
+fn mistakes_and_clients_who_leave_early_hide_no_overload() {
+    let tells = |status| [1, 100, 900].map(|took| tells_of_load(status, Duration::from_millis(took), TARGET));
+    assert_eq!(tells(Some(401)), [false, true, true]);
+    assert_eq!(tells(None), [false, false, true]);
+}
+
+#[test]
+fn checkouts_that_call_their_own_process_stay_in_time() {
+    let mut now = Instant::now();
+    let (mut limit, mut queue, mut took) = (Limit::new(now), VecDeque::new(), Duration::ZERO);
+    for _ in 0..10_000 {
+        now += Duration::from_millis(5);
+        for _ in 0..2 {
+            if limit.admit("checkout", Priority::Checkout, TARGET, now) {
+                assert!(limit.admit("reservation", Priority::Normal, None, now));
+                queue.push_back(now);
+            }
+        }
+        took = now - queue.pop_front().unwrap();
+        limit.release("reservation", None, Some(took.mul_f64(0.9)));
+        limit.release("checkout", TARGET, Some(took));
+    }
+    assert!(took < Duration::from_millis(650), "{took:?}");
 }

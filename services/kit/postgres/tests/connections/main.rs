@@ -312,3 +312,21 @@ async fn set_read_only(pool: &Pool, value: bool) {
     let statement = format!("do $$ begin execute format('alter database %I {setting}', current_database()); end $$");
     pool.execute(AssertSqlSafe(statement)).await.unwrap();
 }
+
+#[tokio::test]
+async fn a_worker_waits_only_once_for_a_server_that_is_away() {
+    let mut database = database().await;
+    (database.timeouts.connections, database.timeouts.acquire) = (1, COLD);
+    let pool = database.pool("postgres/test");
+    let held = pool.begin().await.unwrap();
+    assert!(pool.begin_unless_away().await.is_err());
+    let at_once = futures::FutureExt::now_or_never(pool.begin_unless_away());
+    assert!(matches!(at_once, Some(Err(StoreError::Unavailable { .. }))));
+    drop(held);
+    let is_back = async {
+        while pool.begin_unless_away().await.is_err() {
+            tokio::time::sleep(MOMENT).await;
+        }
+    };
+    tokio::time::timeout(TIMEOUT, is_back).await.unwrap();
+}
