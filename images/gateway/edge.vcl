@@ -72,13 +72,13 @@ sub vcl_hash {
 
 sub vcl_hit {
   if (obj.ttl <= 0s && req.http.x-edge-step == "look") {
+    # A second, and twice what this answer took.
+    set req.http.x-edge-patience = 1000 + 2 * std.integer(obj.http.x-envoy-upstream-service-time, 0);
     if (std.real(time=now) < std.real(var.global_get(req.http.x-edge-service), 0) + 10) {
       set req.http.x-edge-step = "stale";
       return (deliver);
     }
     set req.http.x-edge-step = "refresh";
-    # A second, and twice what this answer took.
-    set req.http.x-edge-patience = 1000 + 2 * std.integer(obj.http.x-envoy-upstream-service-time, 0);
     return (restart);
   }
   return (deliver);
@@ -93,7 +93,7 @@ sub vcl_miss {
 
 sub vcl_backend_fetch {
   if (bereq.is_bgfetch) {
-    set bereq.first_byte_timeout = 5s;
+    set bereq.first_byte_timeout = 4s + std.duration(bereq.http.x-edge-patience + "ms", 1s);
   } elsif (bereq.http.x-edge-step == "refresh") {
     set bereq.first_byte_timeout = std.duration(bereq.http.x-edge-patience + "ms", 1s);
   }

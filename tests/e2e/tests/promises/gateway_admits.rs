@@ -20,7 +20,7 @@ pub fn section() -> Value {
     json!({
         "cors": {"allowOrigins": ["https://www.example.com:443", format!("https://*.{PREVIEWS}")], "allowHeaders": ["x-mine"]},
         "clientAddress": {"trustedProxies": ["192.0.2.0/24", "2001:db8::/32"], "proxyProtocol": true},
-        "limits": {"maxRequestBody": "64Ki", "requestReceivedTimeout": "4s"},
+        "limits": {"maxRequestBody": "128Ki", "requestReceivedTimeout": "4s"},
     })
 }
 
@@ -30,6 +30,7 @@ pub async fn what_its_section_says(shop: &Shop, here: IpAddr) {
     eventually(SOON, "a service learns the client's address", || addresses(shop, here)).await;
     eventually(SOON, "only the named origins are allowed", || origins(shop)).await;
     eventually(SOON, "large and slow requests are refused", || limits(shop)).await;
+    eventually(SOON, "no request makes a pod seem broken", || hostile_clients(shop)).await;
 }
 
 async fn old_clients(shop: &Shop) -> Result<()> {
@@ -93,7 +94,7 @@ async fn origins(shop: &Shop) -> Result<()> {
 }
 
 async fn limits(shop: &Shop) -> Result<()> {
-    for (promised, sent, status) in [(65_536, 65_536, 200), (65_537, 65_537, 413), (2, 1, 408)] {
+    for (promised, sent, status) in [(131_072, 131_072, 200), (131_073, 131_073, 413), (2, 1, 408)] {
         let headers = format!("origin: https://www.example.com\r\ncontent-length: {promised}");
         let answer = ask(shop, &(request("POST", &headers) + &"x".repeat(sent))).await?;
         ensure!(
@@ -106,6 +107,27 @@ async fn limits(shop: &Shop) -> Result<()> {
         );
         // Envoy has another timeout with this status.
         ensure!(status != 408 || answer.contains("request_overall_timeout"), answer);
+    }
+    Ok(())
+}
+
+async fn hostile_clients(shop: &Shop) -> Result<()> {
+    let long = format!("x-long: {}", "~".repeat(50_000));
+    for (query, host, header, body, status) in [
+        ("?a=[%3C]|{}", "[2001:db8::1]:80", "a: b", 0, 200),
+        ("?<", "shop", "a: b", 0, 400),
+        ("", "a:b:c", "a: b", 0, 400),
+        ("", "shop", "content-length: 00000000000000000000", 0, 400),
+        ("", "shop", &long, 0, 431),
+        ("", "shop", "content-length: 65537", 65_537, 413),
+    ] {
+        let head =
+            format!("GET /.well-known/jwks.json{query} HTTP/1.1\r\nhost: {host}\r\nconnection: close\r\n{header}");
+        let answer = ask(shop, &format!("{head}\r\n\r\n{}", "x".repeat(body))).await?;
+        ensure!(
+            answer.starts_with(&format!("HTTP/1.1 {status}")),
+            "not {status}: {answer}"
+        );
     }
     Ok(())
 }

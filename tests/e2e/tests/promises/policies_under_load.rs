@@ -25,6 +25,7 @@ async fn a_pod_fails_a_service_hangs_and_routes_change() {
             let get = |path: &str| http.get(format!("{base}{path}"));
 
             policy(json!({"retry": {"minConcurrent": 0}})).await;
+            send("both pods work", 200, 3, |_| get("/mine")).await;
             let answers = send("one pod of two answers 500", 200, 25, |_| get("/mine/half")).await;
             assert!(answers.share("200") > 0.995);
 
@@ -38,11 +39,13 @@ async fn a_pod_fails_a_service_hangs_and_routes_change() {
             let degrade = json!({"mode": "Default", "body": "[]"});
             policy(json!({"timeout": null, "retry": null, "degrade": degrade})).await;
             for what in ["a service begins to hang", "its breaker is open"] {
+                pods.requests.store(0, SeqCst);
                 assert_eq!(
                     send(what, 100, 10, |_| get("/mine/hangs")).await.share("200 default"),
                     1.0
                 );
             }
+            assert_eq!(pods.requests.load(SeqCst), 0, "callers have waited for the service");
             demo.until_degradations(&["mine: pods", "mine: fails"]).await;
 
             policy(Value::Null).await;

@@ -8,11 +8,14 @@ use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
 use serde_json::{Value, json};
+use shop_contract::api::MAX_BODY_BYTES;
 use shop_contract::gateway::{LONGEST_POLL, REPORT};
 use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_AGENT, GATEWAY_TLS, SERVICE_ADMIN};
 use shop_contract::probe::METRICS;
 
 pub const BOOTSTRAP: &str = "bootstrap.json";
+/// The filter that takes a body in.
+pub const BUFFER: &str = "buffer";
 /// Also the size up to which the body of a request is kept for another attempt.
 const CONNECTION_BUFFER: u32 = 1 << 20;
 const CONNECTION_MANAGER: &str =
@@ -113,11 +116,13 @@ fn public(shop: &ValidatedShop, name: &str, port: u16, routes: Value) -> Value {
     listener
 }
 
-/// Of all that Envoy's admin interface and the agent can do, others may only read the metrics and the report.
+/// Of all that Envoy's admin interface and the agent can do, others may only read the metrics and the report. It also
+/// answers the liveness probe.
 fn metrics() -> Value {
     let routes = json!([
         {"match": {"path": METRICS}, "route": {"cluster": ADMIN, "prefix_rewrite": "/stats/prometheus"}},
         {"match": {"path": REPORT}, "route": {"cluster": AGENT}},
+        {"match": {"path": route::HEALTH}, "direct_response": {"status": 200}},
     ]);
     let mut listener = inner("metrics", SERVICE_ADMIN, None, routes);
     // Neither takes connections from the other.
@@ -158,6 +163,8 @@ fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
         "normalize_path": true,
         "merge_slashes": true,
         "path_with_escaped_slashes_action": "REJECT_REQUEST",
+        // A built-in service refuses 16 KiB with 431, but for twice as much it ends a connection that customers share.
+        "max_request_headers_kb": 24,
         "request_headers_timeout": "10s",
         "request_timeout": seconds(gateway.request_received_timeout),
         "stream_idle_timeout": seconds(route::LONGEST_SILENCE),
@@ -178,7 +185,7 @@ fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
         "http_filters": [
             authorization::tokens(shop),
             authorization::roles(shop),
-            filter("buffer", "buffer.v3.Buffer", json!({"max_request_bytes": gateway.max_request_body.0})),
+            filter(BUFFER, "buffer.v3.Buffer", json!({"max_request_bytes": MAX_BODY_BYTES})),
             router(),
         ],
         "route_config": routes,
@@ -189,6 +196,11 @@ fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
 pub fn filter(name: &str, message: &str, mut settings: Value) -> Value {
     settings["@type"] = json!(format!("type.googleapis.com/envoy.extensions.filters.http.{message}"));
     json!({"name": name, "typed_config": settings})
+}
+
+/// Of a route that skips a filter.
+pub fn filter_off() -> Value {
+    json!({"@type": "type.googleapis.com/envoy.config.route.v3.FilterConfig", "disabled": true})
 }
 
 fn router() -> Value {

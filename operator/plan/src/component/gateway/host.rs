@@ -1,7 +1,7 @@
 //! By which names the shop is called. With `spec.gateway.hostname` any other name finds nothing here but the health, by
 //! which the kubelet and load balancers ask at an address.
 
-use super::{route, telemetry};
+use super::{config, route, telemetry};
 use crate::names;
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
@@ -24,7 +24,8 @@ pub fn redirecting(shop: &ValidatedShop) -> Value {
     if let Some(port) = port {
         redirect["port_redirect"] = json!(port);
     }
-    let redirect = json!({"match": {"prefix": "/"}, "redirect": redirect});
+    let any_body = json!({config::BUFFER: config::filter_off()});
+    let redirect = json!({"match": {"prefix": "/"}, "redirect": redirect, "typed_per_filter_config": any_body});
     by_name(shop, &[], vec![route::health(), redirect])
 }
 

@@ -92,7 +92,7 @@ fn notice(owner: &Owner<'_>) -> u16 {
 
 fn container(owner: &Owner<'_>, volumes: &PodVolumes, made_for: &str) -> Container {
     let gateway = &owner.shop.gateway;
-    let health = ProbeAction::Http(route::HEALTH, GATEWAY);
+    let health = |port| ProbeAction::Http(route::HEALTH, port);
     // A listener that is replaced has each of its connections end with the next answer.
     let args = format!(
         "--concurrency {} --disable-hot-restart --drain-strategy immediate --log-level warning --file-flush-interval-msec 250",
@@ -119,8 +119,9 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes, made_for: &str) -> Contain
         args: Some(args.split(' ').map(str::to_owned).collect()),
         env: Some(environment(owner, made_for)),
         ports: ports(if owner.shop.is_encrypted { &named } else { &named[..3] }),
-        readiness_probe: Some(ready(&health)),
-        liveness_probe: Some(live(&health)),
+        readiness_probe: Some(ready(&health(GATEWAY))),
+        // A pod whose connections are all taken is not restarted for that.
+        liveness_probe: Some(live(&health(SERVICE_ADMIN))),
         lifecycle: Some(Lifecycle {
             pre_stop: Some(drain),
             ..Lifecycle::default()

@@ -53,8 +53,7 @@ pub fn apply(manager: &mut Value, shop: &ValidatedShop) {
 
 /// For a route whose requests are not counted.
 pub fn disabled() -> Value {
-    let off = json!({"@type": "type.googleapis.com/envoy.config.route.v3.FilterConfig", "disabled": true});
-    json!({QUESTION: off, SHARE: off})
+    json!({QUESTION: config::filter_off(), SHARE: config::filter_off()})
 }
 
 /// Which limit a request counts against, and whose bucket of it, if it fits the matchers `only`. `address` is a format.
@@ -98,11 +97,11 @@ fn has(header: &str, is_present: bool) -> Value {
     json!({"name": header, "present_match": is_present})
 }
 
-fn fits(header: &str, regex: &str) -> Value {
+pub fn fits(header: &str, regex: &str) -> Value {
     json!({"name": header, "string_match": {"safe_regex": {"regex": regex}}, "treat_missing_header_as_empty": true})
 }
 
-fn not(mut matcher: Value) -> Value {
+pub fn not(mut matcher: Value) -> Value {
     matcher["invert_match"] = json!(true);
     matcher
 }

@@ -5,9 +5,11 @@ use shop_contract::problem::CONTENT_TYPE;
 
 /// Status, title, and whether an upstream tier is at fault.
 const TITLES: &[(u16, &str, bool)] = &[
+    (400, "Bad request", false),
     (404, "Not found", false),
     (408, "Request timeout", false),
     (413, "Content too large", false),
+    (431, "Request header fields too large", false),
     (502, "Bad gateway", true),
     (503, "Service unavailable", true),
     (504, "Gateway timeout", true),

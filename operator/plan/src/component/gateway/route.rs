@@ -2,7 +2,8 @@
 //! only when it is a GET or a checkout with an `Idempotency-Key`; one that never reached a service always may be.
 
 use super::cluster::{self, Upstream};
-use super::config::seconds;
+use super::config::{BUFFER, seconds};
+use super::rate_limit::{fits, not};
 use super::telemetry::{self, CHECKOUT};
 use super::{edge, rate_limit, service_policy};
 use crate::component::observability::sampling;
@@ -40,13 +41,37 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
         let cached = edge::routes(shop, prefix, upstream).into_iter();
         let cached = cached.map(|route| telemetry::propagating(route, shop, upstream.service));
         let direct = [get(prefix, upstream), other(prefix, upstream)].map(|route| completed(route, shop, upstream));
-        Vec::from_iter(cached.chain(direct))
+        Vec::from_iter(cached.chain(direct).map(|route| with_body_limit(route, shop, upstream)))
     };
     [health(), internal]
         .into_iter()
+        .chain(malformed())
         .chain(checkouts(shop, &upstreams))
         .chain(prefixes.into_iter().flat_map(all))
         .collect()
+}
+
+/// A server of HTTP/2 answers these by resetting the stream, for which its pod would be ejected.
+fn malformed() -> [Value; 3] {
+    [
+        (":path", r"[!$-;=?-~]*"),
+        (":authority", r"(?:[\w.-]+|\[(?:[[:xdigit:]]*:){2,7}[[:xdigit:].]*\])(?::\d*)?"),
+        ("content-length", r"\d{0,19}"),
+    ]
+    .map(|(name, valid)| {
+        json!({"match": {"prefix": "/", "headers": [not(fits(name, valid))]}, "direct_response": {"status": 400}})
+    })
+}
+
+/// Only a custom service has a use for more than the filter's own.
+fn with_body_limit(mut route: Value, shop: &ValidatedShop, upstream: &Upstream<'_>) -> Value {
+    if upstream.service.built_in.is_none() {
+        route["typed_per_filter_config"][BUFFER] = json!({
+            "@type": "type.googleapis.com/envoy.extensions.filters.http.buffer.v3.BufferPerRoute",
+            "buffer": {"max_request_bytes": shop.gateway.max_request_body.0},
+        });
+    }
+    route
 }
 
 /// With what its service has to be told.

@@ -129,6 +129,7 @@ fn others_reach_nothing_of_the_admin_interface_but_the_metrics() {
         json!([
             {"match": {"path": "/metrics"}, "route": {"cluster": "admin", "prefix_rewrite": "/stats/prometheus"}},
             {"match": {"path": "/configuration"}, "route": {"cluster": "agent"}},
+            {"match": {"path": "/healthz"}, "direct_response": {"status": 200}},
         ])
     );
     let public = configuration(&shop()).to_string();
