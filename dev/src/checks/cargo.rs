@@ -72,7 +72,7 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 }
 
 /// More threads than promises: each waits for its stage, not for a thread.
-pub const ALL_AT_ONCE: &str = "--test-threads=64";
+const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
 pub const LONG: [&str; 16] = [

@@ -260,7 +260,8 @@ fn promises(round: &Round<'_>) -> Result<String> {
     ];
     let args = [
         &cargo::PROMISES[..],
-        &["--", "--include-ignored", cargo::ALL_AT_ONCE],
+        // A shop that starts beside a fault in another saturates two processors.
+        &["--", "--include-ignored", "--test-threads=1"],
         &cargo::LONG,
         RANDOM,
     ]
