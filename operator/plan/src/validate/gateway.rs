@@ -14,7 +14,7 @@ use shop_api::rule::{
 use shop_api::spec::{
     self, Cidr, ExternalTrafficPolicy, GatewayHttp, GatewayLimits, GatewayServiceType, HttpMethod, Role,
 };
-use shop_contract::api::{CART, ORDERS, PRODUCTS, SESSIONS};
+use shop_contract::api::{CART, CATEGORIES, ORDERS, PRODUCTS, SESSIONS, USERS};
 use shop_contract::service::ALL;
 use std::net::IpAddr;
 
@@ -115,10 +115,21 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
 }
 
 /// What no customer can do without. The synthetic order does not browse, so `Ready` would not tell.
-const BUYING: [(HttpMethod, &str); 3] = [
+const BUYING: [(HttpMethod, &str); 6] = [
     (HttpMethod::Get, PRODUCTS),
+    (HttpMethod::Get, CATEGORIES),
     (HttpMethod::Get, CART),
+    (HttpMethod::Put, "/api/v1/cart/lines"),
     (HttpMethod::Post, ORDERS),
+    (HttpMethod::Get, ORDERS),
+];
+
+/// Where a POST comes from somebody who has no token, and what a rule would do.
+const ANONYMOUS: [(&str, &str); 4] = [
+    (SESSIONS, "nobody could log in"),
+    ("/api/v1/sessions/refresh", "nobody could stay logged in"),
+    (USERS, "nobody could register"),
+    ("/api/v1/payments/webhooks", "the payment provider would not be heard"),
 ];
 
 /// A rule with a misspelt path would protect nothing.
@@ -142,12 +153,8 @@ fn check_authorization(spec: &ShopDeploymentSpec, problems: &mut Problems) {
                 path,
                 format!("no service answers there; they do at {}", routes.join(", ")),
             );
-        } else if covers(&(HttpMethod::Post, SESSIONS)) {
-            problems.add(
-                field,
-                path,
-                format!("nobody could log in: POST {SESSIONS} has to do without a token"),
-            );
+        } else if let Some((call, harm)) = ANONYMOUS.iter().find(|(call, _)| covers(&(HttpMethod::Post, call))) {
+            problems.add(field, path, format!("{harm}: POST {call} has to do without a token"));
         } else if let Some((method, call)) = BUYING.iter().find(|call| is_for_staff && covers(call)) {
             let method = format!("{method:?}").to_uppercase();
             let rule =

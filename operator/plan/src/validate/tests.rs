@@ -460,7 +460,7 @@ fn a_rule_that_protects_nothing_or_locks_everybody_out_is_refused() {
 }
 
 #[test]
-fn a_rule_that_keeps_customers_from_the_catalogue_is_refused() {
+fn a_rule_that_keeps_customers_from_buying_is_refused() {
     let rules = "[{path: /api/v1/products, roles: [merchant], methods: [POST]}, \
         {path: /api/v1/products, roles: [customer]}, {path: /api/v1/products, roles: [merchant]}]";
     let found = problems(&format!("gateway: {{authorization: {rules}}}"));
@@ -468,4 +468,8 @@ fn a_rule_that_keeps_customers_from_the_catalogue_is_refused() {
         matches!(&found[..], [one] if one.contains("[2].path") && one.contains("GET /api/v1/products")),
         "{found:?}"
     );
+    for path in ["users", "payments", "cart/lines", "categories"] {
+        let rule = format!("{{path: /api/v1/{path}, roles: [support]}}");
+        assert_eq!(problems(&format!("gateway: {{authorization: [{rule}]}}")).len(), 1);
+    }
 }
