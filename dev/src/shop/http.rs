@@ -7,6 +7,9 @@ use serde_json::Value;
 
 use crate::command;
 
+/// Seconds. Longer than the gateway waits: its answer says who was slow.
+const PATIENCE: &str = "20";
+
 pub struct Answer {
     pub status: u16,
     pub body: Value,
@@ -26,7 +29,7 @@ pub fn delete(url: &str, headers: &[String]) -> Result<Answer> {
 
 fn send(method: &[&str], url: &str, headers: &[String], body: Option<&Value>) -> Result<Answer> {
     let mut curl = Command::new("curl");
-    curl.args(["-sS", "--noproxy", "*", "--max-time", "10", "-w", "\n%{http_code}"])
+    curl.args(["-sS", "--noproxy", "*", "--max-time", PATIENCE, "-w", "\n%{http_code}"])
         .args(method);
     for header in headers {
         curl.args(["-H", header]);

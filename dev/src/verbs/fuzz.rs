@@ -89,23 +89,27 @@ pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     const EXAMPLES: u32 = 5;
     const SEED: u64 = 1;
     step.say("accounts and a product");
-    let mut fuzz = Session::begin(place, EXAMPLES, SEED)?;
     let (mut all, mut late) = (Sent::default(), String::new());
+    let mut fuzz = at_most_twice(&mut late, || Session::begin(place, EXAMPLES, SEED))?;
     for (name, committed) in &documented(place)? {
-        let mut once = || fuzz.service(name, committed, &roles(name)[..1], step);
-        let sent = once().or_else(|first| {
-            late += &format!("; at the second try, after {first}");
-            once()
-        })?;
+        let sent = at_most_twice(&mut late, || fuzz.service(name, committed, &roles(name)[..1], step))?;
         all.operations += sent.operations;
         all.requests += sent.requests;
     }
-    fuzz.clean()?;
+    at_most_twice(&mut late, || fuzz.clean())?;
     let (operations, requests) = (all.operations, all.requests);
     Ok((
         (),
         format!("{operations} operations, {requests} requests, all answers documented{late}"),
     ))
+}
+
+/// Adds to `told` why the first try failed.
+fn at_most_twice<T>(told: &mut String, mut work: impl FnMut() -> Result<T>) -> Result<T> {
+    work().or_else(|first| {
+        *told += &format!("; at the second try, after {first}");
+        work()
+    })
 }
 
 fn line(sent: Sent, roles: &[&str]) -> String {

@@ -54,7 +54,8 @@ fn built_in(context: &Context, known: &'static BuiltIn, spec: &spec::Service, pr
     }
     let routes = known.routes.iter().map(|route| (*route).to_owned()).collect();
     let sized = match known.name {
-        "order" | "product" | "inventory" => context.sizes.service.for_checkouts(),
+        // Customers log in first, which costs more than their checkout.
+        "order" | "product" | "inventory" | "user" => context.sizes.service.for_checkouts(),
         _ => context.sizes.service,
     };
     Service {
