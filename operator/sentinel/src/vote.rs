@@ -7,6 +7,8 @@ use std::time::Duration;
 pub const PROBE_INTERVAL: Duration = Duration::from_millis(500);
 /// The `application_name` of a member's sentinel once that member has the leader lock.
 pub const HAS_LOCK: &str = "shop-sentinel has the lock";
+/// The same while no new session can begin on a primary.
+pub const POSTMASTER_HANGS: &str = "shop-sentinel: the postmaster hangs";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Vote {

@@ -3,6 +3,7 @@
 
 mod kubernetes;
 mod patroni;
+mod postmaster;
 mod server;
 mod takeover;
 mod verdict;
@@ -40,10 +41,14 @@ pub async fn run() -> Result<()> {
             .as_ref()
             .is_ok_and(|seen| matches!(seen.role, Role::Primary { .. }));
         // Patroni alone may have promoted it, while the former primary's PostgreSQL still serves.
-        if is_primary && !server.has_announced_lock() && patroni::has_lock().await.unwrap_or(false) {
+        if is_primary && !server.has_announced_something() && patroni::has_lock().await.unwrap_or(false) {
             let _ = server.announce_lock().await;
         }
-        let (Ok(seen), Some(policy)) = (seen, patroni::policy().await) else {
+        let policy = patroni::policy().await;
+        let role = seen.as_ref().map(|seen| seen.role);
+        let has_standby = matches!(role, Ok(Role::Primary { waits: true, .. }));
+        let _ = server.watch_postmaster(has_standby && policy.is_some()).await;
+        let (Ok(seen), Some(policy)) = (seen, policy) else {
             judge.lose_sight();
             sleep(REST).await;
             continue;

@@ -1,13 +1,16 @@
 //! The PostgreSQL beside it, through its socket.
 
+use super::postmaster::Postmaster;
 use crate::variable;
-use crate::vote::{HAS_LOCK, Vote};
+use crate::vote::{HAS_LOCK, POSTMASTER_HANGS, Vote};
 use anyhow::Result;
 use sqlx::postgres::{PgConnectOptions, PgSslMode};
 use sqlx::{ConnectOptions, Executor, PgConnection};
 use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
+const NAME: &str = "shop-sentinel";
+const SOCKETS: &str = "/run/postgresql";
 const DEADLINE: Duration = Duration::from_secs(2);
 /// By a standby: as long as Patroni's lock lasts if it is not renewed.
 const ANNOUNCED_FOR: Duration = Duration::from_secs(20);
@@ -48,18 +51,22 @@ pub struct Server {
     login: PgConnectOptions,
     connection: Option<PgConnection>,
     announced: Option<Instant>,
+    postmaster: Postmaster,
+    has_announced_hang: bool,
 }
 
 impl Server {
     pub fn new() -> Result<Self> {
         let login = PgConnectOptions::new_without_pgpass()
-            .socket("/run/postgresql")
+            .socket(SOCKETS)
             .port(variable("PGPORT")?.parse()?)
             .username("postgres")
             .database("postgres")
             .ssl_mode(PgSslMode::Disable)
-            .application_name("shop-sentinel");
+            .application_name(NAME);
         Ok(Self {
+            postmaster: Postmaster::new(format!("{SOCKETS}/.s.PGSQL.{}", login.get_port()).into()),
+            has_announced_hang: false,
             login,
             connection: None,
             announced: None,
@@ -96,22 +103,39 @@ impl Server {
         })
     }
 
+    /// While it hangs the poolers do not count their writes. Without a successor, sessions that go on are better than none.
+    pub async fn watch_postmaster(&mut self, has_successor: bool) -> Result<()> {
+        let hangs = has_successor && self.postmaster.hangs(Instant::now()).await;
+        if hangs != self.has_announced_hang {
+            self.announce(if hangs { POSTMASTER_HANGS } else { NAME }).await?;
+            (self.announced, self.has_announced_hang) = (None, hangs);
+            if hangs {
+                log!("WARNING", "the postmaster takes no connection");
+            }
+        }
+        Ok(())
+    }
+
     /// Commits go on waiting: only Patroni ends that, after it has recorded that this standby may not take over.
     pub async fn disconnect_standby(&mut self) -> Result<()> {
         let statement = "select pg_terminate_backend(pid, 200) from pg_stat_replication where sync_state = 'sync'";
         self.ask(async |server| server.execute(statement).await.map(drop)).await
     }
 
-    /// Tells the poolers, for as long as the connection lasts.
     pub async fn announce_lock(&mut self) -> Result<()> {
-        let statement = sqlx::query("select set_config('application_name', $1, false)").bind(HAS_LOCK);
-        self.ask(async |server| server.execute(statement).await).await?;
+        self.announce(HAS_LOCK).await?;
         self.announced = Some(Instant::now());
         Ok(())
     }
 
-    pub fn has_announced_lock(&self) -> bool {
-        self.announced.is_some()
+    pub fn has_announced_something(&self) -> bool {
+        self.announced.is_some() || self.has_announced_hang
+    }
+
+    /// Tells the poolers, until it tells something else or the connection ends.
+    async fn announce(&mut self, words: &'static str) -> Result<()> {
+        let statement = sqlx::query("select set_config('application_name', $1, false)").bind(words);
+        self.ask(async |server| server.execute(statement).await.map(drop)).await
     }
 
     /// Only a connection that has answered is kept.
@@ -120,7 +144,7 @@ impl Server {
             let mut connection = match self.connection.take() {
                 Some(connection) => connection,
                 None => {
-                    self.announced = None;
+                    (self.announced, self.has_announced_hang) = (None, false);
                     self.login.connect().await?
                 }
             };

@@ -1,5 +1,5 @@
 //! Whether a server still takes connections. When only its postmaster hangs, sessions go on, and with them probes,
-//! replication and Patroni, while the poolers run out of connections.
+//! replication and Patroni, while the poolers run out of connections. The member's own sentinel mostly knows sooner.
 
 use std::net::IpAddr;
 use std::time::{Duration, Instant};

@@ -3,7 +3,7 @@
 use super::News;
 use super::postmaster::Postmaster;
 use super::route::Route;
-use crate::vote::{HAS_LOCK, PROBE_INTERVAL, Vote};
+use crate::vote::{HAS_LOCK, POSTMASTER_HANGS, PROBE_INTERVAL, Vote};
 use crate::{AUTHORITIES, CERTIFICATE, KEY, Once, certificate_folder, password};
 use sqlx::postgres::{PgConnectOptions, PgSslMode};
 use sqlx::{ConnectOptions, Connection, PgConnection};
@@ -32,8 +32,8 @@ const KNOCK: Duration = Duration::from_millis(200);
 
 /// The message is a record in the WAL that is flushed: it needs no table and no transaction id, and waits for no standby.
 const PROBE: &str = "select case when not pg_is_in_recovery()
-        then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', $3)), 8) end,
-    exists (select from pg_stat_activity where usename = 'postgres' and application_name = $2),
+        then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', $2)), 8) end,
+    array(select application_name from pg_stat_activity where usename = 'postgres' and application_name like 'shop-sentinel%'),
     array(select host(client_addr) from pg_stat_replication where client_addr is not null),
     case when current_setting('synchronous_standby_names') <> '' and pg_has_role('pg_read_all_stats', 'usage')
         then (select coalesce(max(flush_lsn) - '0/0', 0)::int8 from pg_stat_replication where sync_state <> 'async') end,
@@ -174,9 +174,16 @@ async fn ask(
         session.connection.ping().await?;
         sleep(PROBE_INTERVAL / PINGS).await;
     }
-    let probe = sqlx::query_as(PROBE).bind(vote.text()).bind(HAS_LOCK).bind(flushes);
-    let (timeline, has_lock, standbys, confirmed): (Option<String>, _, Vec<String>, Option<i64>) =
-        probe.fetch_one(&mut session.connection).await?;
+    let (timeline, has_lock, standbys, confirmed) = loop {
+        let probe = sqlx::query_as(PROBE).bind(vote.text()).bind(flushes);
+        let (timeline, said, standbys, confirmed): (Option<String>, Vec<String>, Vec<String>, Option<i64>) =
+            probe.fetch_one(&mut session.connection).await?;
+        let says = |words| said.iter().any(|name| name == words);
+        if !says(POSTMASTER_HANGS) {
+            break (timeline, says(HAS_LOCK), standbys, confirmed);
+        }
+        sleep(PROBE_INTERVAL).await;
+    };
     // It falls when the primary gives up the connection to its standby.
     let is_stranded = confirmed.is_some() && confirmed <= kept.confirmed;
     (kept.session, kept.confirmed) = (Some(session), confirmed);

@@ -91,7 +91,7 @@ pub const ALL: &[Kind] = &[
     other("primary-killed", 3.0, 0, &[Script("member-fails SHARD primary killed")]),
     failover("primary-frozen", 8.0, &[FROZEN]),
     // Sessions go on until the promotion.
-    failover("postmaster-frozen", 25.0, &[Script("member-fails SHARD primary postmaster-frozen")]),
+    failover("postmaster-frozen", 8.0, &[Script("member-fails SHARD primary postmaster-frozen")]),
     failover("disk-frozen", 8.0, &[Script("member-fails SHARD primary disk-frozen")]),
     failover("node-cut", 6.0, &[NodeCut("primary")]),
     failover("node-killed", 6.0, &[NodeKilled("primary")]),
