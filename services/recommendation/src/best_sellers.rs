@@ -9,6 +9,8 @@ use tokio::sync::{Mutex, OwnedMutexGuard};
 use uuid::Uuid;
 
 const MAX_AGE: Duration = Duration::from_secs(30);
+/// After the first list could not be read, nobody waits for it for so long.
+const PAUSE: Duration = Duration::from_secs(2);
 /// More than the longest answer, because some may be left out of it.
 const CACHED_PRODUCTS: i64 = 150;
 
@@ -20,7 +22,8 @@ pub struct BestSellers {
     pool: Pool,
     max_age: Duration,
     cached: Arc<RwLock<Option<(Instant, Ranking)>>>,
-    refreshing: Arc<Mutex<()>>,
+    /// When that failed last.
+    refreshing: Arc<Mutex<Option<Instant>>>,
 }
 
 impl BestSellers {
@@ -47,6 +50,7 @@ impl BestSellers {
             },
             None => match (self.refreshing.clone().lock_owned().await, self.cached()) {
                 (_, Some((_, first))) => return Some(first),
+                (failed, None) if failed.is_some_and(|at| at.elapsed() < PAUSE) => return None,
                 (turn, None) => turn,
             },
         };
@@ -58,11 +62,12 @@ impl BestSellers {
         self.cached.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    async fn refresh(self, _turn: OwnedMutexGuard<()>) -> Option<Ranking> {
+    async fn refresh(self, mut failed: OwnedMutexGuard<Option<Instant>>) -> Option<Ranking> {
         let ranking = match sales::best_sellers(&self.pool, CACHED_PRODUCTS).await {
             Ok(ranking) => Arc::new(ranking),
             Err(error) => {
                 tracing::warn!("the best sellers are not refreshed: {error}");
+                *failed = Some(Instant::now());
                 self.cached()?.1
             }
         };

@@ -115,7 +115,10 @@ async fn with_best_sellers(
     let mut items: Vec<Recommendation> = related.into_iter().map(recommend(Reason::BoughtTogether)).collect();
     if items.len() < limit {
         let unknown = || ApiError::unavailable(&**state.pool.tier(), "the best sellers have not been read yet");
-        let ranking = state.best_sellers.ranking().await.ok_or_else(unknown)?;
+        let ranking = match state.best_sellers.ranking().await {
+            None if items.is_empty() => return Err(unknown()),
+            ranking => ranking.unwrap_or_default(),
+        };
         let more = ranking
             .iter()
             .filter(|(product, _)| !excluded.contains(product) && items.iter().all(|item| item.product_id != *product))

@@ -153,8 +153,11 @@ async fn an_empty_and_a_lost_database_give_empty_lists() {
 #[tokio::test]
 async fn best_sellers_that_were_never_read_are_no_empty_list() {
     let shop = Shop::start().await;
-    shop.pool.close().await;
+    handle(&shop, &[bought(&[1, 2])]).await;
+    let break_them = sqlx::raw_sql("alter table recommendation_sales rename quantity to other");
+    break_them.execute(shop.pool.executor()).await.unwrap();
     assert_eq!(shop.get("/api/v1/recommendations/best-sellers", None).await.0, 503);
+    assert_eq!(together(&shop, 1).await, [(2, TOGETHER.to_owned())]);
 }
 
 #[tokio::test]
