@@ -29,6 +29,8 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
             break;
         }
     }
+    // Steps end too soon when the machine is slow for a moment.
+    peak = peak.max(offer(setup, 2.0 * peak, ONSET).await?);
     // The best of several steps has had the machine's best seconds. So both sides are measured anew, in turn.
     report.add("goodput of the best step /s", peak);
     for _ in 0..PAIRS {

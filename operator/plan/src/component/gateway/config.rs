@@ -36,10 +36,14 @@ pub fn resources(shop: &ValidatedShop) -> Value {
         rate_limit::listener(shop),
         Some(edge::origin(shop)),
     ];
-    json!({
-        "clusters": Vec::from_iter(services.chain(collector).chain(rate_limit::cluster(shop)).chain(edge::clusters(shop))),
-        "listeners": Vec::from_iter(listeners.into_iter().flatten()),
-    })
+    let clusters = services
+        .chain(collector)
+        .chain(rate_limit::cluster(shop))
+        .chain(edge::clusters(shop));
+    Value::from_iter([
+        ("clusters", Value::from_iter(clusters)),
+        ("listeners", listeners.into_iter().flatten().collect()),
+    ])
 }
 
 /// Where Envoy asks for what changes.
@@ -101,7 +105,8 @@ fn https(shop: &ValidatedShop) -> Value {
 
 /// Both have the same statistics.
 fn public(shop: &ValidatedShop, name: &str, port: u16, routes: Value) -> Value {
-    let mut manager = connection_manager(shop, routes);
+    let mut manager = connection_manager(shop);
+    manager["route_config"] = routes;
     client_address::find(&mut manager, shop);
     rate_limit::apply(&mut manager, shop);
     if let Some(cors) = &shop.spec.gateway.cors {
@@ -143,18 +148,18 @@ pub fn inner(name: &str, port: u16, filter: Option<Value>, routes: Value) -> Val
 }
 
 fn listener(name: &str, port: u16, connection_manager: Value) -> Value {
-    json!({
+    let mut listener = json!({
         "name": name,
         // One socket for IPv4 and IPv6.
         "address": {"socket_address": {"address": "::", "ipv4_compat": true, "port_value": port}},
-        "filter_chains": [{"filters": [{
-            "name": "envoy.filters.network.http_connection_manager",
-            "typed_config": connection_manager,
-        }]}],
-    })
+        "filter_chains": [{"filters": [{"name": "envoy.filters.network.http_connection_manager"}]}],
+    });
+    // Routes are most of a plan, and `json!` would copy them.
+    listener["filter_chains"][0]["filters"][0]["typed_config"] = connection_manager;
+    listener
 }
 
-fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
+fn connection_manager(shop: &ValidatedShop) -> Value {
     let gateway = &shop.gateway;
     json!({
         "@type": CONNECTION_MANAGER,
@@ -188,7 +193,6 @@ fn connection_manager(shop: &ValidatedShop, routes: Value) -> Value {
             filter(BUFFER, "buffer.v3.Buffer", json!({"max_request_bytes": MAX_BODY_BYTES})),
             router(),
         ],
-        "route_config": routes,
     })
 }
 
@@ -201,6 +205,16 @@ pub fn filter(name: &str, message: &str, mut settings: Value) -> Value {
 /// Of a route that skips a filter.
 pub fn filter_off() -> Value {
     json!({"@type": "type.googleapis.com/envoy.config.route.v3.FilterConfig", "disabled": true})
+}
+
+/// Matches a request by one of its headers.
+pub fn fits(header: &str, regex: &str) -> Value {
+    json!({"name": header, "string_match": {"safe_regex": {"regex": regex}}, "treat_missing_header_as_empty": true})
+}
+
+pub fn not(mut matcher: Value) -> Value {
+    matcher["invert_match"] = json!(true);
+    matcher
 }
 
 fn router() -> Value {

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 pub fn route_config(shop: &ValidatedShop) -> Value {
     match &shop.gateway.hostnames[..] {
-        [] => json!({"name": "shop", "virtual_hosts": [own(shop, json!(["*"]))]}),
+        [] => of_hosts(vec![own(shop, json!(["*"]))]),
         // What has no route is answered with 404.
         hostnames => by_name(shop, hostnames, vec![route::health()]),
     }
@@ -30,7 +30,13 @@ pub fn redirecting(shop: &ValidatedShop) -> Value {
 }
 
 fn own(shop: &ValidatedShop, domains: Value) -> Value {
-    json!({"name": "shop", "domains": domains, "routes": route::routes(shop), "virtual_clusters": telemetry::journeys()})
+    let mut host = json!({"name": "shop", "domains": domains, "virtual_clusters": telemetry::journeys()});
+    host["routes"] = route::routes(shop).into();
+    host
+}
+
+fn of_hosts(hosts: Vec<Value>) -> Value {
+    Value::from_iter([("name", json!("shop")), ("virtual_hosts", hosts.into())])
 }
 
 fn by_name(shop: &ValidatedShop, hostnames: &[String], for_others: Vec<Value>) -> Value {
@@ -43,12 +49,11 @@ fn by_name(shop: &ValidatedShop, hostnames: &[String], for_others: Vec<Value>) -
             .chain([in_domain])
             .chain(hostnames.iter().cloned()),
     );
-    json!({
-        "name": "shop",
-        // `shop.example.com:30080` is the same name.
-        "ignore_port_in_host_matching": true,
-        "virtual_hosts": [own(shop, json!(domains)), {"name": "others", "domains": ["*"], "routes": for_others}],
-    })
+    let others = json!({"name": "others", "domains": ["*"], "routes": for_others});
+    let mut config = of_hosts(vec![own(shop, json!(domains)), others]);
+    // `shop.example.com:30080` is the same name.
+    config["ignore_port_in_host_matching"] = json!(true);
+    config
 }
 
 /// Of a request in HTTP/1.0 that names none. Never the Service's, which would spare it the redirect.

@@ -2,7 +2,7 @@
 //! not answer in time, the pod that has the request allows its own share. See docs/decisions/rate-limits.md.
 
 use super::authorization::{ROLE, TOKENS, USER};
-use super::config::{self, filter};
+use super::config::{self, filter, fits, not};
 use super::{client_address, cluster, tls};
 use crate::names;
 use crate::shop::{RateLimit, ValidatedShop};
@@ -15,7 +15,7 @@ use shop_contract::probe::SYNTHETIC_HEADER;
 
 const NAME: &str = "rate-limit";
 /// Of the answer of another pod.
-const DEADLINE: &str = "0.04s";
+const DEADLINE: &str = "0.03s";
 /// For each limit in each pod. The bucket that was not used for longest makes room.
 const MAX_BUCKETS: u32 = 20_000;
 
@@ -95,15 +95,6 @@ fn rules(address: &str, only: &[Value]) -> Vec<Value> {
 
 fn has(header: &str, is_present: bool) -> Value {
     json!({"name": header, "present_match": is_present})
-}
-
-pub fn fits(header: &str, regex: &str) -> Value {
-    json!({"name": header, "string_match": {"safe_regex": {"regex": regex}}, "treat_missing_header_as_empty": true})
-}
-
-pub fn not(mut matcher: Value) -> Value {
-    matcher["invert_match"] = json!(true);
-    matcher
 }
 
 fn exemptions(limit: &RateLimit) -> Option<Value> {

@@ -3,7 +3,7 @@
 
 use super::cluster::{self, Upstream};
 use super::config::{BUFFER, seconds};
-use super::rate_limit::{fits, not};
+use super::config::{fits, not};
 use super::telemetry::{self, CHECKOUT};
 use super::{edge, rate_limit, service_policy};
 use crate::component::observability::sampling;

@@ -32,15 +32,12 @@ pub fn files() -> [(&'static str, String); 3] {
 
 /// Who calls the gateway by one of these names gets the shop's own certificate, anybody else the public one.
 pub fn serve(listener: &mut Value, own_names: &[String]) {
-    let chain = |certificate| {
-        let mut chain = listener["filter_chains"][0].clone();
-        chain["transport_socket"] = downstream(certificate);
-        chain["transport_socket_connect_timeout"] = json!("10s");
-        chain
-    };
-    let (mut own, public) = (chain(OWN), chain(PUBLIC));
+    let mut public = listener["filter_chains"][0].take();
+    public["transport_socket_connect_timeout"] = json!("10s");
+    let mut own = public.clone();
+    (own["transport_socket"], public["transport_socket"]) = (downstream(OWN), downstream(PUBLIC));
     own["filter_chain_match"] = json!({"server_names": own_names});
-    listener["filter_chains"] = json!([own, public]);
+    listener["filter_chains"] = vec![own, public].into();
     let inspector =
         json!({"@type": "type.googleapis.com/envoy.extensions.filters.listener.tls_inspector.v3.TlsInspector"});
     if let Some(filters) = listener["listener_filters"].as_array_mut() {
