@@ -153,7 +153,8 @@ impl<'a> Session<'a> {
         let folder = place.state().join("fuzz");
         user::make_folder(&folder)?;
         let merchant = Account::new(&kube, &gateway, "merchant")?;
-        let product = product(&gateway, &merchant.token(&gateway)?)?;
+        // The same merchant gets the same product again, so none is left without stock.
+        let product = at_most_twice(&mut String::new(), || product(&gateway, &merchant.token(&gateway)?))?;
         let fuzzer = Fuzzer {
             bin,
             settings,

@@ -1,5 +1,5 @@
 //! `GET /api/v1/recommendations/…`. Without the database, best sellers fill the list up. A process that has never read them
-//! fails instead: an empty list would take the place of those that the edge cache has.
+//! fails if it has nothing else: an empty list would take the place of those that the edge cache has.
 
 use super::query_error;
 use crate::router::AppState;
