@@ -47,7 +47,14 @@ pub async fn run() -> Result<()> {
         let policy = patroni::policy().await;
         let role = seen.as_ref().map(|seen| seen.role);
         let has_standby = matches!(role, Ok(Role::Primary { waits: true, .. }));
-        let _ = server.watch_postmaster(has_standby && policy.is_some()).await;
+        // Without a successor, sessions that go on are better than none.
+        let hangs = match &policy {
+            Some(policy) if has_standby && server.postmaster.hangs(Instant::now()).await => {
+                server.has_announced_hang || takeover::is_allowed(&api, policy).await
+            }
+            _ => false,
+        };
+        let _ = server.announce_hang(hangs).await;
         let (Ok(seen), Some(policy)) = (seen, policy) else {
             judge.lose_sight();
             sleep(REST).await;

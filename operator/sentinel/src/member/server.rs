@@ -51,8 +51,8 @@ pub struct Server {
     login: PgConnectOptions,
     connection: Option<PgConnection>,
     announced: Option<Instant>,
-    postmaster: Postmaster,
-    has_announced_hang: bool,
+    pub postmaster: Postmaster,
+    pub has_announced_hang: bool,
 }
 
 impl Server {
@@ -103,9 +103,8 @@ impl Server {
         })
     }
 
-    /// While it hangs the poolers do not count their writes. Without a successor, sessions that go on are better than none.
-    pub async fn watch_postmaster(&mut self, has_successor: bool) -> Result<()> {
-        let hangs = has_successor && self.postmaster.hangs(Instant::now()).await;
+    /// While the postmaster hangs the poolers do not count their writes.
+    pub async fn announce_hang(&mut self, hangs: bool) -> Result<()> {
         if hangs != self.has_announced_hang {
             self.announce(if hangs { POSTMASTER_HANGS } else { NAME }).await?;
             (self.announced, self.has_announced_hang) = (None, hangs);

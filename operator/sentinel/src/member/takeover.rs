@@ -117,7 +117,7 @@ pub async fn take_over(records: &impl Records, case: &Case<'_>) -> Result<String
         ensure!(!holder.is_empty(), "the leader lock is free");
         ensure!(is_deleted().await?, "{holder} is there");
     }
-    let failovers = match guard(&lock, case) {
+    let failovers = match guard(&lock, case.policy, case.failure.evidence) {
         // Somebody has lost patience with the silent primary, and deleted it by force.
         Err(_) if is_deleted().await? => lock.get(FAILOVERS).to_owned(),
         failovers => failovers?,
@@ -137,13 +137,19 @@ pub async fn take_over(records: &impl Records, case: &Case<'_>) -> Result<String
     Ok(former.to_owned())
 }
 
+/// Whether a primary that falls silent now may be replaced.
+pub async fn is_allowed(records: &impl Records, policy: &Policy) -> bool {
+    let lock = records.read(Name::Lock).await;
+    lock.and_then(|lock| guard(&lock, policy, Evidence::Silent)).is_ok()
+}
+
 /// The failovers of the last hour with this one. Silence may be overload or a bad network, which the successor would have too.
-fn guard(lock: &Record, case: &Case<'_>) -> Result<String> {
+fn guard(lock: &Record, policy: &Policy, evidence: Evidence) -> Result<String> {
     let age = |time: &Timestamp| lock.read_at.as_second() - time.as_second();
     let times = lock.get(FAILOVERS).split(' ').filter_map(|time| time.parse().ok());
     let mut times: Vec<Timestamp> = times.filter(|time| (0..HOUR).contains(&age(time))).collect();
-    if case.failure.evidence == Evidence::Silent {
-        let (policy, field) = (case.policy, "spec.policies.failover");
+    if evidence == Evidence::Silent {
+        let field = "spec.policies.failover";
         let is_cool = times.iter().all(|time| age(time) >= policy.cool_down_seconds);
         ensure!(is_cool, "the last failover was within {field}.coolDown");
         ensure!(times.len() < policy.max_per_hour, "{field}.maxPerHour is reached");

@@ -31,6 +31,7 @@ const STANDBY_PATIENCE: Duration = Duration::from_secs(3);
 const KNOCK: Duration = Duration::from_millis(200);
 
 /// The message is a record in the WAL that is flushed: it needs no table and no transaction id, and waits for no standby.
+/// With NULL for `$2` nothing is written.
 const PROBE: &str = "select case when not pg_is_in_recovery()
         then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', $2)), 8) end,
     array(select application_name from pg_stat_activity where usename = 'postgres' and application_name like 'shop-sentinel%'),
@@ -174,15 +175,18 @@ async fn ask(
         session.connection.ping().await?;
         sleep(PROBE_INTERVAL / PINGS).await;
     }
+    let mut writes = true;
     let (timeline, has_lock, standbys, confirmed) = loop {
-        let probe = sqlx::query_as(PROBE).bind(vote.text()).bind(flushes);
+        let probe = sqlx::query_as(PROBE).bind(vote.text()).bind(writes.then_some(flushes));
         let (timeline, said, standbys, confirmed): (Option<String>, Vec<String>, Vec<String>, Option<i64>) =
             probe.fetch_one(&mut session.connection).await?;
         let says = |words| said.iter().any(|name| name == words);
-        if !says(POSTMASTER_HANGS) {
+        if writes && !says(POSTMASTER_HANGS) {
             break (timeline, says(HAS_LOCK), standbys, confirmed);
         }
-        sleep(PROBE_INTERVAL).await;
+        // The standby would take them for a sign of life.
+        writes = !says(POSTMASTER_HANGS);
+        sleep(PROBE_INTERVAL / PINGS).await;
     };
     // It falls when the primary gives up the connection to its standby.
     let is_stranded = confirmed.is_some() && confirmed <= kept.confirmed;
