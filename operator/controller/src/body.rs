@@ -3,15 +3,21 @@
 
 use crate::kinds::{Keep, Kind};
 use kube::api::{DynamicObject, ObjectMeta};
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use std::sync::Arc;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Body {
     /// For comparing with what is wanted.
-    pub whole: Arc<[u8]>,
-    /// For reading; the same bytes when nothing can be left out.
-    pub slim: Arc<[u8]>,
+    pub whole: String,
+    slim: Option<String>,
+}
+
+impl Body {
+    /// For reading.
+    pub fn slim(&self) -> &str {
+        self.slim.as_ref().unwrap_or(&self.whole)
+    }
 }
 
 /// `ours`: a shop controls the object itself, so it is compared; a pod of a StatefulSet never is.
@@ -30,53 +36,37 @@ pub fn body_of(kind: &Kind, object: &DynamicObject, ours: bool) -> Body {
         meta.resource_version = None;
         let status = &object.data["status"];
         let status = json!({"desiredReplicas": status["desiredReplicas"], "conditions": status["conditions"]});
-        let whole = bytes(&meta, &json!({"spec": object.data["spec"], "status": status}));
-        return Body {
-            slim: whole.clone(),
-            whole,
-        };
+        let whole = text(&meta, &json!({"spec": object.data["spec"], "status": status}));
+        return Body { whole, slim: None };
     }
     if kind.keep == Keep::Metadata {
         let ours = |(key, _): &(String, String)| key.starts_with("shop-operator.io/");
         let annotations = meta.annotations.map(|all| all.into_iter().filter(ours).collect());
-        let whole = bytes(&ObjectMeta { annotations, ..meta }, &Value::Null);
-        return Body {
-            slim: whole.clone(),
-            whole,
-        };
+        let whole = text(&ObjectMeta { annotations, ..meta }, &Value::Null);
+        return Body { whole, slim: None };
     }
-    let slim = slimmed(kind.kind, &object.data).map(|data| bytes(&meta, &data));
+    let slim = slimmed(kind.kind, &object.data).map(|data| text(&meta, &data));
     match slim {
-        Some(slim) if kind.kind == "Pod" && !ours => Body {
-            whole: slim.clone(),
+        Some(whole) if kind.kind == "Pod" && !ours => Body { whole, slim: None },
+        slim => Body {
+            whole: text(&meta, &object.data),
             slim,
         },
-        Some(slim) => Body {
-            whole: bytes(&meta, &object.data),
-            slim,
-        },
-        None => {
-            let whole = bytes(&meta, &object.data);
-            Body {
-                slim: whole.clone(),
-                whole,
-            }
-        }
     }
 }
 
 /// Data are plain maps; were they ever not, the empty body counts as "differs".
-fn bytes(meta: &ObjectMeta, data: &Value) -> Arc<[u8]> {
+fn text(meta: &ObjectMeta, data: &Value) -> String {
     let object = DynamicObject {
         types: None,
         metadata: meta.clone(),
         data: data.clone(),
     };
     let written = match data {
-        Value::Null => serde_json::to_vec(&json!({ "metadata": meta })),
-        _ => serde_json::to_vec(&object),
+        Value::Null => serde_json::to_string(&json!({ "metadata": meta })),
+        _ => serde_json::to_string(&object),
     };
-    written.unwrap_or_default().into()
+    written.unwrap_or_default()
 }
 
 /// `None` for a kind that is read whole.
@@ -127,8 +117,8 @@ mod tests {
             "containers": [{"name": "c", "image": "i", "ports": [{"name": "api", "containerPort": 8009}],
                 "env": [{"name": "X"}], "resources": {"requests": {"cpu": "1"}}}]}});
         let body = body("Pod", pod, false);
-        assert_eq!(body.whole, body.slim);
-        let pod: Pod = serde_json::from_slice(&body.slim).expect("still a pod");
+        assert_eq!(body.whole, body.slim());
+        let pod: Pod = serde_json::from_str(body.slim()).expect("still a pod");
         let spec = pod.spec.expect("kept");
         assert_eq!((spec.node_name.as_deref(), spec.volumes), (Some("node1"), None));
         assert!(spec.containers[0].env.is_none() && spec.containers[0].resources.is_some());
@@ -150,7 +140,7 @@ mod tests {
             false,
         );
         let seen = Observed {
-            pods: Seen::Known(vec![serde_json::from_slice(&pod.slim).expect("a pod")]),
+            pods: Seen::Known(vec![serde_json::from_str(pod.slim()).expect("a pod")]),
             ..fixtures::empty_world()
         };
         assert_eq!(step(&seen), Step(4));
@@ -161,9 +151,9 @@ mod tests {
         let set = json!({"metadata": {"name": "s"}, "spec": {"serviceName": "s", "selector": {}, "template": {
             "metadata": {"annotations": {"a": "b"}}, "spec": {"containers": [{"name": "c"}]}}}});
         let body = body("StatefulSet", set, true);
-        let whole: Value = serde_json::from_slice(&body.whole).expect("JSON");
+        let whole: Value = serde_json::from_str(&body.whole).expect("JSON");
         assert_eq!(whole["spec"]["template"]["spec"]["containers"][0]["name"], "c");
-        let set: StatefulSet = serde_json::from_slice(&body.slim).expect("still a StatefulSet");
+        let set: StatefulSet = serde_json::from_str(body.slim()).expect("still a StatefulSet");
         let template = set.spec.expect("kept").template;
         assert!(template.spec.is_none() && template.metadata.is_some());
     }

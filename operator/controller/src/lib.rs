@@ -20,6 +20,7 @@ mod observe;
 pub mod offline;
 mod orphans;
 mod pace;
+mod packed;
 mod passwords;
 mod queue;
 mod reconcile;

@@ -1,12 +1,14 @@
 //! What the process remembers about each shop between two passes: what it applied, how tasks went, what the datastores
 //! said last. All of it can be lost at any moment and is then found out again; nothing here is the truth about anything.
 
-use crate::cache::{Entry, ObjectKey, ShopKey};
+use crate::cache::{Entry, ShopKey};
 use crate::observe::certificates;
 use crate::observe::deleted_nodes::DeletedNodes;
 use crate::observe::refusals::Refusals;
 use crate::pace::Pace;
+use crate::packed::Packed;
 use crate::retry::Backoff;
+use serde::{Deserialize, Serialize};
 use shop_plan::Seen;
 use shop_plan::accepted::AcceptedSpec;
 use shop_plan::component::View;
@@ -19,7 +21,7 @@ use std::time::{Duration, Instant};
 pub type Datastores = Seen<BTreeMap<String, Seen<View>>>;
 
 /// What is known of a generated Secret.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SecretValues {
     pub resource_version: String,
     /// The keys that version has.
@@ -39,16 +41,16 @@ impl SecretValues {
 
 #[derive(Debug)]
 pub struct Shop {
-    /// Fingerprint of what was applied and the version the object had then.
-    pub applied: HashMap<ObjectKey, (u64, String)>,
-    /// Objects of which a field stays as it is for now, as they were seen last.
-    pub stayed: HashMap<ObjectKey, Entry>,
-    pub secrets: HashMap<String, SecretValues>,
+    /// By `Kind/name`: the fingerprint of what was applied and the version the object had then.
+    pub applied: Packed<BTreeMap<String, (u64, String)>>,
+    /// By `Kind/name`: objects of which a field stays as it is for now, as they were seen last.
+    pub stayed: Packed<BTreeMap<String, Entry>>,
+    pub secrets: Packed<BTreeMap<String, SecretValues>>,
     /// The values of the Secret in use, as the operator wrote them.
-    pub passwords: BTreeMap<String, String>,
+    pub passwords: Packed<BTreeMap<String, String>>,
     pub certificates: certificates::Known,
     /// As it was read last: its ConfigMap may be deleted.
-    pub accepted_spec: Option<AcceptedSpec>,
+    pub accepted_spec: Packed<Option<AcceptedSpec>>,
     pub datastores: Datastores,
     pub datastores_read: Option<Instant>,
     pub reading_datastores: bool,
@@ -83,12 +85,12 @@ const LONGEST_DELAY: Duration = Duration::from_secs(60);
 impl Default for Shop {
     fn default() -> Self {
         Self {
-            applied: HashMap::new(),
-            stayed: HashMap::new(),
-            secrets: HashMap::new(),
-            passwords: BTreeMap::new(),
+            applied: Packed::default(),
+            stayed: Packed::default(),
+            secrets: Packed::default(),
+            passwords: Packed::default(),
             certificates: certificates::Known::default(),
-            accepted_spec: None,
+            accepted_spec: Packed::default(),
             datastores: Seen::Unknown("not asked yet".to_owned()),
             datastores_read: None,
             reading_datastores: false,
@@ -108,6 +110,19 @@ impl Default for Shop {
             left_to: None,
             last_trace: None,
         }
+    }
+}
+
+impl Shop {
+    /// What is large, until it is needed again.
+    pub fn pack(&mut self) {
+        self.applied.pack_like("applied");
+        self.stayed.pack_like("stayed");
+        self.accepted_spec.pack_like("spec");
+        self.certificates.facts.pack_like("certificates");
+        self.certificates.usable.pack();
+        self.secrets.pack();
+        self.passwords.pack();
     }
 }
 

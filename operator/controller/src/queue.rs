@@ -8,6 +8,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 
+const HEAD_START: Duration = Duration::from_secs(60);
+
 #[derive(Debug)]
 pub struct State<K> {
     due: HashMap<K, Instant>,
@@ -46,7 +48,7 @@ impl<K: Clone + Eq + Hash + Ord> State<K> {
     pub fn next(&mut self, now: Instant) -> Next<K> {
         let free = self.due.iter().filter(|(key, _)| !self.working.contains(*key));
         let Some((key, at)) = free
-            .min_by_key(|(key, at)| (**at, (*key).clone()))
+            .min_by_key(|(key, at)| (**at, *key))
             .map(|(key, at)| (key.clone(), *at))
         else {
             return Next::Idle;
@@ -97,6 +99,12 @@ impl<K: Clone + Eq + Hash + Ord> Queue<K> {
 
     pub fn wake_now(&self, key: K) {
         self.wake_at(key, Instant::now());
+    }
+
+    /// Ahead of a backlog, except of what has waited for long.
+    pub fn wake_first(&self, key: K) {
+        let now = Instant::now();
+        self.wake_at(key, now.checked_sub(HEAD_START).unwrap_or(now));
     }
 
     pub fn wake_in(&self, key: K, delay: Duration) {
@@ -174,6 +182,14 @@ mod tests {
         assert_eq!(state.depth(now), 0);
         state.done(&"demo");
         assert_eq!(state.next(now), Next::Work("demo"));
+    }
+
+    #[tokio::test]
+    async fn an_edit_does_not_wait_for_a_backlog() {
+        let queue = Queue::default();
+        queue.wake_now("due");
+        queue.wake_first("edited");
+        assert_eq!(queue.next().await, "edited");
     }
 
     #[test]

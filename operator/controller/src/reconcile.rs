@@ -11,6 +11,7 @@ use crate::{execute, installation, orphans, report, retry};
 use shop_api::ShopDeployment;
 use shop_plan::component::gateway;
 use shop_plan::decide::{self, Planned, Refused};
+use shop_plan::digest::digest_of;
 use shop_plan::report::{Outcome, Running};
 use shop_plan::{Observed, State};
 use std::time::{Duration, Instant};
@@ -37,6 +38,7 @@ pub async fn reconcile(context: &Shared, key: &ShopKey) -> Option<Duration> {
     };
     let begun = Instant::now();
     let again = work.instrument(span).await;
+    memory.lock().pack();
     context.metrics.timer("all").record(begun);
     again
 }
@@ -73,6 +75,12 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
         ]);
         let is_programmed = plan.waiting.iter().all(|waiting| waiting.component.0 != gateway::NAME);
         healthy = is_programmed && plan.health.values().all(|health| health.state == State::Ready);
+        let states = Vec::from_iter(plan.health.values().map(|health| (health.state, health.ready)));
+        let sells = seen.synthetic_order.known().map(|order| order.succeeded);
+        memory.lock().pace.note_health(digest_of(&(states, sells)));
+    }
+    if !applied.written.is_empty() {
+        memory.lock().pace.hurry();
     }
     datastores::refresh(context, key, memory, &seen, healthy);
     let (trouble, refusal) = (applied.trouble(), applied.refusal());

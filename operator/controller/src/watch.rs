@@ -175,7 +175,7 @@ fn key_of(object: &DynamicObject) -> Option<ShopKey> {
 
 fn take(context: &Context, object: &DynamicObject) {
     if let Some(key) = context.cache.put_shop(read_shop(object)) {
-        context.queue.wake_now(key);
+        context.queue.wake_first(key);
     }
 }
 

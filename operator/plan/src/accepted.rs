@@ -5,6 +5,7 @@
 
 use crate::observed::Seen;
 use k8s_openapi::api::core::v1::ConfigMap;
+use serde::{Deserialize, Serialize};
 use shop_api::ShopDeploymentSpec;
 
 /// Its key in the ConfigMap.
@@ -12,7 +13,7 @@ pub const FILE: &str = "spec.json";
 /// That of the release.
 pub const RELEASE: &str = "release";
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AcceptedSpec {
     /// Uid of the shop it was accepted for: another shop of the same name must not begin with it.
     pub shop: String,

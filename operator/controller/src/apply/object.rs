@@ -54,13 +54,18 @@ pub async fn apply(
 fn as_before_deletion(applier: &Applier<'_>, body: &Value, stays: Option<&str>) -> Option<Value> {
     let (kind, name) = (index_of(body["kind"].as_str()?)?, body["metadata"]["name"].as_str()?);
     let live = applier.context.cache.entry(applier.key, kind, name);
-    let (object, stayed) = ((kind, name.to_owned()), &mut applier.memory.lock().stayed);
+    let (object, stayed) = (path(kind, name), &mut applier.memory.lock().stayed);
     match (live, stays) {
         (Some(live), Some(_)) => stayed.insert(object, live),
         (None, Some(field)) => return Some(held::with_live(body, &stayed.get(&object)?.value(), field)),
         (_, None) => stayed.remove(&object),
     };
     None
+}
+
+/// `Kind/name`.
+pub fn path(kind: KindIndex, name: &str) -> String {
+    format!("{}/{name}", kind_at(kind).kind)
 }
 
 fn is_below_limit_range(error: &ApplyError) -> bool {
@@ -132,7 +137,7 @@ async fn try_to_apply(
                 .memory
                 .lock()
                 .applied
-                .insert((kind, name.to_owned()), (fingerprint, version));
+                .insert(path(kind, name), (fingerprint, version));
             applier.context.metrics.writes.with_label_values(&[kind_name]).inc();
             if let Some(field) = edited {
                 tell_reverted(applier, kind_name, name, &field).await;
@@ -203,7 +208,7 @@ fn change(applier: &Applier<'_>, kind: KindIndex, name: &str, body: &Value, fing
         // What is going away is not worth a change: its end wakes us again. A pod cannot be changed.
         return None;
     }
-    let object = (kind, name.to_owned());
+    let object = path(kind, name);
     let before = applier.memory.lock().applied.get(&object).cloned();
     let is_same = before.as_ref().is_some_and(|(applied, _)| *applied == fingerprint);
     if is_same && before.is_some_and(|(_, version)| version == entry.resource_version) {

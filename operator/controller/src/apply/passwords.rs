@@ -38,7 +38,7 @@ async fn follow(applier: &Applier<'_>, plan: &Wanted, wanted: &SecretValues) -> 
     );
     let next = next.ok_or_else(|| failure(&plan.secret, Class::Transient, "waits for its passwords".into()))?;
     let written = values::write(applier, &plan.secret, &next, true).await?;
-    applier.memory.lock().passwords = next;
+    *applier.memory.lock().passwords = next;
     if written.is_some() && plan.step.round() == Round::AcceptNext && !plan.changed.is_empty() {
         let keys = Vec::from_iter(plan.changed.iter().map(String::as_str)).join(", ");
         let text = EventText {

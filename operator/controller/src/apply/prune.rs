@@ -89,7 +89,7 @@ pub async fn prune(applier: &Applier<'_>, plan: &Plan, is_applied: bool) -> (Vec
         };
         match object::api(applier, kind).delete(&name, &params).await {
             Ok(_) => {
-                applier.memory.lock().stayed.remove(&(kind, name.clone()));
+                applier.memory.lock().stayed.remove(&object::path(kind, &name));
                 if kind == super::secret::kind() {
                     applier.memory.lock().secrets.remove(&name);
                     applier.memory.lock().certificates.forget(&name);

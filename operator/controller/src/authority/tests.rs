@@ -57,7 +57,7 @@ impl World {
             &serde_json::from_value(pod).unwrap(),
             false,
         );
-        let pod = serde_json::from_slice(&kept.slim).unwrap();
+        let pod = serde_json::from_str(kept.slim()).unwrap();
         Observed {
             pods: Seen::Known(vec![pod]),
             certificates: Seen::Known(self.known.facts.clone()),
@@ -206,7 +206,7 @@ fn certificates_are_renewed_once_for_each_wish() {
         let before = world.known.usable.clone();
         world.shop.rotate = wish.into();
         assert_eq!(
-            (world.pass().round, world.known.usable != before),
+            (world.pass().round, *world.known.usable != before),
             (None, is_renewed),
             "{wish}"
         );

@@ -1,7 +1,7 @@
 //! The shops themselves in the cache: what a watch has brought of them, and the answers to our own writes.
 
 use super::entry::newer;
-use super::{Cache, ShopKey};
+use super::{ALL, Cache, ShopKey};
 use shop_api::ShopDeployment;
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -58,10 +58,11 @@ impl Cache {
 
     /// The list of shops is complete; returns every key that has a shop, or objects without one.
     pub fn shops_listed(&self, seen: &HashSet<ShopKey>) -> Vec<ShopKey> {
+        let mut keys: HashSet<ShopKey> = ALL.flat_map(|kind| self.store(kind).shops()).collect();
         let mut inner = self.write();
         inner.shops.retain(|key, _| seen.contains(key));
         inner.shops_listed = true;
-        let keys: HashSet<ShopKey> = inner.shops.keys().chain(inner.objects.keys()).cloned().collect();
+        keys.extend(inner.shops.keys().cloned());
         keys.into_iter().collect()
     }
 

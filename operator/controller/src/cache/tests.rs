@@ -116,6 +116,31 @@ fn an_object_whose_label_was_changed_is_no_longer_the_old_shops() {
 }
 
 #[test]
+fn shops_that_were_not_used_for_long_are_read_and_changed_like_the_others() {
+    let (cache, kind) = (Cache::default(), index_of("ConfigMap").expect("known"));
+    let shops = Vec::from_iter((0..3 * store::OPEN).map(|number| ShopKey {
+        name: format!("{number:02}"),
+        ..demo()
+    }));
+    let put = |shop: &ShopKey, name: &str, version| {
+        let mut object = object(name, version);
+        object.metadata.labels = Some([(INSTANCE.into(), shop.name.clone())].into());
+        cache.put(kind, &object)
+    };
+    for (version, woken) in [("1", 1), ("3", 1), ("2", 0)] {
+        assert!(shops.iter().all(|shop| put(shop, &shop.name, version).len() == woken));
+    }
+    assert_eq!(put(&shops[1], "00", "4"), shops[..2]);
+    let listed = shops[3..].iter().map(|shop| (shop.clone(), shop.name.clone()));
+    assert_eq!(cache.listed(kind, &listed.collect()), shops[1..3]);
+    assert_eq!([2, 3].map(|index| cache.entries(&shops[index]).len()), [0, 1]);
+    assert_eq!(
+        cache.entry(&shops[4], kind, "04").expect("kept").value()["data"]["key"],
+        "value"
+    );
+}
+
+#[test]
 fn a_status_wakes_a_shop_only_when_another_installation_takes_it() {
     let cache = Cache::default();
     let put = |version: &str, message: &str, manager: Option<&str>| {

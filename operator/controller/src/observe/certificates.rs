@@ -7,6 +7,7 @@ use crate::authority::{Values, read};
 use crate::cache::{Cache, ShopKey};
 use crate::context::{self, Context};
 use crate::memory::{self, Shared};
+use crate::packed::Packed;
 use futures::{StreamExt, stream};
 use k8s_openapi::api::core::v1::Secret;
 use kube::Api;
@@ -24,10 +25,10 @@ const PARALLEL_HANDSHAKES: usize = 8;
 #[derive(Debug, Default)]
 pub struct Known {
     /// With the user's own.
-    pub usable: Secrets,
+    pub usable: Packed<Secrets>,
     /// The values of [`Certificates::offers`].
     pub offers: Secrets,
-    pub facts: Certificates,
+    pub facts: Packed<Certificates>,
     pub orders: Orders,
     /// How the operator calls the shop.
     pub tls: Option<Tls>,
@@ -162,6 +163,10 @@ pub fn refresh_presented(context: &context::Shared, key: &ShopKey, memory: &Shar
         stream::iter(servers)
             .for_each_concurrent(PARALLEL_HANDSHAKES, ask)
             .await;
-        context.queue.wake_in(key, HANDSHAKE_INTERVAL);
+        let mut memory = memory.lock();
+        memory.pack();
+        context
+            .queue
+            .wake_in(key, memory.pace.patience(Instant::now()).max(HANDSHAKE_INTERVAL));
     });
 }

@@ -30,18 +30,27 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
     refusals::refresh(context, key, memory, seen);
     super::certificates::refresh_presented(context, key, memory, seen);
     super::deleted_nodes::refresh(context, key, memory, seen);
-    let unhealthy = memory.lock().pace.stretch(UNHEALTHY_INTERVAL);
-    let interval = match seen.autoscalers.known() {
-        _ if !healthy => unhealthy,
+    let mut interval = match seen.autoscalers.known() {
         Some(autoscalers) if !autoscalers.is_empty() => AUTOSCALED_INTERVAL,
         _ => HEALTHY_INTERVAL,
     };
     {
         let mut memory = memory.lock();
+        if healthy {
+            memory.pace.hurry();
+        } else {
+            interval = interval.min(
+                memory
+                    .pace
+                    .patience(Instant::now())
+                    .max(memory.pace.stretch(UNHEALTHY_INTERVAL)),
+            );
+        }
         if memory.reading_datastores {
             return;
         }
-        if let Some(rest) = still_fresh(&memory, interval) {
+        // The interval may have grown since this pass was planned.
+        if let Some(rest) = still_fresh(&memory, interval).filter(|rest| memory.pods_changed || *rest > interval / 10) {
             // The answers that led to this pass may have shortened the interval.
             return context.queue.wake_in(key.clone(), rest);
         }
@@ -59,6 +68,10 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
         let changed = {
             let mut memory = memory.lock();
             let changed = differs(&memory.datastores, &now);
+            if changed {
+                memory.pace.hurry();
+            }
+            memory.pack();
             memory.datastores = now;
             memory.datastores_read = Some(Instant::now());
             memory.reading_datastores = false;

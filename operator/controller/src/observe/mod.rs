@@ -7,8 +7,8 @@ pub mod deleted_nodes;
 pub mod refusals;
 pub mod secrets;
 
-use crate::cache::{Cache, ObjectKey, ShopKey};
-use crate::kinds::{index_of, kind_at};
+use crate::cache::{Cache, ShopKey};
+use crate::kinds::index_of;
 use crate::memory::Shared;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{ConfigMap, Pod};
@@ -34,8 +34,8 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
     if memory.pods != fingerprint {
         memory.pods = fingerprint;
         memory.pods_changed = true;
+        memory.pace.hurry();
     }
-    let is_workload = |(kind, _): &&ObjectKey| kind_at(*kind).kind != "ConfigMap";
     Observed {
         stateful_sets,
         deployments: cache.list(key, "Deployment"),
@@ -62,8 +62,8 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
         held_before: memory
             .stayed
             .keys()
-            .filter(is_workload)
-            .map(|(_, name)| name.clone())
+            .filter_map(|path| path.split_once('/').filter(|(kind, _)| *kind != "ConfigMap"))
+            .map(|(_, name)| name.to_owned())
             .collect(),
         done: memory.done.clone(),
     }

@@ -51,8 +51,9 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &mut memory::Shop) -> Seen<
         .secrets
         .get(&names::secret_in_use(&key.name))
         .map(SecretValues::live);
+    let live = live.filter(|live| *live != *memory.passwords);
     if let Some(live) = live.filter(|live| passwords::is_intact(live) || memory.passwords.is_empty()) {
-        memory.passwords = live;
+        *memory.passwords = live;
     }
     if memory.passwords.is_empty() {
         return Seen::Absent;
@@ -154,7 +155,7 @@ fn merged(before: SecretValues, resource_version: String, live: BTreeMap<String,
 pub fn value(memory: &Shared, wanted: &SecretRef) -> Result<String, String> {
     let memory = memory.lock();
     let values = match wanted.secret.ends_with("-secrets-in-use") {
-        true => Some(&memory.passwords),
+        true => Some(&*memory.passwords),
         false => memory.secrets.get(&wanted.secret).map(|known| &known.values),
     };
     let missing = || format!("Secret {} has no key {}", wanted.secret, wanted.key);

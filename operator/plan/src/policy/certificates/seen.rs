@@ -7,6 +7,7 @@ use crate::{names, pod};
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Pod, PodTemplateSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The names of the ports at which a pod presents it, and whether PostgreSQL's protocol comes before TLS there.
@@ -20,7 +21,7 @@ const PORTS: [(&str, bool); 6] = [
 ];
 
 /// Without those that cannot be read, or do not fit their key.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Certificates {
     pub authority: Option<Authority>,
     /// By Secret.
@@ -35,7 +36,7 @@ pub struct Certificates {
     pub unissued: BTreeMap<String, String>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Certificate {
     pub fingerprint: String,
     pub hosts: BTreeSet<String>,
@@ -45,20 +46,20 @@ pub struct Certificate {
     pub chain: Vec<(String, Timestamp)>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Signer {
     pub root: Certificate,
     /// The issuer of cert-manager; `None`: the operator has the key.
     pub issuer: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Offer {
     pub certificate: Certificate,
     pub signer: Signer,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Authority {
     /// `None`: its key is lost.
     pub signer: Option<Signer>,
@@ -70,7 +71,7 @@ pub struct Authority {
     pub rotate: String,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Issued {
     pub certificate: Certificate,
     /// See [`Signer::id`].
