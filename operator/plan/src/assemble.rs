@@ -41,7 +41,7 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         let only_watches = component::only_watches(&id.0);
         let shop = if only_watches { &at_any_time } else { shop };
         let mut part = component.plan(shop, seen)?;
-        capacity::part::add(&mut parts, shop, &part.objects);
+        capacity::part::add(&mut parts, shop, &part.objects, seen);
         let policies = isolation::policies(shop, &part.objects, &component.listeners(shop));
         part.objects.extend(policies);
         part.objects.iter_mut().for_each(|object| add_metadata(object, shop));

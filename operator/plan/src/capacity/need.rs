@@ -93,7 +93,7 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
     };
     let (share, has) = (
         demand.peak.times(work) / f64::from(sharing),
-        part.millicores.min(most) as f64,
+        part.millicores_now.min(most) as f64,
     );
     let terms = [
         ("requests", work.request),
@@ -115,7 +115,16 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
             "at today's peak a pod needs {:.0}m of CPU and is sure of {has}m",
             work.rest + share
         ),
-        way_out: if part.millicores < most { way_out } else { beyond },
+        way_out: if part.millicores_now < part.millicores.min(most) {
+            format!(
+                "it gets {}m with its restart, for which a maintenance window has to be open",
+                part.millicores
+            )
+        } else if part.millicores < most {
+            way_out
+        } else {
+            beyond
+        },
     })
 }
 

@@ -3,7 +3,7 @@
 use super::Demand;
 use crate::object::{ComponentId, Object};
 use crate::shop::{Replicas, ValidatedShop};
-use crate::{names, quantity};
+use crate::{Observed, names, pod, quantity};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -23,17 +23,47 @@ pub struct Part {
     pub millicores: u64,
     pub memory_bytes: u64,
     pub volume_bytes: u64,
+    /// Less than `millicores` while a datastore's pods wait for their restart.
+    #[serde(skip)]
+    pub millicores_now: u64,
+}
+
+/// What a pod of a planned workload requests, and what each of its ready ones does.
+pub fn millicores(workload: &Value, seen: &Observed) -> (u64, Vec<u64>) {
+    fn sum<'a>(requests: impl Iterator<Item = &'a str>) -> u64 {
+        requests
+            .filter_map(|it| quantity::millicores(it).ok())
+            .fold(0, u64::saturating_add)
+    }
+    let planned = workload["spec"]["template"]["spec"]["containers"]
+        .as_array()
+        .into_iter()
+        .flatten();
+    let pods = pod::of_workload(seen, workload);
+    let ready = pods.known().into_iter().flatten().filter(|it| pod::is_ready(it));
+    let running = ready.filter_map(|it| it.spec.as_ref()).map(|spec| {
+        let requests = spec
+            .containers
+            .iter()
+            .filter_map(|it| it.resources.as_ref()?.requests.as_ref());
+        sum(requests.filter_map(|it| Some(it.get("cpu")?.0.as_str())))
+    });
+    (
+        sum(planned.filter_map(|it| it["resources"]["requests"]["cpu"].as_str())),
+        running.filter(|it| *it > 0).collect(),
+    )
 }
 
 /// `objects` are as their component has planned them.
-pub fn add(parts: &mut Vec<Part>, shop: &ValidatedShop, objects: &[Object]) {
-    for part in objects.iter().filter_map(|object| of(shop, object)) {
+pub fn add(parts: &mut Vec<Part>, shop: &ValidatedShop, objects: &[Object], seen: &Observed) {
+    for part in objects.iter().filter_map(|object| of(shop, object, seen)) {
         match parts
             .iter_mut()
             .find(|other| (&other.name, &other.component) == (&part.name, &part.component))
         {
             Some(all) => {
                 all.shards += 1;
+                all.millicores_now = all.millicores_now.min(part.millicores_now);
                 all.pods += part.pods;
                 (all.min_pods, all.max_pods) = (all.pods, all.pods);
             }
@@ -42,14 +72,14 @@ pub fn add(parts: &mut Vec<Part>, shop: &ValidatedShop, objects: &[Object]) {
     }
 }
 
-fn of(shop: &ValidatedShop, object: &Object) -> Option<Part> {
+fn of(shop: &ValidatedShop, object: &Object, seen: &Observed) -> Option<Part> {
     let body = object.applied()?;
     let planned = u16::try_from(body["spec"]["replicas"].as_u64()?).ok()?;
     let label = body["metadata"]["labels"][names::NAME].as_str()?;
     let containers = body["spec"]["template"]["spec"]["containers"].as_array()?;
     let requests = |name| containers.iter().map(move |it| &it["resources"]["requests"][name]);
     let bytes = |value: &Value| Some(quantity::bytes(value.as_str()?).ok()?.0);
-    let millicores = |value: &Value| quantity::millicores(value.as_str()?).ok();
+    let (millicores, running) = millicores(body, seen);
     let scaled = shop.scaled(label);
     let [min_pods, pods, max_pods] = match scaled.as_ref().map(|it| it.replicas) {
         Some(Replicas::Auto(it)) => {
@@ -68,7 +98,11 @@ fn of(shop: &ValidatedShop, object: &Object) -> Option<Part> {
         min_pods,
         pods,
         max_pods,
-        millicores: requests("cpu").filter_map(millicores).fold(0, u64::saturating_add),
+        millicores,
+        millicores_now: running
+            .into_iter()
+            .filter(|_| scaled.is_none())
+            .fold(millicores, u64::min),
         memory_bytes: requests("memory").filter_map(bytes).fold(0, u64::saturating_add),
         volume_bytes: bytes(&body["metadata"]["annotations"][names::VOLUME_SIZE_ANNOTATION]).unwrap_or_default(),
     })

@@ -42,6 +42,20 @@ proptest! {
 }
 
 #[test]
+fn a_request_counts_only_once_the_pods_have_it() {
+    let pod = crate::fixtures::pod("demo", "postgres", "orders-1", "demo-orders-1-0");
+    let seen = Observed {
+        pods: Seen::Known(vec![crate::fixtures::requesting(pod, "1m")]),
+        ..empty_world()
+    };
+    let told = plan(&shop_of("{}"), &seen).unwrap().capacity.warnings().join(". ");
+    assert!(
+        told.starts_with("orders is too small") && told.contains("with its restart"),
+        "{told}"
+    );
+}
+
+#[test]
 fn an_absurd_audience_is_refused_and_the_largest_one_is_not() {
     let all = |count: &str| {
         format!(

@@ -114,12 +114,12 @@ pub const GI: u64 = 1 << 30;
 
 /// The tier the numbers ask for: by daily users, raised by the busiest second and by the orders.
 pub fn tier(audience: &Audience) -> Tier {
-    let users = audience.daily_active_users.map(|count| count.0);
+    let users = audience.daily_active_users.unwrap_or(Audience::DEFAULT_USERS).0;
     let peak = audience
         .peak_requests_per_second
-        .map(|count| count.0.saturating_mul(100));
+        .map_or(0, |count| count.0.saturating_mul(100));
     let orders = audience.orders_per_day.map_or(0, |count| count.0);
-    match users.max(peak).unwrap_or(Audience::DEFAULT_USERS.0).max(orders) {
+    match users.max(peak).max(orders) {
         0..=10_000 => Tier::Tiny,
         10_001..=100_000 => Tier::Small,
         100_001..=1_000_000 => Tier::Medium,
@@ -240,11 +240,16 @@ mod tests {
     }
 
     #[test]
-    fn a_busy_second_raises_the_tier() {
+    fn the_busiest_second_raises_the_tier_and_never_lowers_it() {
         let busy = Audience {
             peak_requests_per_second: Some(Count(5_000)),
             ..audience(5_000)
         };
         assert_eq!(tier(&busy), Tier::Medium);
+        let calm = Audience {
+            peak_requests_per_second: Some(Count(100)),
+            ..Audience::default()
+        };
+        assert_eq!(tier(&calm), Tier::Small);
     }
 }

@@ -59,7 +59,7 @@ impl Floor {
         }
         let is_needed = self.needed_for.is_some_and(|rate| backlog.arriving >= rate - rate / 3);
         // Workers that keep up have messages in hand, the more the more of them there are.
-        let is_calm = backlog.waiting <= u64::from(target / 2) * u64::from(bounds.min);
+        let is_calm = backlog.waiting <= u64::from(target / 2) * u64::from(pods.midpoint(bounds.min));
         if (is_needed && is_lowered_within(TRY_AGAIN)) || !is_calm {
             return self.held();
         }

@@ -12,11 +12,12 @@ use super::template::annotation;
 use crate::component::rabbitmq::{self, Backlog};
 use crate::component::{View, workload_status};
 use crate::health::Health;
-use crate::names;
 use crate::object::{Body, ComponentId, Object};
 use crate::observed::{Observed, Seen};
 use crate::shop::{Autoscaler, Replicas, Scaled, Service, ValidatedShop};
+use crate::topology::sizing;
 use crate::validate::ALL_IN_ONE;
+use crate::{capacity, names, pod};
 use floor::Floor;
 use hold::Hold;
 pub use hold::is_drilled;
@@ -51,6 +52,7 @@ struct Subject<'a> {
     shop: &'a ValidatedShop,
     seen: &'a Observed,
     name: String,
+    component: String,
     part: String,
     scaled: Scaled<'a>,
 }
@@ -80,26 +82,35 @@ pub fn plan(
         let Body::Applied(body) = &mut object.body else {
             continue;
         };
-        let part = body["metadata"]["labels"][names::NAME]
-            .as_str()
-            .unwrap_or_default()
-            .to_owned();
+        let label = |key| body["metadata"]["labels"][key].as_str().unwrap_or_default().to_owned();
+        let (component, part) = (label(names::COMPONENT), label(names::NAME));
         let Some(scaled) = shop.scaled(&part) else { continue };
         let subject = Subject {
             shop,
             seen,
             name,
+            component,
             part,
             scaled,
         };
         match subject.scaled.replicas {
-            Replicas::Fixed(_) => continue,
+            Replicas::Fixed(_) => {
+                if let Some(pods) = subject.while_pods_grow(body) {
+                    body["spec"]["replicas"] = pods.into();
+                }
+                continue;
+            }
             Replicas::External { min, max } => reports.push(subject.report_external(*min, *max)),
             Replicas::Auto(wanted) => {
                 let min = subject
                     .inactive()
                     .map_or(wanted.min, |_| wanted.at_peak.clamp(wanted.min, wanted.max));
-                let wanted = &Autoscaler { min, ..wanted.clone() };
+                let max = subject.while_pods_grow(body).unwrap_or(wanted.max);
+                let wanted = &Autoscaler {
+                    min,
+                    max,
+                    ..wanted.clone()
+                };
                 let state = subject.state(wanted, health);
                 reports.push(subject.report(wanted, state));
                 autoscalers.push(Object {
@@ -165,6 +176,28 @@ impl Subject<'_> {
             .spec
             .as_ref()?
             .replicas
+    }
+
+    /// Larger pods are fewer. Until they run, as many stay as request the same together, unless the user has written the number.
+    fn while_pods_grow(&self, planned: &Value) -> Option<u16> {
+        let (most, live) = (self.scaled.replicas.max(), u16::try_from(self.replicas()?).ok()?);
+        if live <= most || !sizing::reserves_cpu(&self.shop.spec) {
+            return None;
+        }
+        let resource = json!({"spec": self.shop.spec});
+        let written = self.scaled.field.split('.').fold(&resource, |value, key| &value[key]);
+        let is_ours = written["replicas"].is_null() && written["autoscaling"]["maxReplicas"].is_null();
+        let (wanted, running) = capacity::part::millicores(planned, self.seen);
+        let mean = running.iter().sum::<u64>().checked_div(running.len() as u64)?;
+        is_ours.then(|| (wanted.saturating_mul(most.into()) / mean).clamp(most.into(), live.into()) as u16)
+    }
+
+    /// Why pods that were added do not run.
+    fn lack_of_room(&self) -> Option<String> {
+        let pods = pod::pods_of(self.seen, &self.component, &self.part);
+        let is_full = pods.known()?.iter().any(|it| pod::is_unschedulable(it));
+        let full = is_full.then(|| "no node has room for them; add nodes".to_owned());
+        full.or_else(|| pod::refusal::of(self.seen, &self.component, &self.part))
     }
 
     /// A new Deployment would begin with one pod, and an autoscaler leaves one without pods alone. A zero of the user's stays.
@@ -240,12 +273,17 @@ impl Subject<'_> {
     }
 
     fn problem(&self, wanted: &Autoscaler, state: State) -> Option<(&'static str, String)> {
+        if self.replicas() > Some(wanted.min.into())
+            && let Some(why) = self.lack_of_room()
+        {
+            return Some(("NoRoomForPods", format!("{} needs more pods: {why}", self.part)));
+        }
         let conditions = self.live()?.status.as_ref()?.conditions.as_ref()?;
         if let Some(reason) = self.inactive() {
             let words = match reason {
                 "AmbiguousSelector" => format!("{} has a second autoscaler: delete it, or set {}.autoscaling.external", self.part, self.scaled.field),
-                _ => "autoscalers do not get the CPU of their pods, so those for the peak run: see kubectl describe hpa; install metrics-server, \
-                      or switch autoscaling off"
+                _ => "autoscalers do not get the CPU of their pods, so those for the peak run: kubectl describe hpa tells which; they need \
+                      metrics-server, a ready pod, and a CPU request on every container"
                     .into(),
             };
             return Some(("AutoscalerInactive", words));

@@ -301,6 +301,35 @@ fn pods_that_were_just_added_are_not_missed_yet() {
 }
 
 #[test]
+fn fewer_and_larger_pods_take_no_capacity_away_before_they_run() {
+    let most = |more: &str, running: &str| {
+        let mut world = World::new(&format!(
+            "services: {{order: {{resources: {{requests: {{cpu: '1'}}}}, {more}}}}}"
+        ));
+        let pod = fixtures::pod("demo", "service", "order-work", "a");
+        world.runs(12, 12).seen.pods = Seen::Known(vec![fixtures::requesting(pod, running)]);
+        world.pass().spec()["maxReplicas"].as_u64().unwrap()
+    };
+    assert_eq!(["100m", "500m", "1"].map(|running| most("", running)), [12, 8, 4]);
+    assert_eq!(most("worker: {autoscaling: {maxReplicas: 5}}", "100m"), 5);
+}
+
+#[test]
+fn pods_without_a_node_are_no_capacity() {
+    let (mut world, mut pod) = (World::new(SPEC), fixtures::pod("demo", "service", "order-work", "a"));
+    let pending = json!({"conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}]});
+    pod.status = serde_json::from_value(pending).unwrap();
+    world.runs(3, 3).seen.pods = Seen::Known(vec![pod]);
+    assert_eq!(world.pass().problem(), Some("NoRoomForPods"));
+}
+
+#[test]
+fn busy_workers_do_not_keep_all_that_a_spike_has_added() {
+    let mut world = World::new(SPEC);
+    assert_eq!(world.queue(9_000, 30).pass().queue(600, 30).after(600).scaling().0, 3);
+}
+
+#[test]
 fn every_queue_has_one_worker() {
     let taken = Vec::from_iter(shop_contract::service::ALL.iter().flat_map(|it| queues_of(it.name)));
     assert!(taken.len() == event::QUEUES.len() && event::QUEUES.iter().all(|queue| taken.contains(&queue)));
