@@ -11,7 +11,7 @@ use std::path::PathBuf;
 pub struct Kubeconfig {
     /// [default: that of the context]
     #[arg(short, long, global = true)]
-    namespace: Option<String>,
+    pub namespace: Option<String>,
     /// Of the kubeconfig [default: its current one]
     #[arg(long, global = true)]
     context: Option<String>,

@@ -105,7 +105,7 @@ pub fn main() -> ExitCode {
     match Arguments::parse().command {
         Command::Run(arguments) => run(arguments),
         Command::Crd => offline::print_crd(),
-        Command::Plan { arguments, kubeconfig } => offline::plan(&arguments, &kubeconfig),
+        Command::Plan { arguments, kubeconfig } => offline::plan(&arguments, &kubeconfig, None),
         Command::Collect(arguments) => collector::collect(arguments),
         Command::Completion { shell } => offline::print_completion(shell, &mut Arguments::command()),
     }

@@ -147,7 +147,7 @@ fn main() -> ExitCode {
     }
     let arguments = Arguments::parse();
     if let Command::Plan(plan) = &arguments.command {
-        return offline::plan(plan, &arguments.kubeconfig);
+        return offline::plan(plan, &arguments.kubeconfig, arguments.shop.as_deref());
     }
     tell(run(arguments))
 }

@@ -86,8 +86,9 @@ pub(crate) fn print_completion(shell: clap_complete::Shell, command: &mut clap::
     said(&String::from_utf8_lossy(&script))
 }
 
-pub fn plan(arguments: &PlanArguments, kubeconfig: &Kubeconfig) -> ExitCode {
-    match explained(arguments, kubeconfig) {
+/// `name`: of the shop that the file has to hold.
+pub fn plan(arguments: &PlanArguments, kubeconfig: &Kubeconfig, name: Option<&str>) -> ExitCode {
+    match explained(arguments, kubeconfig, name) {
         Ok(Ok(explanation)) => match text(&explanation, arguments) {
             Ok(text) => said(&text),
             Err(error) => failed(&error),
@@ -125,7 +126,11 @@ fn text(explanation: &Explanation, arguments: &PlanArguments) -> anyhow::Result<
 
 type Checked<T> = Result<T, Vec<Problem>>;
 
-fn explained(arguments: &PlanArguments, kubeconfig: &Kubeconfig) -> anyhow::Result<Checked<Explanation>> {
+fn explained(
+    arguments: &PlanArguments,
+    kubeconfig: &Kubeconfig,
+    name: Option<&str>,
+) -> anyhow::Result<Checked<Explanation>> {
     let mut inputs = Inputs {
         images: arguments.images.clone().unwrap_or_else(default_images),
         image_pull_secrets: arguments.image_pull_secrets.clone(),
@@ -139,6 +144,16 @@ fn explained(arguments: &PlanArguments, kubeconfig: &Kubeconfig) -> anyhow::Resu
         Ok(shop) => shop,
         Err(problems) => return Ok(Err(problems)),
     };
+    for (flag, given, written) in [
+        ("--shop", name, &shop.metadata.name),
+        ("--namespace", kubeconfig.namespace.as_deref(), &shop.metadata.namespace),
+    ] {
+        let written = written.as_deref().unwrap_or_default();
+        anyhow::ensure!(
+            given.is_none_or(|given| given == written),
+            "{flag} is not {written}, as in the file"
+        );
+    }
     let (before, seen) = match (&arguments.from, arguments.against) {
         (Some(old), _) => {
             let old = match read(old, &namespace)? {

@@ -116,10 +116,7 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
             work.rest + share
         ),
         way_out: if part.millicores_now < part.millicores.min(most) {
-            format!(
-                "it gets {}m with its restart, for which a maintenance window has to be open",
-                part.millicores
-            )
+            format!("it gets {}m with its restart", part.millicores)
         } else if part.millicores < most {
             way_out
         } else {

@@ -182,7 +182,9 @@ fn compare(body: &Value, found: &Value, autoscaled: Option<u64>) -> (Vec<Field>,
         .as_u64()
         .or(autoscaled)
         .or(body["spec"]["replicas"].as_u64())
-        .unwrap_or(1);
+        .unwrap_or(1)
+        // Those that go are not restarted, and nobody hands over to them.
+        .min(body["spec"]["replicas"].as_u64().unwrap_or(u64::MAX));
     (fields(body, found), if replaced { pods } else { 0 })
 }
 

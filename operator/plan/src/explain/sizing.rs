@@ -1,13 +1,15 @@
 //! How large a shop is and what it costs, beside what its audience alone would have given.
 
 use super::kept::{Kept, kept};
-use crate::capacity::{Capacity, Part};
+use crate::capacity::{Capacity, Demand, Part};
 use crate::decide::{self, Planned};
 use crate::inputs::Inputs;
 use crate::observed::Observed;
+use crate::topology::sizing::tier;
 use serde::Serialize;
 use serde_json::Value;
-use shop_api::ShopDeployment;
+use shop_api::spec::Audience;
+use shop_api::{ShopDeployment, ShopDeploymentSpec};
 use std::fmt::{Display, Formatter, Result};
 
 const SECTIONS: [&str; 5] = ["postgres", "redis", "rabbitmq", "gateway", "storage"];
@@ -32,18 +34,19 @@ pub struct Sizing {
     /// Where what is written differs from what the audience gives.
     pub overridden: Vec<String>,
     pub kept: Vec<Kept>,
+    /// What is valid, and may not be meant.
+    pub doubts: Vec<String>,
+    /// By the audience alone.
+    #[serde(skip)]
+    pub sized: Vec<Part>,
     /// Of the spec that it is compared with.
     pub before: Option<Capacity>,
 }
 
 impl Sizing {
     fn lost_redundancy(&self) -> Option<String> {
-        let had_spare = |part: &Part| {
-            self.before
-                .iter()
-                .flat_map(|it| &it.parts)
-                .any(|it| it.name == part.name && it.min_pods > it.shards)
-        };
+        let before = self.before.as_ref().map_or(&self.sized, |it| &it.parts);
+        let had_spare = |part: &Part| before.iter().any(|it| it.name == part.name && it.min_pods > it.shards);
         let alone = self
             .capacity
             .parts
@@ -51,6 +54,13 @@ impl Sizing {
             .filter(|part| part.min_pods == part.shards && had_spare(part));
         let names = Vec::from_iter(alone.map(|part| part.name.as_str())).join(", ");
         (!names.is_empty()).then(|| format!("no standby or second pod is left of {names}"))
+    }
+
+    /// Also those whose objects stay until their successors serve.
+    fn lost_parts(&self) -> Option<String> {
+        let before = self.before.as_ref()?.parts.iter().map(|it| it.name.as_str());
+        let lost = Vec::from_iter(before.filter(|name| self.capacity.parts.iter().all(|it| it.name != *name)));
+        (!lost.is_empty()).then(|| format!("no pod is left of {}", lost.join(", ")))
     }
 
     /// `nothing`: a world in which a shop is new.
@@ -65,9 +75,39 @@ impl Sizing {
             capacity: planned.plan.capacity.clone(),
             overridden: as_new(shop).iter().flatten().filter_map(overridden).collect(),
             kept: kept(shop, inputs, &planned.shop),
+            doubts: doubts(&shop.spec),
+            sized,
             before: None,
         }
     }
+}
+
+fn doubts(spec: &ShopDeploymentSpec) -> Vec<String> {
+    let by_users = tier(&Audience {
+        daily_active_users: spec.audience.daily_active_users,
+        ..Audience::default()
+    });
+    let peak = Demand::of(&spec.audience).peak;
+    let all = [
+        (
+            tier(&spec.audience) > by_users,
+            format!(
+                "the peak or the orders raise the size; by its daily users it is {}",
+                by_users.name()
+            ),
+        ),
+        (
+            peak.checkouts > peak.requests,
+            "the peak has more checkouts than requests: raise spec.audience.peakRequestsPerSecond".into(),
+        ),
+        (
+            spec.overcommit,
+            "with spec.overcommit, requests and cost are not those of the audience, and CPU is not checked".into(),
+        ),
+    ];
+    all.into_iter()
+        .filter_map(|(is_so, words)| is_so.then_some(words))
+        .collect()
 }
 
 fn without_sizes(shop: &ShopDeployment) -> Option<ShopDeployment> {
@@ -102,10 +142,11 @@ impl Display for Sizing {
         list(f, "as written (and by the audience alone)", &self.overridden)?;
         list(f, "stays as created (only volume sizes can be raised)", &self.kept)?;
         list(f, "connections", &capacity.connections)?;
+        let losses = Vec::from_iter(self.lost_redundancy().into_iter().chain(self.lost_parts()));
         list(
             f,
             "warnings",
-            &Vec::from_iter(self.lost_redundancy().into_iter().chain(capacity.warnings())),
+            &[losses, self.doubts.clone(), capacity.warnings()].concat(),
         )?;
         writeln!(
             f,

@@ -175,4 +175,30 @@ fn what_is_written_is_shown_beside_what_the_audience_gives_and_what_it_costs() {
         )
     };
     insta::assert_snapshot!(changed.to_string());
+    for (before, spec, warning) in [
+        (
+            None,
+            "postgres: {orders: {replicas: 0}}",
+            "second pod is left of orders",
+        ),
+        (None, "overcommit: true", "CPU is not checked"),
+        (
+            None,
+            "audience: {peakRequestsPerSecond: 2k}",
+            "by its daily users it is small",
+        ),
+        (
+            None,
+            "audience: {peakRequestsPerSecond: 1, ordersPerDay: 90k}",
+            "more checkouts than requests",
+        ),
+        (
+            changed.before,
+            "audience: {dailyActiveUsers: 10k}",
+            "no pod is left of ",
+        ),
+    ] {
+        let told = Sizing { before, ..sizing(spec) }.to_string();
+        assert!(told.contains(warning), "{told}");
+    }
 }
