@@ -14,6 +14,8 @@ const CROWD: u32 = 16;
 const FLOOR: f64 = 8.0;
 /// Times the target: then less can be done than was thought.
 const FAR_TOO_LATE: u32 = 3;
+/// For so many slow windows in a row, of so many, a lower limit is tried. If answers stay slow, they do not wait for each other.
+const TRIAL: (u32, u32) = (10, 120);
 /// Of each route so many are admitted in any case, so that slow ones do not shut out those that are answered at once.
 const RESERVED: u32 = 2;
 /// After so long without a refusal or a late window there is no limit again.
@@ -40,6 +42,8 @@ pub struct Limit {
     window_began: Instant,
     answers: u32,
     late_windows: u32,
+    /// In a row, in spite of a limit.
+    slow_windows: u32,
     last_needed: Instant,
 }
 
@@ -57,6 +61,10 @@ struct Route {
 impl Route {
     fn is_quick(&self) -> bool {
         self.target.is_none_or(|target| self.time <= target * self.answers / 2)
+    }
+
+    fn is_slow(&self) -> bool {
+        self.target.is_some_and(|target| self.time > target * self.answers)
     }
 
     /// More than the customers of one slow shard of two.
@@ -77,6 +85,7 @@ impl Limit {
             window_began: now,
             answers: 0,
             late_windows: 0,
+            slow_windows: 0,
             last_needed: now,
         }
     }
@@ -142,7 +151,14 @@ impl Limit {
             let is_first = self.most.is_none() && self.late_windows <= 2;
             self.rate = if is_first { latest } else { self.rate.midpoint(latest) };
         }
-        let rate = self.rate;
+        let slow = self.routes.values().filter(|route| route.is_slow());
+        let is_slow = is_late || slow.map(|route| route.time).sum::<Duration>() > all / 2;
+        self.slow_windows = if is_slow && self.most.is_some() {
+            self.slow_windows + 1
+        } else {
+            0
+        };
+        let (rate, is_trial) = (self.rate, is_slow && self.slow_windows % TRIAL.1 < TRIAL.0);
         self.most = match self.most {
             None if self.late_windows < LATE_WINDOWS || self.under_way < CROWD => None,
             most if is_late => {
@@ -155,9 +171,11 @@ impl Limit {
                     Some(_) if mean > target * FAR_TOO_LATE => self.capacity.midpoint(rate),
                     Some(_) => self.capacity,
                 };
+                let rate = if is_trial { rate } else { rate.max(self.capacity) };
                 // Little's law: with so many under way, answers take four fifths of the target.
-                Some((0.8 * self.capacity.max(rate) * target.as_secs_f64()).max(FLOOR))
+                Some((0.8 * rate * target.as_secs_f64()).max(FLOOR))
             }
+            most if is_trial => most,
             most if now.saturating_duration_since(self.last_needed) < CALM => {
                 // Quickly where there is room: requests that wait for a lost shard may hold all places.
                 let has_room = self.routes.values().all(Route::is_quick);

@@ -14,6 +14,7 @@ struct Server {
     now: Instant,
     queue: VecDeque<(&'static str, Instant)>,
     is_stalled: bool,
+    millis_each: u32,
 }
 
 #[derive(Debug, Default)]
@@ -31,6 +32,7 @@ impl Server {
             now,
             queue: VecDeque::new(),
             is_stalled: false,
+            millis_each: 5,
         }
     }
 
@@ -53,7 +55,10 @@ impl Server {
             // Five times as many are answered from a cache.
             assert!(self.limit.admit("cached", Priority::Low, TARGET, self.now));
             self.limit.release("cached", TARGET, Some(Duration::from_millis(1)));
-            if let Some((route, since)) = self.queue.pop_front_if(|_| millisecond % 5 == 0 && !self.is_stalled) {
+            if let Some((route, since)) = self
+                .queue
+                .pop_front_if(|_| millisecond % self.millis_each == 0 && !self.is_stalled)
+            {
                 self.limit.release(route, TARGET, Some(self.now - since));
                 outcome.good += u32::from(self.now - since < Duration::from_secs(1));
             }
@@ -75,6 +80,19 @@ fn at_twice_the_capacity_answers_stay_in_time_and_checkouts_are_shed_last() {
 
     server.run(15, &[(Priority::Low, 20)]);
     assert!((0..10_000).all(|_| server.limit.admit("slow", Priority::Low, TARGET, server.now)));
+}
+
+/// As when workers begin on the first orders, and take their share of the database.
+#[test]
+fn answers_stay_in_time_when_less_can_be_done_than_at_first() {
+    let (mut server, twice) = (Server::new(), [(Priority::Checkout, 3)]);
+    server.run(15, &twice);
+    for millis in [8, 14] {
+        server.millis_each = millis;
+        server.run(10, &twice);
+    }
+    let good = server.run(28, &twice).good;
+    assert!(good >= 1900, "{good} of 2000");
 }
 
 #[test]
