@@ -166,8 +166,8 @@ pub fn settled(shop: &ValidatedShop, mut seen: Observed) -> Observed {
     seen
 }
 
-pub fn requesting(mut pod: Pod, cpu: &str) -> Pod {
-    let containers = serde_json::json!([{"name": "main", "resources": {"requests": {"cpu": cpu}}}]);
+pub fn requesting(mut pod: Pod, container: &str, cpu: &str) -> Pod {
+    let containers = serde_json::json!([{"name": container, "resources": {"requests": {"cpu": cpu}}}]);
     pod.spec.get_or_insert_default().containers = serde_json::from_value(containers).expect("containers");
     pod
 }

@@ -115,7 +115,7 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
             "at today's peak a pod needs {:.0}m of CPU and is sure of {has}m",
             work.rest + share
         ),
-        way_out: if part.millicores_now < part.millicores.min(most) {
+        way_out: if part.millicores_now < part.millicores && part.millicores.min(most) as f64 >= work.rest + share {
             format!("it gets {}m with its restart", part.millicores)
         } else if part.millicores < most {
             way_out

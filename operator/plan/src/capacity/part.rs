@@ -28,7 +28,7 @@ pub struct Part {
     pub millicores_now: u64,
 }
 
-/// What a pod of a planned workload requests, and what each of its ready ones does.
+/// What a pod of a planned workload requests, and what each of its ready ones does, or all if none is; without sidecars of others.
 pub fn millicores(workload: &Value, seen: &Observed) -> (u64, Vec<u64>) {
     fn sum<'a>(requests: impl Iterator<Item = &'a str>) -> u64 {
         requests
@@ -40,16 +40,21 @@ pub fn millicores(workload: &Value, seen: &Observed) -> (u64, Vec<u64>) {
         .into_iter()
         .flatten();
     let pods = pod::of_workload(seen, workload);
-    let ready = pods.known().into_iter().flatten().filter(|it| pod::is_ready(it));
-    let running = ready.filter_map(|it| it.spec.as_ref()).map(|spec| {
-        let requests = spec
+    let pods = pods.known().into_iter().flatten();
+    let any_ready = pods.clone().any(|it| pod::is_ready(it));
+    let counted = pods.filter(|it| pod::is_ready(it) == any_ready);
+    let running = counted.filter_map(|it| it.spec.as_ref()).map(|spec| {
+        let ours = spec
             .containers
             .iter()
-            .filter_map(|it| it.resources.as_ref()?.requests.as_ref());
+            .filter(|it| planned.clone().any(|ours| ours["name"] == it.name));
+        let requests = ours.filter_map(|it| it.resources.as_ref()?.requests.as_ref());
         sum(requests.filter_map(|it| Some(it.get("cpu")?.0.as_str())))
     });
     (
-        sum(planned.filter_map(|it| it["resources"]["requests"]["cpu"].as_str())),
+        sum(planned
+            .clone()
+            .filter_map(|it| it["resources"]["requests"]["cpu"].as_str())),
         running.filter(|it| *it > 0).collect(),
     )
 }

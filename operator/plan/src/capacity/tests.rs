@@ -45,7 +45,7 @@ proptest! {
 fn a_request_counts_only_once_the_pods_have_it() {
     let pod = crate::fixtures::pod("demo", "postgres", "orders-1", "demo-orders-1-0");
     let seen = Observed {
-        pods: Seen::Known(vec![crate::fixtures::requesting(pod, "1m")]),
+        pods: Seen::Known(vec![crate::fixtures::requesting(pod, "postgres", "1m")]),
         ..empty_world()
     };
     let told = plan(&shop_of("{}"), &seen).unwrap().capacity.warnings().join(". ");

@@ -180,7 +180,10 @@ impl Subject<'_> {
 
     /// Larger pods are fewer. Until they run, as many stay as request the same together, unless the user has written the number.
     fn while_pods_grow(&self, planned: &Value) -> Option<u16> {
-        let (most, live) = (self.scaled.replicas.max(), u16::try_from(self.replicas()?).ok()?);
+        let is_auto = matches!(self.scaled.replicas, Replicas::Auto(_));
+        let allowed = self.live().and_then(|it| Some(it.spec.as_ref()?.max_replicas));
+        let live = self.replicas().max(allowed.filter(|_| is_auto))?;
+        let (most, live) = (self.scaled.replicas.max(), u16::try_from(live).ok()?);
         if live <= most || !sizing::reserves_cpu(&self.shop.spec) {
             return None;
         }
@@ -196,7 +199,7 @@ impl Subject<'_> {
     fn lack_of_room(&self) -> Option<String> {
         let pods = pod::pods_of(self.seen, &self.component, &self.part);
         let is_full = pods.known()?.iter().any(|it| pod::is_unschedulable(it));
-        let full = is_full.then(|| "no node has room for them; add nodes".to_owned());
+        let full = is_full.then(|| "they are not scheduled; kubectl describe pod tells why".to_owned());
         full.or_else(|| pod::refusal::of(self.seen, &self.component, &self.part))
     }
 

@@ -307,7 +307,11 @@ fn fewer_and_larger_pods_take_no_capacity_away_before_they_run() {
             "services: {{order: {{resources: {{requests: {{cpu: '1'}}}}, {more}}}}}"
         ));
         let pod = fixtures::pod("demo", "service", "order-work", "a");
-        world.runs(12, 12).seen.pods = Seen::Known(vec![fixtures::requesting(pod, running)]);
+        let container = &world.object("Deployment")["spec"]["template"]["spec"]["containers"][0]["name"];
+        let pod = fixtures::requesting(pod, container.as_str().unwrap(), running);
+        world.runs(12, 12).seen.pods = Seen::Known(vec![pod]);
+        // The maximum stays when the load falls.
+        world.pass().runs(3, 3);
         world.pass().spec()["maxReplicas"].as_u64().unwrap()
     };
     assert_eq!(["100m", "500m", "1"].map(|running| most("", running)), [12, 8, 4]);
