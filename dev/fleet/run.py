@@ -66,14 +66,14 @@ def control_plane():
               users=[{"name": "it", "user": {"token": user}}], contexts=[{"name": "it", "context": {"cluster": "it", "user": "it"}}])
     write("policy", "audit.k8s.io/v1", "Policy", omitStages=["ResponseStarted", "ResponseComplete"],
           rules=[{"level": "Metadata", "users": ["operator"]}])
-    start("etcd", "--unsafe-no-fsync --quota-backend-bytes=8000000000 --log-level=error")
+    start("etcd", "--unsafe-no-fsync --quota-backend-bytes=8000000000 --log-level=error", GOGC="200")
     start("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379 --advertise-address=198.18.0.1 --service-cluster-ip-range=10.96.0.0/14 "
           "--tls-cert-file=tls.crt --tls-private-key-file=tls.key --token-auth-file=tokens --service-account-issuer=fleet "
           "--service-account-key-file=tls.key --service-account-signing-key-file=tls.key --audit-policy-file=policy "
-          "--audit-log-path=audit --audit-log-maxsize=10000 --disable-admission-plugins=TaintNodesByCondition")
+          "--audit-log-path=audit --audit-log-maxsize=10000 --disable-admission-plugins=TaintNodesByCondition", GOGC="400", GOMEMLIMIT="8GiB")
     until("the API server answers", 120, lambda: call("/readyz"))
     start("kube-controller-manager", "--kubeconfig=admin --leader-elect=false --secure-port=0 --kube-api-qps=500 --kube-api-burst=500 "
-          "--controllers=statefulset,deployment,replicaset,job,serviceaccount")
+          "--controllers=statefulset,deployment,replicaset,job,serviceaccount", GOGC="200")
     # Claims are said to be bound, and have no volume.
     without = [{"name": name} for name in ["VolumeBinding", "VolumeZone", "NodeVolumeLimits"]]
     write("scheduler", "kubescheduler.config.k8s.io/v1", "KubeSchedulerConfiguration", leaderElection={"leaderElect": False},
@@ -98,6 +98,7 @@ def install(crds):
 class Shops:
     version, kind, plural = "shop-operator.io/v1alpha1", "ShopDeployment", "shopdeployments"
     spec, edit = {"audience": {"dailyActiveUsers": "10k"}}, {"serviceLabels": {"edited": "yes"}}
+    endless = "/events"
 
     def start():
         install(GIVEN["crds"])
@@ -110,6 +111,8 @@ class Shops:
 class Clusters:
     version, kind, plural = "postgresql.cnpg.io/v1", "Cluster", "clusters"
     spec, edit = {"instances": 1, "storage": {"size": "1Gi"}}, {"inheritedMetadata": {"labels": {"edited": "yes"}}}
+    # What it writes again and again while an instance does not answer.
+    endless = "/events|/status|/rolebindings|/leases"
 
     def start():
         install(GIVEN["cloudnative-pg source"] + "/config/crd/bases")
@@ -126,15 +129,16 @@ class Clusters:
 class Requests:
     """The operator's, without those for its Lease and its watches."""
 
-    def __init__(self):
+    def __init__(self, endless):
+        self.endless = endless
         self.log, self.rest, self.count, self.last_write = open("audit"), "", 0, time.time()
 
     def so_far(self):
         *lines, self.rest = (self.rest + self.log.read()).split("\n")
         for event in map(json.loads, lines):
-            if event["verb"] != "watch" and "/leases" not in event["requestURI"]:
+            if event["verb"] != "watch" and "/default/leases" not in event["requestURI"]:
                 self.count += 1
-                if event["verb"] not in ["get", "list"] and "/events" not in event["requestURI"]:
+                if event["verb"] not in ["get", "list"] and not re.search(self.endless, event["requestURI"]):
                     self.last_write = time.time()
         return self.count
 
@@ -150,7 +154,7 @@ def cpu_seconds(process):
 def measure(subject):
     process, made = subject.start(), 0
     until("the operator asks for something", 60, lambda: os.path.getsize("audit"))
-    requests = Requests()
+    requests = Requests(subject.endless)
     path = lambda number: f"/apis/{subject.version}/namespaces/n{number}/{subject.plural}"
     for count in GIVEN["counts"]:
         begun = time.time()
@@ -165,7 +169,7 @@ def measure(subject):
         for number in edited:
             call(f"{path(number)}/it{number}", {"spec": subject.edit}, "PATCH")
         requests.last_write = time.time()
-        is_edited = has_converged and until("the edits are done", 180, requests.are_quiet)
+        is_edited = has_converged and at_rest < 1 and until("the edits are done", 180, requests.are_quiet)
         for_edit = (requests.so_far() - before - at_rest * (time.time() - begun)) / len(edited)
         urllib.request.urlopen("http://127.0.0.1:8080/metrics", timeout=60).read()
         status = Path(f"/proc/{process.pid}/status").read_text()
@@ -178,6 +182,7 @@ def measure(subject):
         made = count
 
 
+os.makedirs(GIVEN["logs"], exist_ok=True)
 subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 with tempfile.TemporaryDirectory() as folder:
     os.chdir(folder)

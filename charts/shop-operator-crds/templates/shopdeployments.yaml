@@ -6113,6 +6113,63 @@ spec:
                     default: ""
                     description: A month of it and by which price list, or why that is unknown.
                     type: string
+                  currency:
+                    default: ""
+                    type: string
+                  kept:
+                    description: Sizes that stay as this shop was created.
+                    items:
+                      type: string
+                    type: array
+                  lastEdit:
+                    description: >-
+                      What the last edit of the spec has done. `kubectl shop plan` tells it
+                      beforehand.
+                    properties:
+                      addedMonthlyCents:
+                        description: Negative for a saving; absent if a cost was unknown.
+                        format: int64
+                        type: integer
+                      currency:
+                        default: ""
+                        type: string
+                      restarts:
+                        default: []
+                        description: >-
+                          The pods that had to restart then, also those that still waited for an earlier
+                          edit or an upgrade.
+                        items:
+                          properties:
+                            part:
+                              default: ""
+                              description: "`gateway`, `order-work`, `orders`."
+                              type: string
+                            pods:
+                              default: 0
+                              minimum: 0.0
+                              type: integer
+                          type: object
+                        type: array
+                      time:
+                        default: ""
+                        description: When the operator accepted it (RFC 3339).
+                        type: string
+                    type: object
+                  monthlyCents:
+                    description: The same in hundredths of the `currency`.
+                    format: int64
+                    type: integer
+                  observedGeneration:
+                    description: "The generation that `overridden`, `kept` and `lastEdit` speak of: the last that was accepted."
+                    format: int64
+                    type: integer
+                  overridden:
+                    description: >-
+                      Sizes that the spec gives a new shop, and in brackets what its audience alone
+                      would give.
+                    items:
+                      type: string
+                    type: array
                   requests:
                     default: ""
                     description: Pods, CPU, memory and volumes at the audience's mean load.

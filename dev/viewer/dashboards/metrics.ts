@@ -11,8 +11,10 @@ const OF_DRILLS = [
 
 const OF_POLICIES = ["shop_autoscaler_pods", "envoy_shop_degraded", "envoy_http_local_rate_limit_rate_limited", "envoy_http_ext_authz_failure_mode_allowed"];
 
+const OF_EDITS = ["shop_size_overridden", "shop_last_edit_monthly_cost", "shop_last_edit_restarts"];
+
 /** These have no series until the first event. */
-export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total", ...OF_DRILLS, ...OF_POLICIES];
+export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total", ...OF_DRILLS, ...OF_POLICIES, ...OF_EDITS];
 
 /** An event may show as a new series of these, rather than as a changed value. */
 export const APPEARING = [...ABSENT_AT_FIRST, "shop_drift_total", "shop_synthetic_order_failure"];
@@ -32,5 +34,6 @@ export const CONSTANT: Record<string, string> = {
   shop_monthly_cost: "follows from the spec",
   shop_volume_size_bytes: "a limit",
   envoy_server_live: "always 1: its series come and go",
+  ...Object.fromEntries(OF_EDITS.map((metric) => [metric, "follows from the spec"])),
   ...Object.fromEntries(OF_DRILLS.map((metric) => [metric, "only a drill changes it"])),
 };

@@ -74,5 +74,30 @@ export default dashboard(
         sortBy: "A month",
       }),
     ],
+    [
+      7,
+      table("Not sized by the audience", {
+        about: "What the spec says wins, and shards, brokers and volumes stay as they were created. In brackets is what its audience alone would give.",
+        empty: "The audience sizes everything",
+        labels: { part: { title: "Part", width: 230 }, difference: { title: "Has (by the audience)", width: 290 } },
+        columns: { Sizes: { query: max(of("shop_size_overridden"), "part, difference"), ...COUNT } },
+        sortBy: "Sizes",
+        width: 12,
+      }),
+      table("The last edit costs", {
+        about: "What it has added to a month; negative for a saving. `kubectl shop plan --against cluster` tells it beforehand.",
+        empty: "No edit with a known cost",
+        labels: { currency: { title: "In", width: 80 } },
+        columns: { "A month": { query: max(of("shop_last_edit_monthly_cost"), "currency"), unit: "none", decimals: 2 } },
+        sortBy: "A month",
+      }),
+      table("The last edit restarts", {
+        about: "With the pods that still waited for an earlier edit or an upgrade. The condition `Reconciling` says how far it is.",
+        empty: "No pod",
+        labels: { part: { title: "Part", width: 170 } },
+        columns: { Pods: { query: max(of("shop_last_edit_restarts"), "part"), ...COUNT } },
+        sortBy: "Pods",
+      }),
+    ],
   ],
 );

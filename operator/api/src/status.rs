@@ -111,6 +111,43 @@ pub struct CapacityStatus {
     pub connections: Vec<String>,
     /// A month of it and by which price list, or why that is unknown.
     pub cost: String,
+    /// The same in hundredths of the `currency`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub monthly_cents: Option<i64>,
+    pub currency: String,
+    /// The generation that `overridden`, `kept` and `lastEdit` speak of: the last that was accepted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub observed_generation: Option<i64>,
+    /// Sizes that the spec gives a new shop, and in brackets what its audience alone would give.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub overridden: Vec<String>,
+    /// Sizes that stay as this shop was created.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub kept: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_edit: Option<LastEdit>,
+}
+
+/// What the last edit of the spec has done. `kubectl shop plan` tells it beforehand.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct LastEdit {
+    /// When the operator accepted it (RFC 3339).
+    pub time: String,
+    /// Negative for a saving; absent if a cost was unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub added_monthly_cents: Option<i64>,
+    pub currency: String,
+    /// The pods that had to restart then, also those that still waited for an earlier edit or an upgrade.
+    pub restarts: Vec<Restarts>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+pub struct Restarts {
+    /// `gateway`, `order-work`, `orders`.
+    pub part: String,
+    pub pods: u32,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -6,6 +6,7 @@ use crate::memory::Shared;
 use kube::Resource;
 use kube::runtime::events::{Event, EventType, Recorder};
 use shop_api::ShopDeployment;
+use shop_plan::digest::digest_of;
 use std::collections::hash_map::Entry;
 use std::time::{Duration, Instant};
 
@@ -29,7 +30,7 @@ pub async fn tell(context: &Context, shop: &ShopDeployment, memory: &Shared, tex
         if memory.events.len() >= MAX_REMEMBERED {
             memory.events.clear();
         }
-        let told = memory.events.entry((text.reason.to_owned(), text.note.to_owned()));
+        let told = memory.events.entry(digest_of(&(text.reason, text.note)));
         match told {
             Entry::Occupied(told) if told.get().elapsed() < REPEAT_AFTER => return,
             told => told.insert_entry(Instant::now()),

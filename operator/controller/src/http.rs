@@ -3,10 +3,14 @@
 use crate::context::Shared;
 use anyhow::Context as _;
 use axum::Router;
+use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;
+use axum::http::header::CONTENT_TYPE;
+use axum::response::IntoResponse;
 use axum::routing::get;
 use shop_contract::{port, probe};
+use std::convert::Infallible;
 use std::net::{Ipv6Addr, SocketAddr};
 
 /// Serves until the process is told to stop.
@@ -42,7 +46,7 @@ async fn ready(State(context): State<Shared>) -> (StatusCode, String) {
     )
 }
 
-async fn metrics(State(context): State<Shared>) -> String {
+async fn metrics(State(context): State<Shared>) -> impl IntoResponse {
     context
         .metrics
         .queue_depth
@@ -52,7 +56,11 @@ async fn metrics(State(context): State<Shared>) -> String {
         .queue_busy
         .set(i64::try_from(context.queue.busy()).unwrap_or(i64::MAX));
     context.metrics.resident.set(resident().unwrap_or_default());
-    context.metrics.text()
+    let pieces = (0..).map_while(move |index| context.metrics.piece(index).map(Ok::<_, Infallible>));
+    (
+        [(CONTENT_TYPE, "text/plain; charset=utf-8")],
+        Body::from_stream(futures::stream::iter(pieces)),
+    )
 }
 
 /// Resident memory in bytes; Linux reports it in kibibytes.

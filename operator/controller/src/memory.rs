@@ -67,8 +67,8 @@ pub struct Shop {
     pub held: HashMap<String, (String, Instant, Backoff)>,
     pub backoff: Backoff,
     pub pace: Pace,
-    /// Reason and note of each event → when it was told last.
-    pub events: HashMap<(String, String), Instant>,
+    /// Digest of reason and note of each event → when it was told last.
+    pub events: HashMap<String, Instant>,
     /// `orders-0` → the pod that was its primary when one was known last.
     pub primaries: BTreeMap<String, String>,
     /// Digest of the pods last seen, to notice that they came or went.
@@ -118,6 +118,7 @@ impl Shop {
     pub fn pack(&mut self) {
         self.applied.pack_like("applied");
         self.stayed.pack_like("stayed");
+        self.refusals.events.pack_like("events");
         self.accepted_spec.pack_like("spec");
         self.certificates.facts.pack_like("certificates");
         self.certificates.usable.pack();

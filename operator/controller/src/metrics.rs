@@ -1,15 +1,14 @@
 //! The operator's own figures. Labels come from fixed words, names of shops and methods, never from free text.
 
-mod shop_gauge;
+mod by_shop;
 
-use prometheus::core::Collector;
+use by_shop::ByShop;
 use prometheus::{CounterVec, HistogramOpts, HistogramVec, IntGauge, Opts, Registry, TextEncoder};
 use shop_api::ShopDeploymentStatus;
 use shop_api::drill::{DrillSummary, Measured, Verdict};
 use shop_api::status::ComponentStatus;
-use shop_gauge::ShopGauge;
 use shop_plan::capacity::Capacity;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::time::Instant;
 use tracing::Instrument;
 
@@ -20,25 +19,28 @@ pub struct Metrics {
     pub queue_busy: IntGauge,
     pub leader: IntGauge,
     pub resident: IntGauge,
-    conditions: ShopGauge,
-    ready_since: ShopGauge,
-    failing_tier: ShopGauge,
-    component_states: ShopGauge,
-    pub primary_changes: CounterVec,
-    pub drift: CounterVec,
-    pub shop_managed_elsewhere: ShopGauge,
+    conditions: ByShop,
+    ready_since: ByShop,
+    failing_tier: ByShop,
+    component_states: ByShop,
+    pub primary_changes: ByShop,
+    pub drift: ByShop,
+    pub shop_managed_elsewhere: ByShop,
     pub api_requests: CounterVec,
     pub writes: CounterVec,
-    pub tasks: CounterVec,
-    pub synthetic_orders: CounterVec,
-    pub synthetic_order_seconds: ShopGauge,
-    replication_lag_bytes: ShopGauge,
+    pub tasks: ByShop,
+    pub synthetic_orders: ByShop,
+    pub synthetic_order_seconds: ByShop,
+    replication_lag_bytes: ByShop,
     /// In the order of [`DRILL_FIGURES`].
-    drills: Vec<ShopGauge>,
-    autoscaler_pods: ShopGauge,
-    capacity_needed: ShopGauge,
-    connection_budget: ShopGauge,
-    cost: ShopGauge,
+    drills: Vec<ByShop>,
+    autoscaler_pods: ByShop,
+    capacity_needed: ByShop,
+    connection_budget: ByShop,
+    cost: ByShop,
+    overridden: ByShop,
+    edit_cost: ByShop,
+    edit_restarts: ByShop,
 }
 
 /// Name, help and value. The operator exports them, so that a drill is overdue also when its runner is gone.
@@ -109,37 +111,37 @@ impl Metrics {
             queue_busy: gauge("shop_operator_queue_busy", "Shops being worked on.")?,
             leader: gauge("shop_operator_leader", "1 when this process holds the lease.")?,
             resident: gauge("process_resident_memory_bytes", "Memory of this process.")?,
-            conditions: ShopGauge::new(
+            conditions: ByShop::new(
                 "shop_condition",
                 "1 when the shop's condition is True, 0 when it is False; absent while it is Unknown.",
                 &["condition"],
             )?,
-            ready_since: ShopGauge::new(
+            ready_since: ByShop::new(
                 "shop_ready_transition_timestamp_seconds",
                 "When the condition Ready last changed its status.",
                 &[],
             )?,
-            failing_tier: ShopGauge::new(
+            failing_tier: ByShop::new(
                 "shop_synthetic_order_failure",
                 "1 for the tier at which the last synthetic order failed; 0 and no tier when it passed.",
                 &["tier"],
             )?,
-            component_states: ShopGauge::new(
+            component_states: ByShop::new(
                 "shop_component_state",
                 "The state a component is in, always 1.",
                 &["component", "part", "state"],
             )?,
-            primary_changes: counter(
+            primary_changes: ByShop::new(
                 "shop_primary_changes_total",
                 "How often another server became the primary of a database, planned or not.",
-                &["namespace", "shop", "database"],
+                &["database"],
             )?,
-            drift: counter(
+            drift: ByShop::new(
                 "shop_drift_total",
                 "Edits of a shop's objects that were reverted, by kind.",
-                &["namespace", "shop", "kind"],
+                &["kind"],
             )?,
-            shop_managed_elsewhere: ShopGauge::new(
+            shop_managed_elsewhere: ByShop::new(
                 "shop_managed_elsewhere",
                 "1 when another installation of the operator manages the shop.",
                 &[],
@@ -154,49 +156,64 @@ impl Metrics {
                 "Writes to the API server, by kind.",
                 &["kind"],
             )?,
-            tasks: counter(
+            tasks: ByShop::new(
                 "shop_operator_tasks_total",
                 "Tasks that ended, by outcome.",
-                &["namespace", "shop", "task", "outcome"],
+                &["task", "outcome"],
             )?,
-            synthetic_orders: counter(
+            synthetic_orders: ByShop::new(
                 "shop_synthetic_orders_total",
                 "Synthetic orders, by outcome.",
-                &["namespace", "shop", "outcome"],
+                &["outcome"],
             )?,
-            synthetic_order_seconds: ShopGauge::new(
+            synthetic_order_seconds: ByShop::new(
                 "shop_synthetic_order_seconds",
                 "How long the last synthetic order took.",
                 &[],
             )?,
-            replication_lag_bytes: ShopGauge::new(
+            replication_lag_bytes: ByShop::new(
                 "shop_replication_lag_bytes",
                 "How far a standby is behind its primary; absent while that is unknown.",
                 &["member"],
             )?,
             drills: DRILL_FIGURES
                 .iter()
-                .map(|(name, help, _)| ShopGauge::new(name, help, &["drill"]))
+                .map(|(name, help, _)| ByShop::new(name, help, &["drill"]))
                 .collect::<Result<_, _>>()?,
-            autoscaler_pods: ShopGauge::new(
+            autoscaler_pods: ByShop::new(
                 "shop_autoscaler_pods",
                 "The bounds of a part whose number of pods is not fixed.",
                 &["part", "bound"],
             )?,
-            capacity_needed: ShopGauge::new(
+            capacity_needed: ByShop::new(
                 "shop_capacity_needed_ratio",
                 "What the audience needs of a part by the capacity model, over what it has.",
                 &["part", "resource"],
             )?,
-            connection_budget: ShopGauge::new(
+            connection_budget: ByShop::new(
                 "shop_connection_budget_ratio",
                 "Connections that services may open to a shard with all their pods, over those that its poolers accept.",
                 &["database"],
             )?,
-            cost: ShopGauge::new(
+            cost: ByShop::new(
                 "shop_monthly_cost",
                 "A month at the audience's mean load, by the price list.",
                 &["item", "currency"],
+            )?,
+            overridden: ByShop::new(
+                "shop_size_overridden",
+                "How many sizes of a part are written, or kept from its creation, otherwise than the audience gives them.",
+                &["part", "difference"],
+            )?,
+            edit_cost: ByShop::new(
+                "shop_last_edit_monthly_cost",
+                "What the last edit of the spec has added to a month.",
+                &["currency"],
+            )?,
+            edit_restarts: ByShop::new(
+                "shop_last_edit_restarts",
+                "Pods that had to restart after it.",
+                &["part"],
             )?,
             registry,
         })
@@ -207,17 +224,20 @@ impl Metrics {
         Timer { metrics: self, step }
     }
 
-    pub fn text(&self) -> String {
-        // Writing into memory cannot fail; an empty page tells if it ever does.
-        let mut out = TextEncoder::new()
-            .encode_to_string(&self.registry.gather())
-            .unwrap_or_default();
-        self.shop_gauges().for_each(|gauge| gauge.write(&mut out));
-        out
+    /// The page comes piece by piece, since that of many shops is large.
+    pub fn piece(&self, index: usize) -> Option<String> {
+        match index.checked_sub(1) {
+            None => TextEncoder::new().encode_to_string(&self.registry.gather()).ok(),
+            Some(index) => self.by_shop().nth(index).map(ByShop::text),
+        }
     }
 
-    fn shop_gauges(&self) -> impl Iterator<Item = &ShopGauge> {
-        let gauges = [
+    fn by_shop(&self) -> impl Iterator<Item = &ByShop> {
+        let all = [
+            &self.primary_changes,
+            &self.drift,
+            &self.tasks,
+            &self.synthetic_orders,
             &self.conditions,
             &self.ready_since,
             &self.failing_tier,
@@ -229,15 +249,17 @@ impl Metrics {
             &self.capacity_needed,
             &self.connection_budget,
             &self.cost,
+            &self.overridden,
+            &self.edit_cost,
+            &self.edit_restarts,
         ];
-        gauges.into_iter().chain(&self.drills)
+        all.into_iter().chain(&self.drills)
     }
 
     /// What a status says of its shop.
     pub fn status(&self, namespace: &str, shop: &str, status: &ShopDeploymentStatus) {
-        // From the beginning, so that the first one is seen as an increase.
         for kind in ["ConfigMap", "Deployment", "Service", "StatefulSet"] {
-            self.drift.with_label_values(&[namespace, shop, kind]);
+            self.drift.add([namespace, shop], &[kind], 0);
         }
         let shop = [namespace, shop];
         let known = status.conditions.iter().filter(|it| it.status != "Unknown");
@@ -261,6 +283,24 @@ impl Metrics {
             [("min", it.min_replicas), ("max", it.max_replicas)].map(|(bound, pods)| ([&*it.name, bound], pods.into()))
         });
         self.autoscaler_pods.set(shop, bounds);
+        let Some(capacity) = &status.capacity else { return };
+        let overridden = capacity
+            .overridden
+            .iter()
+            .chain(&capacity.kept)
+            .filter_map(|it| it.split_once(": "));
+        self.overridden.set(
+            shop,
+            overridden.map(|(part, how)| ([part, how], how.split(", ").count() as f64)),
+        );
+        let edit = capacity.last_edit.iter();
+        let costs = edit
+            .clone()
+            .filter_map(|it| Some(([&*it.currency], it.added_monthly_cents? as f64 / 100.0)));
+        self.edit_cost.set(shop, costs);
+        let restarts = edit.flat_map(|it| &it.restarts);
+        self.edit_restarts
+            .set(shop, restarts.map(|it| ([&*it.part], it.pods.into())));
     }
 
     pub fn capacity(&self, namespace: &str, shop: &str, capacity: &Capacity) {
@@ -292,10 +332,7 @@ impl Metrics {
 
     /// Figures of a shop that is gone are gone too.
     pub fn forget(&self, namespace: &str, shop: &str) {
-        self.shop_gauges().for_each(|gauge| gauge.forget([namespace, shop]));
-        for counter in [&self.synthetic_orders, &self.primary_changes, &self.drift, &self.tasks] {
-            remove(counter, namespace, shop);
-        }
+        self.by_shop().for_each(|metric| metric.forget([namespace, shop]));
     }
 }
 
@@ -303,20 +340,6 @@ impl Metrics {
 fn state_labels(component: &ComponentStatus) -> (&str, &str, String) {
     let (kind, part) = component.name.split_once('/').unwrap_or((&component.name, ""));
     (kind, part, format!("{:?}", component.state))
-}
-
-fn remove(figures: &CounterVec, namespace: &str, shop: &str) {
-    for family in figures.collect() {
-        for figure in family.get_metric() {
-            let labels = figure.get_label().iter().map(|label| (label.name(), label.value()));
-            let labels: HashMap<&str, &str> = labels.collect();
-            let of_shop = labels.get("namespace") == Some(&namespace) && labels.get("shop") == Some(&shop);
-            if of_shop {
-                // Fails only when it is gone already.
-                let _ = figures.remove(&labels);
-            }
-        }
-    }
 }
 
 /// One step of a pass, about to begin.

@@ -96,10 +96,10 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
     let written = step("report")
         .during(report::write(context, shop, memory, outcome, &seen))
         .await;
-    // Pods that never start cause no event, and time alone makes the first order overdue.
-    let is_starting = planned.is_some_and(|Planned { shop, .. }| !shop.has_sold && !shop.suspend);
-    let starting = is_starting.then_some(Duration::from_secs(60));
-    retry::earliest([held, written, starting, retry_delay(memory, &applied)])
+    // Without pods there is no event, but the first order becomes overdue and prices change.
+    let may_lack_pods = planned.is_some_and(|Planned { shop, .. }| !shop.has_sold || shop.suspend);
+    let anyway = may_lack_pods.then_some(Duration::from_secs(60));
+    retry::earliest([held, written, anyway, retry_delay(memory, &applied)])
 }
 
 /// Validate, plan and check: what the shop is run by, and why its present spec is refused if it is.

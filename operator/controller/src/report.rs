@@ -17,7 +17,7 @@ use shop_plan::Observed;
 use shop_plan::component::Database;
 use shop_plan::component::postgres::records;
 use shop_plan::decide::Refused;
-use shop_plan::report::{Outcome, report};
+use shop_plan::report::{Outcome, explain_edit, report};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -37,7 +37,11 @@ pub async fn write(
     if let Some(Refused::Blocked(why)) = outcome.refused {
         tracing::warn!(why, "the spec cannot be carried out");
     }
-    let status = report(shop, outcome, seen, jiff::Timestamp::now());
+    let inputs = context.settings.inputs(jiff::Timestamp::now());
+    let mut status = report(shop, outcome, seen, inputs.now);
+    if let (Some(running), None) = (outcome.running, outcome.refused) {
+        explain_edit(&mut status, shop, running, seen, &inputs);
+    }
     let (namespace, name) = (shop.metadata.namespace.as_deref()?, shop.metadata.name.as_deref()?);
     context.metrics.status(namespace, name, &status);
     if let Some(running) = outcome.running {
@@ -139,13 +143,15 @@ async fn tell_switchovers(
     status: &ShopDeploymentStatus,
     databases: &[Database],
 ) {
-    let counter = |database: &str| {
-        let labels = [&shop.namespace().unwrap_or_default(), &shop.name_any(), database];
-        context.metrics.primary_changes.with_label_values(&labels)
+    let key = key_of(shop);
+    let count = |database: &str, changes| {
+        context
+            .metrics
+            .primary_changes
+            .add([&key.namespace, &key.name], &[database], changes)
     };
     let now = primaries(status);
-    // From the beginning, so that the first change is seen as one.
-    now.keys().for_each(|database| drop(counter(database)));
+    now.keys().for_each(|database| count(database, 0));
     let changes = {
         let mut memory = memory.lock();
         if memory.primaries.is_empty() {
@@ -155,7 +161,7 @@ async fn tell_switchovers(
         changes(&mut memory.primaries, now)
     };
     for (database, [before, now]) in changes {
-        counter(&database).inc();
+        count(&database, 1);
         let lock = leader_lock(context, shop, &database).await;
         let failure = lock.as_ref().and_then(|lock| takeover(lock, &now));
         let how = match (&lock, failure) {

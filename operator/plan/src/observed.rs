@@ -83,6 +83,28 @@ pub struct TaskOutcome {
 }
 
 impl Observed {
+    /// No world at all. Deployments count as unknown, so that the plan holds nothing back until something else serves.
+    pub fn nothing() -> Self {
+        let offline = || "offline".to_owned();
+        Self {
+            stateful_sets: Seen::Known(Vec::new()),
+            deployments: Seen::Unknown(offline()),
+            autoscalers: Seen::Known(Vec::new()),
+            pods: Seen::Known(Vec::new()),
+            claims: Seen::Known(Vec::new()),
+            claims_without_node: BTreeMap::new(),
+            passwords: Seen::Absent,
+            certificates: Seen::Absent,
+            shard_map: Seen::Absent,
+            accepted_spec: Seen::Absent,
+            others: Vec::new(),
+            datastores: Seen::Known(BTreeMap::new()),
+            synthetic_order: Seen::Absent,
+            held_before: Default::default(),
+            done: BTreeMap::new(),
+        }
+    }
+
     /// How the datastore of a StatefulSet does, in its engine's own words.
     pub fn datastore<'a, T>(&'a self, stateful_set: &str, view: fn(&'a View) -> Option<&'a T>) -> Seen<&'a T> {
         let found = match &self.datastores {

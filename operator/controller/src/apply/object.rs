@@ -173,8 +173,11 @@ pub fn api(applier: &Applier<'_>, kind: KindIndex) -> Api<DynamicObject> {
 
 /// Whoever edited it by hand looks for what became of the edit.
 pub async fn tell_reverted(applier: &Applier<'_>, kind: &str, name: &str, field: &str) {
-    let labels = [&applier.key.namespace, &applier.key.name, kind];
-    applier.context.metrics.drift.with_label_values(&labels).inc();
+    applier
+        .context
+        .metrics
+        .drift
+        .add([&applier.key.namespace, &applier.key.name], &[kind], 1);
     let way_out = match (kind, field) {
         ("Deployment", "spec.replicas") => {
             "set replicas or autoscaling in the ShopDeployment instead, or autoscaling.external to scale it yourself"

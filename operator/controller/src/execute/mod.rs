@@ -94,7 +94,8 @@ fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, 
             Some(_) => None,
             None => Some(context.background.clone().acquire_owned().await),
         };
-        let running = drive::run(&context, &key, &memory, &task, map.as_ref());
+        // Boxed, so that a task that waits is small.
+        let running = Box::pin(drive::run(&context, &key, &memory, &task, map.as_ref()));
         let running = AssertUnwindSafe(running).catch_unwind();
         let outcome = match tokio::time::timeout(DEADLINE, running).await {
             Ok(Ok(outcome)) => outcome,
@@ -103,13 +104,16 @@ fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, 
         };
         drop(permit);
         let word = if outcome.is_ok() { "succeeded" } else { "failed" };
-        let labels = [&key.namespace, &key.name, task.summary().verb, word];
-        context.metrics.tasks.with_label_values(&labels).inc();
+        context
+            .metrics
+            .tasks
+            .add([&key.namespace, &key.name], &[task.summary().verb, word], 1);
         match &outcome {
             Ok(done) => tracing::debug!(shop = %key, task = task.key(), done, "task done"),
             Err(why) => tracing::warn!(shop = %key, task = task.key(), why, "task failed"),
         }
         record(&mut memory.lock(), &task, outcome, Instant::now(), rand::random());
+        memory.lock().pack();
         context.queue.wake_now(key);
     });
 }

@@ -68,11 +68,8 @@ pub async fn place(
     );
     let tier = result.as_ref().err().map(|failure| failure.tier.as_str());
     context.metrics.failing_tier(namespace, name, tier);
-    // Both from the beginning, so that the first failure is seen as one.
     for (outcome, ended_so) in [("succeeded", result.is_ok()), ("failed", result.is_err())] {
-        orders
-            .with_label_values(&[namespace, name, outcome])
-            .inc_by(f64::from(u8::from(ended_so)));
+        orders.add([namespace, name], &[outcome], ended_so.into());
     }
     seconds.set([namespace, name], [([], started.elapsed().as_secs_f64())]);
     let last = SyntheticOrder {

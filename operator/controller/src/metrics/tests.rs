@@ -3,6 +3,12 @@
 use super::*;
 use shop_api::status::ComponentState;
 
+impl Metrics {
+    fn text(&self) -> String {
+        (0..).map_while(|index| self.piece(index)).collect()
+    }
+}
+
 /// The labels of every figure with this name.
 fn labels(metrics: &Metrics, name: &str) -> Vec<String> {
     let text = metrics.text();
@@ -33,7 +39,7 @@ fn a_member_that_is_gone_or_silent_has_no_lag() {
 fn only_the_tier_that_failed_last_is_named() {
     let (metrics, name) = (Metrics::new().expect("names differ"), "shop_synthetic_order_failure");
     metrics.failing_tier("a", "demo", Some("gateway"));
-    metrics.failing_tier("a", "demo", Some("service/order"));
+    metrics.failing_tier("a", "demo", Some("service/order\n"));
     assert_eq!(labels(&metrics, name), ["namespace=a,shop=demo,tier=service/order"]);
     metrics.failing_tier("a", "demo", None);
     assert_eq!(labels(&metrics, name), ["namespace=a,shop=demo,tier="]);
@@ -45,15 +51,19 @@ fn a_shop_that_is_gone_has_no_figures() {
     for shop in ["demo", "other"] {
         metrics.status("default", shop, &status("True", ComponentState::Ready));
         metrics.replication_lag("default", shop, &[("x", 0)].into());
-        for outcome in ["succeeded", "failed"] {
-            let labels = ["default", shop, outcome];
-            metrics.synthetic_orders.with_label_values(&labels).inc();
+        for outcome in ["succeeded", "failed", "failed"] {
+            metrics.synthetic_orders.add(["default", shop], &[outcome], 1);
         }
     }
     metrics.forget("default", "demo");
     let text = metrics.text();
     assert!(!text.contains("shop=\"demo\""), "{text}");
     assert_eq!(text.matches("shop=\"other\"").count(), 9, "{text}");
+    assert!(text.contains("# TYPE shop_synthetic_orders_total counter"));
+    assert!(
+        metrics.text().contains("outcome=\"failed\",shop=\"other\"} 2\n"),
+        "{text}"
+    );
 }
 
 fn status(ready: &str, state: ComponentState) -> ShopDeploymentStatus {

@@ -4,6 +4,7 @@
 use crate::cache::ShopKey;
 use crate::context;
 use crate::memory::Shared;
+use crate::packed::Packed;
 use k8s_openapi::api::core::v1::Event;
 use kube::Api;
 use kube::api::ListParams;
@@ -20,7 +21,7 @@ pub struct Refusals {
     missing_since: Option<Instant>,
     read: Option<Instant>,
     /// About the StatefulSets of the shop's namespace.
-    pub events: Vec<Event>,
+    pub events: Packed<Vec<Event>>,
 }
 
 impl Refusals {
@@ -53,7 +54,11 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
         let api: Api<Event> = Api::namespaced(context.client.clone(), &key.namespace);
         let about_sets = ListParams::default().fields("involvedObject.kind=StatefulSet");
         match api.list(&about_sets).await {
-            Ok(events) => memory.lock().refusals.events = events.items,
+            Ok(events) => {
+                let mut memory = memory.lock();
+                *memory.refusals.events = events.items;
+                memory.pack();
+            }
             Err(error) => tracing::warn!(shop = %key, %error, "events not read"),
         }
         context.queue.wake_now(key);

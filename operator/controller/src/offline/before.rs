@@ -25,28 +25,6 @@ use tokio::runtime::{Builder, Runtime};
 const IMAGES: &str = "SHOP_OPERATOR_IMAGES";
 const IMAGE_PULL_SECRETS: &str = "SHOP_OPERATOR_IMAGE_PULL_SECRETS";
 
-/// No world at all. Deployments count as unknown, so that the plan holds nothing back until something else serves.
-pub fn nothing() -> Observed {
-    let offline = || "offline".to_owned();
-    Observed {
-        stateful_sets: Seen::Known(Vec::new()),
-        deployments: Seen::Unknown(offline()),
-        autoscalers: Seen::Known(Vec::new()),
-        pods: Seen::Known(Vec::new()),
-        claims: Seen::Known(Vec::new()),
-        claims_without_node: BTreeMap::new(),
-        passwords: Seen::Absent,
-        certificates: Seen::Absent,
-        shard_map: Seen::Absent,
-        accepted_spec: Seen::Absent,
-        others: Vec::new(),
-        datastores: Seen::Known(BTreeMap::new()),
-        synthetic_order: Seen::Absent,
-        held_before: Default::default(),
-        done: BTreeMap::new(),
-    }
-}
-
 /// A world in which a plan was carried out.
 pub fn of_plan(plan: &Plan) -> (Vec<Value>, Observed) {
     let secret = |name: &str| serde_json::json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}});
@@ -65,7 +43,7 @@ pub fn of_plan(plan: &Plan) -> (Vec<Value>, Observed) {
         Observed {
             datastores: as_if_healthy(&sets),
             stateful_sets: Seen::Known(sets),
-            ..nothing()
+            ..Observed::nothing()
         },
     )
 }
@@ -82,15 +60,18 @@ pub fn of_cluster(kubeconfig: &Kubeconfig, shop: &mut ShopDeployment) -> anyhow:
     runtime()?.block_on(read_cluster(kubeconfig, shop))
 }
 
-/// A world with nothing but the shop's StatefulSets, which tell the sizes that it was made with.
+/// A world with nothing but the shop's StatefulSets and pods, which tell the sizes that it was made with and runs with.
 pub async fn shape_of(client: Client, shop: &ShopDeployment) -> anyhow::Result<Observed> {
-    let api = Api::<StatefulSet>::namespaced(client, &shop.namespace().unwrap_or_default());
+    let namespace = shop.namespace().unwrap_or_default();
+    let api = Api::<StatefulSet>::namespaced(client.clone(), &namespace);
     let own = ListParams::default().labels(&names::managed_selector(&shop.name_any()));
     let sets = api.list(&own).await.context("cannot list statefulsets")?.items;
+    let pods = Api::namespaced(client, &namespace).list(&own).await;
     Ok(Observed {
+        pods: Seen::Known(pods.context("cannot list pods")?.items),
         datastores: as_if_healthy(&sets),
         stateful_sets: Seen::Known(sets),
-        ..nothing()
+        ..Observed::nothing()
     })
 }
 
@@ -191,7 +172,7 @@ async fn read_cluster(kubeconfig: &Kubeconfig, shop: &mut ShopDeployment) -> any
     let mut seen = observe::observe(&cache, &key, &memory);
     seen.datastores = as_if_healthy(seen.stateful_sets.known().map(Vec::as_slice).unwrap_or_default());
     // A shop that is not there yet is explained as a whole.
-    let seen = if objects.is_empty() { nothing() } else { seen };
+    let seen = if objects.is_empty() { Observed::nothing() } else { seen };
     Ok((objects, seen))
 }
 

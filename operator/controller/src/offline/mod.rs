@@ -161,7 +161,7 @@ fn explained(
                 Err(problems) => return Ok(Err(problems)),
             };
             same_shop(&old, &shop)?;
-            match decided(&old, &inputs, &before::nothing())? {
+            match decided(&old, &inputs, &Observed::nothing())? {
                 Ok(planned) => {
                     capacity_before = Some(planned.plan.capacity.clone());
                     before::of_plan(&planned.plan)
@@ -183,13 +183,13 @@ fn explained(
             capacity_before = running.and_then(|it| Some(decided(&it, &inputs, &seen).ok()?.ok()?.plan.capacity));
             (before, seen)
         }
-        (None, None) => (Vec::new(), before::nothing()),
+        (None, None) => (Vec::new(), Observed::nothing()),
     };
     let decided = decided(&shop, &inputs, &seen)?;
     Ok(decided.map(|planned| Explanation {
         sizing: Sizing {
             before: capacity_before,
-            ..Sizing::of(&shop, &inputs, &planned, &before::nothing())
+            ..Sizing::of(&shop, &inputs, &planned)
         },
         ..explain(&planned.shop, &planned.plan, &before)
     }))
@@ -202,7 +202,7 @@ pub async fn sizing(client: kube::Client, shop: &ShopDeployment) -> anyhow::Resu
     let planned = decided(shop, &inputs, &before::shape_of(client, shop).await?)?;
     let planned =
         planned.map_err(|problems| anyhow::anyhow!("its spec is {}", Refused::Invalid(problems).summary()))?;
-    Ok(Sizing::of(shop, &inputs, &planned, &before::nothing()))
+    Ok(Sizing::of(shop, &inputs, &planned))
 }
 
 /// Names do not change, so two of them are two shops, between which nothing can be compared.
@@ -323,7 +323,7 @@ mod tests {
             self::shop(&format!("{head}\nspec: {spec}\n"), "default")
         };
         let inputs = default_inputs();
-        let first = decided(&shop(2), &inputs, &before::nothing())
+        let first = decided(&shop(2), &inputs, &Observed::nothing())
             .expect("planned")
             .expect("valid");
         let (objects, seen) = before::of_plan(&first.plan);
@@ -337,7 +337,7 @@ mod tests {
         let text = "apiVersion: shop-operator.io/v1alpha1\nkind: ShopDeployment\nmetadata: {name: demo}\nspec: {}\n";
         let shop = shop(text, "default");
         let inputs = default_inputs();
-        let first = decided(&shop, &inputs, &before::nothing())
+        let first = decided(&shop, &inputs, &Observed::nothing())
             .expect("planned")
             .expect("valid");
         assert!(explain(&first.shop, &first.plan, &[]).unchanged == 0);

@@ -77,6 +77,13 @@ pub fn add(parts: &mut Vec<Part>, shop: &ValidatedShop, objects: &[Object], seen
     }
 }
 
+/// Of the part that a workload belongs to: without the number of its shard.
+pub fn name(shop: &ValidatedShop, workload: &Value) -> Option<String> {
+    let label = workload["metadata"]["labels"][names::NAME].as_str()?;
+    let is_index = |word: &str| word.parse::<u16>().is_ok() && shop.scaled(label).is_none();
+    Some(Vec::from_iter(label.split('-').filter(|word| !is_index(word))).join("-"))
+}
+
 fn of(shop: &ValidatedShop, object: &Object, seen: &Observed) -> Option<Part> {
     let body = object.applied()?;
     let planned = u16::try_from(body["spec"]["replicas"].as_u64()?).ok()?;
@@ -95,9 +102,8 @@ fn of(shop: &ValidatedShop, object: &Object, seen: &Observed) -> Option<Part> {
         None => [planned; 3],
     }
     .map(u32::from);
-    let is_index = |word: &str| scaled.is_none() && word.parse::<u16>().is_ok();
     Some(Part {
-        name: Vec::from_iter(label.split('-').filter(|word| !is_index(word))).join("-"),
+        name: name(shop, body)?,
         component: object.component.clone(),
         shards: 1,
         min_pods,

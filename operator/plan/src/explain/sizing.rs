@@ -36,7 +36,7 @@ pub struct Sizing {
     pub kept: Vec<Kept>,
     /// What is valid, and may not be meant.
     pub doubts: Vec<String>,
-    /// By the audience alone.
+    /// By the audience alone, if the spec has sizes of its own.
     #[serde(skip)]
     pub sized: Vec<Part>,
     /// Of the spec that it is compared with.
@@ -63,17 +63,27 @@ impl Sizing {
         (!lost.is_empty()).then(|| format!("no pod is left of {}", lost.join(", ")))
     }
 
-    /// `nothing`: a world in which a shop is new.
-    pub fn of(shop: &ShopDeployment, inputs: &Inputs, planned: &Planned, nothing: &Observed) -> Self {
+    /// The parts by the audience alone, and where those of the spec differ.
+    pub(crate) fn overrides(shop: &ShopDeployment, inputs: &Inputs) -> (Vec<Part>, Vec<String>) {
+        let Some(plain) = without_sizes(shop).filter(|it| it.spec != shop.spec) else {
+            return Default::default();
+        };
+        let nothing = &Observed::nothing();
         let as_new = |shop: &ShopDeployment| {
             let valid = decide::validated(shop, inputs, nothing).ok()?;
             Some(decide::planned(valid, nothing).ok()?.plan.capacity.parts)
         };
-        let sized = without_sizes(shop).as_ref().and_then(as_new).unwrap_or_default();
+        let sized = as_new(&plain).unwrap_or_default();
         let overridden = |part: &Part| difference(part, sized.iter().find(|it| it.name == part.name)?);
+        let overridden = as_new(shop).iter().flatten().filter_map(overridden).collect();
+        (sized, overridden)
+    }
+
+    pub fn of(shop: &ShopDeployment, inputs: &Inputs, planned: &Planned) -> Self {
+        let (sized, overridden) = Self::overrides(shop, inputs);
         Self {
             capacity: planned.plan.capacity.clone(),
-            overridden: as_new(shop).iter().flatten().filter_map(overridden).collect(),
+            overridden,
             kept: kept(shop, inputs, &planned.shop),
             doubts: doubts(&shop.spec),
             sized,

@@ -166,7 +166,7 @@ fn what_is_written_is_shown_beside_what_the_audience_gives_and_what_it_costs() {
     let sizing = |spec| {
         let (shop, world) = (fixtures::deployment(spec), fixtures::empty_world());
         let planned = crate::decide::planned(fixtures::shop_of(spec), &world).unwrap();
-        Sizing::of(&shop, &fixtures::inputs(), &planned, &world)
+        Sizing::of(&shop, &fixtures::inputs(), &planned)
     };
     let changed = Sizing {
         before: Some(sizing("{}").capacity),

@@ -11,12 +11,16 @@ const VOLUME_TOO_SMALL: &str = "VolumeTooSmall";
 
 pub fn fill(status: &mut ShopDeploymentStatus, running: Running) {
     let capacity = &running.plan.capacity;
+    let cost = capacity.cost.as_ref();
     status.autoscaling = running.plan.autoscaling.iter().map(|it| it.status.clone()).collect();
     status.capacity = Some(CapacityStatus {
         size: capacity.size.clone(),
         requests: capacity.requests(),
         connections: capacity.connections.iter().map(ToString::to_string).collect(),
         cost: capacity.cost_in_words(None),
+        monthly_cents: cost.map(|it| (it.total * 100.0).round() as i64),
+        currency: cost.map(|it| it.currency.clone()).unwrap_or_default(),
+        ..status.capacity.take().unwrap_or_default()
     });
 }
 

@@ -64,25 +64,30 @@ async fn by_cpu() {
                 http.post(format!("{base}{SESSIONS}")).json(&login)
             })
             .await;
-            assert_eq!(answers.share("2"), 1.0, "{what}");
+            (answers.share("2") < 1.0).then_some(what)
         };
-        tokio::join!(
+        let (rising, ()) = tokio::join!(
             log_in("log-ins, rising", 8, 120),
             until(&demo, "user", "scales up", |pods| pods > 2)
         );
+        let mut failed = Vec::from_iter(rising);
         let mut seen = vec![pods(&demo, "user").await.unwrap()];
         for _ in 0..4 * minutes {
-            log_in("log-ins, steady", 8, 15).await;
+            failed.extend(log_in("log-ins, steady", 8, 15).await);
             seen.push(pods(&demo, "user").await.unwrap());
         }
         seen.dedup();
         eprintln!("pods in {minutes} steady minutes: {seen:?}");
-        assert!(seen.len() <= 2);
         let sooner = json!({"behavior": {"scaleDown": {"stabilizationWindowSeconds": 15}}});
         demo.edit(json!({"services": {"user": {"autoscaling": sooner}}})).await;
-        tokio::join!(
+        let (few, ()) = tokio::join!(
             log_in("log-ins, few", 1, 100),
             until(&demo, "user", "scales down", |pods| pods == 2)
+        );
+        failed.extend(few);
+        assert!(
+            seen.len() <= 2 && failed.is_empty(),
+            "pods: {seen:?}, errors in {failed:?}"
         );
     };
     alone().minutes(10 + minutes).with_demo_shop(test).await;

@@ -252,7 +252,7 @@ async fn every_metric_that_an_alert_names_is_exported() {
 }
 
 /// Of our own metrics: their values are fixed words, or grow with the spec alone. Whoever adds one has checked that.
-const BOUNDED_LABELS: &str = "age answer bound cache component condition container currency database destination drill from \
+const BOUNDED_LABELS: &str = "age answer bound cache component condition container currency database destination difference drill from \
     http_request_method http_response_status_code http_route invariant item kind le member method namespace operation \
     outbox outcome part persistentvolumeclaim pod queue reason resource service shard shop signal state status step task tier";
 
