@@ -11,12 +11,13 @@ import sys
 import tempfile
 import time
 import urllib.request
+from collections import Counter
 from pathlib import Path
 
 GIVEN = json.loads(sys.argv[1])
 SERVER = "https://127.0.0.1:6443"
 NODES, PODS_A_NODE = 50, 1000
-# Seconds without a write after which it has converged, and over which rest is measured.
+# Seconds without a write after which it has converged, and over which rest and edits are measured.
 QUIET = 30
 EDITS = 10
 started = []
@@ -131,16 +132,18 @@ class Requests:
 
     def __init__(self, endless):
         self.endless = endless
-        self.log, self.rest, self.count, self.last_write = open("audit"), "", 0, time.time()
+        self.log, self.rest, self.count, self.last_write = open("audit"), "", Counter(), time.time()
 
     def so_far(self):
+        """By namespace, and verb with resource."""
         *lines, self.rest = (self.rest + self.log.read()).split("\n")
         for event in map(json.loads, lines):
             if event["verb"] != "watch" and "/default/leases" not in event["requestURI"]:
-                self.count += 1
+                of = event.get("objectRef", {})
+                self.count[of.get("namespace"), f"{event['verb']} {of.get('resource', 'other')}/{of.get('subresource', '')}".rstrip("/")] += 1
                 if event["verb"] not in ["get", "list"] and not re.search(self.endless, event["requestURI"]):
                     self.last_write = time.time()
-        return self.count
+        return self.count.copy()
 
     def are_quiet(self):
         self.so_far()
@@ -164,20 +167,21 @@ def measure(subject):
         has_converged = until("its writes end", 60 * GIVEN["minutes"], requests.are_quiet)
         took, before, cpu = requests.last_write - begun, requests.so_far(), cpu_seconds(process)
         time.sleep(QUIET)
-        at_rest, cpu, before = (requests.so_far() - before) / QUIET, (cpu_seconds(process) - cpu) / QUIET, requests.count
-        edited, begun = range(made, count)[:EDITS], time.time()
+        at_rest, cpu, before = requests.so_far() - before, (cpu_seconds(process) - cpu) / QUIET, requests.count.copy()
+        print("at rest:", dict(Counter(what for _, what in at_rest.elements())), file=sys.stderr)
+        edited = range(made, count)[:EDITS]
         for number in edited:
             call(f"{path(number)}/it{number}", {"spec": subject.edit}, "PATCH")
-        requests.last_write = time.time()
-        is_edited = has_converged and at_rest < 1 and until("the edits are done", 180, requests.are_quiet)
-        for_edit = (requests.so_far() - before - at_rest * (time.time() - begun)) / len(edited)
+        time.sleep(QUIET)
+        in_edited = lambda counts: sum(namespace in [f"n{it}" for it in edited] for namespace, _ in counts.elements())
+        for_edit = (in_edited(requests.so_far() - before) - in_edited(at_rest)) / len(edited)
         urllib.request.urlopen("http://127.0.0.1:8080/metrics", timeout=60).read()
         status = Path(f"/proc/{process.pid}/status").read_text()
         resident, peak = (int(re.search(rf"{name}:\s*(\d+)", status)[1]) // 1024 for name in ["VmRSS", "VmHWM"])
         pods = json.loads(call("/api/v1/pods?limit=1"))
         pods = len(pods["items"]) + pods["metadata"].get("remainingItemCount", 0)
         cells = [GIVEN["operator"], count, pods, f"{took:.0f}" if has_converged else f"> {took:.0f}", resident, peak,
-                 f"{1000 * cpu:.0f}", f"{at_rest:.1f}", f"{for_edit:.0f}" if is_edited else ""]
+                 f"{1000 * cpu:.0f}", f"{at_rest.total() / QUIET:.1f}", f"{for_edit:.0f}" if has_converged else ""]
         print("|", " | ".join(map(str, cells)), "|", flush=True)
         made = count
 

@@ -6,9 +6,10 @@ use std::process::Command;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
-use crate::place::Place;
+use crate::place::{Build, Place};
 use crate::tools::{self, list};
-use crate::{command, images, user};
+use crate::workspace::Workspace;
+use crate::{command, user};
 
 #[derive(clap::Args, Debug)]
 pub struct Fleet {
@@ -46,7 +47,7 @@ pub fn run(place: &Place, flags: &Fleet) -> Result<()> {
         "minutes": flags.minutes,
         "logs": place.logs(),
         "crds": place.checkout.join("crds"),
-        "shop-operator": images::program(place, "shop-operator", &place.log("programs"))?,
+        "shop-operator": operator(place)?,
     });
     let needed = [
         &list::ETCD,
@@ -80,6 +81,15 @@ pub fn run(place: &Place, flags: &Fleet) -> Result<()> {
         ensure!(script.status()?.success(), "{operator} was not measured");
     }
     Ok(())
+}
+
+/// Optimised as for a release, without the other programs.
+fn operator(place: &Place) -> Result<PathBuf> {
+    let workspace = Workspace::of(&place.checkout, &place.cache)?;
+    screen_line!("building shop-operator");
+    let arguments = ["build", "--release", "--locked", "--package", "shop-controller"];
+    command::logged(workspace.cargo().args(arguments), &place.log("fleet"))?;
+    Ok(workspace.built(Build::Release, "shop-operator"))
 }
 
 /// Its source and its program.

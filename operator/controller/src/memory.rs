@@ -121,9 +121,9 @@ impl Shop {
         self.refusals.events.pack_like("events");
         self.accepted_spec.pack_like("spec");
         self.certificates.facts.pack_like("certificates");
-        self.certificates.usable.pack();
         self.secrets.pack();
-        self.passwords.pack();
+        self.certificates.usable.pack_beside(&self.secrets);
+        self.passwords.pack_beside(&self.secrets);
     }
 }
 

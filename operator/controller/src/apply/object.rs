@@ -58,7 +58,8 @@ fn as_before_deletion(applier: &Applier<'_>, body: &Value, stays: Option<&str>) 
     match (live, stays) {
         (Some(live), Some(_)) => stayed.insert(object, live),
         (None, Some(field)) => return Some(held::with_live(body, &stayed.get(&object)?.value(), field)),
-        (_, None) => stayed.remove(&object),
+        (_, None) if stayed.contains_key(&object) => stayed.remove(&object),
+        (_, None) => None,
     };
     None
 }
