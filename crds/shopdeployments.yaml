@@ -258,10 +258,10 @@ spec:
                       is then that of `minReplicas`. Not together with `replicas`.
                     properties:
                       behavior:
-                        description: As in a HorizontalPodAutoscaler, with the same defaults.
+                        description: As in a HorizontalPodAutoscaler.
                         properties:
                           scaleDown:
-                            description: "Default: to the most that were needed in the last 300 s."
+                            description: "Default: to the most that were needed in the last 900 s."
                             properties:
                               policies:
                                 description: Limits of the speed; at most 8.
@@ -4848,10 +4848,10 @@ spec:
                         `replicas`.
                       properties:
                         behavior:
-                          description: As in a HorizontalPodAutoscaler, with the same defaults.
+                          description: As in a HorizontalPodAutoscaler.
                           properties:
                             scaleDown:
-                              description: "Default: to the most that were needed in the last 300 s."
+                              description: "Default: to the most that were needed in the last 900 s."
                               properties:
                                 policies:
                                   description: Limits of the speed; at most 8.
@@ -5394,10 +5394,10 @@ spec:
                           description: By CPU and by `targetBacklog`. Not together with `replicas`.
                           properties:
                             behavior:
-                              description: As in a HorizontalPodAutoscaler, with the same defaults.
+                              description: As in a HorizontalPodAutoscaler.
                               properties:
                                 scaleDown:
-                                  description: "Default: to the most that were needed in the last 300 s."
+                                  description: "Default: to the most that were needed in the last 900 s."
                                   properties:
                                     policies:
                                       description: Limits of the speed; at most 8.

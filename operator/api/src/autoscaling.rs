@@ -32,7 +32,7 @@ pub struct Autoscaling {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 100)]))]
     pub target_cpu_utilization: Option<u16>,
-    /// As in a HorizontalPodAutoscaler, with the same defaults.
+    /// As in a HorizontalPodAutoscaler.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub behavior: Option<Behavior>,
     /// You scale the Deployment yourself, with KEDA, an autoscaler of your own or `kubectl scale`: the operator makes no
@@ -47,7 +47,7 @@ pub struct Behavior {
     /// Default: at once, to twice the pods or four more in 15 s.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scale_up: Option<ScalingRules>,
-    /// Default: to the most that were needed in the last 300 s.
+    /// Default: to the most that were needed in the last 900 s.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scale_down: Option<ScalingRules>,
 }

@@ -16,7 +16,10 @@ pub struct Quantity(pub String);
 pub struct Count(pub u64);
 
 #[derive(Deserialize)]
-#[serde(untagged)]
+#[serde(
+    untagged,
+    expecting = "neither a positive whole number nor one with a unit, such as 250k or 500m"
+)]
 enum NumberOrText {
     Number(u64),
     Text(String),

@@ -22,8 +22,10 @@ use crate::waiting::within;
 use crate::{Cluster, Shop, TIMEOUT, eventually};
 
 /// For all tests together: then those under way are ended and the others fail at once. `./shop test` gives them 45 minutes.
-static RUN: LazyLock<Duration> =
-    LazyLock::new(|| Duration::from_secs(60 * crate::seed::number("SHOP_E2E_MINUTES").unwrap_or(42)));
+static RUN: LazyLock<Duration> = LazyLock::new(|| {
+    let [all, steady] = ["SHOP_E2E_MINUTES", "SHOP_E2E_STEADY_MINUTES"].map(crate::seed::number);
+    Duration::from_secs(60 * (all.unwrap_or(42) + steady.unwrap_or(0)))
+});
 static BEGAN: LazyLock<Instant> = LazyLock::new(Instant::now);
 /// All tests begin together; within this time each one that runs alone stands in the queue.
 const ALONE_FIRST: Duration = Duration::from_millis(500);

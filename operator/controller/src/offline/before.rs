@@ -18,7 +18,7 @@ use shop_plan::difference::stamped;
 use shop_plan::inputs::Images;
 use shop_plan::names::OPERATOR_SELECTOR;
 use shop_plan::observed::{Observed, Seen};
-use shop_plan::{Inputs, Plan, names};
+use shop_plan::{Inputs, Plan, accepted, decide, names};
 use std::collections::{BTreeMap, HashSet};
 use tokio::runtime::{Builder, Runtime};
 
@@ -73,6 +73,17 @@ pub async fn shape_of(client: Client, shop: &ShopDeployment) -> anyhow::Result<O
         stateful_sets: Seen::Known(sets),
         ..Observed::nothing()
     })
+}
+
+/// With the spec that was accepted last, if that can be read.
+pub async fn as_accepted(client: Client, shop: &ShopDeployment) -> Option<ShopDeployment> {
+    let api = Api::namespaced(client, &shop.namespace()?);
+    let found = api.get(&names::accepted_spec(&shop.name_any())).await.ok()?;
+    let seen = Observed {
+        accepted_spec: accepted::read(&Seen::Known(found)),
+        ..Observed::nothing()
+    };
+    decide::with_accepted_spec(shop, &seen)
 }
 
 /// Of the installation that manages the shop, or would.

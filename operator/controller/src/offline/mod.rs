@@ -11,7 +11,7 @@ use clap::ValueEnum;
 use serde_json::Value;
 use shop_api::ShopDeployment;
 use shop_plan::decide::{self, Planned, Refused};
-use shop_plan::explain::{Explanation, Sizing, explain};
+use shop_plan::explain::{Explanation, Sizing, explain, to_its_end};
 use shop_plan::inputs::Images;
 use shop_plan::validate::Problem;
 use shop_plan::{Inputs, Observed};
@@ -191,7 +191,7 @@ fn explained(
             before: capacity_before,
             ..Sizing::of(&shop, &inputs, &planned)
         },
-        ..explain(&planned.shop, &planned.plan, &before)
+        ..explain(&planned.shop, &to_its_end(&planned, &seen), &before)
     }))
 }
 
@@ -199,10 +199,18 @@ fn explained(
 pub async fn sizing(client: kube::Client, shop: &ShopDeployment) -> anyhow::Result<Sizing> {
     let mut inputs = default_inputs();
     inputs.prices = before::prices(client.clone(), shop, &inputs).await;
-    let planned = decided(shop, &inputs, &before::shape_of(client, shop).await?)?;
-    let planned =
-        planned.map_err(|problems| anyhow::anyhow!("its spec is {}", Refused::Invalid(problems).summary()))?;
-    Ok(Sizing::of(shop, &inputs, &planned))
+    let seen = before::shape_of(client.clone(), shop).await?;
+    let refusal = match decided(shop, &inputs, &seen)? {
+        Ok(planned) => return Ok(Sizing::of(shop, &inputs, &planned)),
+        Err(problems) => format!("its spec is {}", Refused::Invalid(problems).summary()),
+    };
+    let running = before::as_accepted(client, shop).await.context(refusal.clone())?;
+    let planned = decided(&running, &inputs, &seen)?.ok().context(refusal.clone())?;
+    let mut sizing = Sizing::of(&running, &inputs, &planned);
+    sizing
+        .doubts
+        .push(format!("this is the shop as it goes on running, since {refusal}"));
+    Ok(sizing)
 }
 
 /// Names do not change, so two of them are two shops, between which nothing can be compared.
@@ -267,7 +275,8 @@ fn parse(text: &str, namespace: &str) -> anyhow::Result<Checked<ShopDeployment>>
     if !problems.is_empty() {
         return Ok(Err(problems));
     }
-    let mut shop: ShopDeployment = serde_json::from_value(value).context("not a ShopDeployment")?;
+    let mut shop: ShopDeployment =
+        serde_path_to_error::deserialize(value).map_err(|error| anyhow::anyhow!("{error}"))?;
     shop.metadata.namespace.get_or_insert_with(|| namespace.to_owned());
     Ok(Ok(shop))
 }
@@ -278,6 +287,43 @@ mod tests {
 
     fn shop(text: &str, namespace: &str) -> ShopDeployment {
         parse(text, namespace).expect("a shop").expect("known fields")
+    }
+
+    #[test]
+    fn a_value_that_cannot_be_read_is_named() {
+        let text = "{kind: ShopDeployment, metadata: {name: a}, spec: {audience: {products: -5}}}";
+        let error = parse(text, "a").unwrap_err().to_string();
+        assert!(
+            error.starts_with("spec.audience.products: neither a positive"),
+            "{error}"
+        );
+    }
+
+    #[test]
+    fn a_tiny_shop_that_grows_is_explained_to_the_end() {
+        let of = |users: &str, seen: &Observed| {
+            let text = format!(
+                "kind: ShopDeployment\nmetadata: {{name: a}}\nspec: {{audience: {{dailyActiveUsers: {users}}}}}"
+            );
+            decided(&shop(&text, "a"), &default_inputs(), seen).unwrap().unwrap()
+        };
+        let (objects, mut seen) = before::of_plan(&of("10k", &Observed::nothing()).plan);
+        let running = objects.iter().filter_map(|it| serde_json::from_value(it.clone()).ok());
+        seen.deployments = shop_plan::Seen::Known(running.collect());
+        let grown = of("11k", &seen);
+        let changes = explain(&grown.shop, &to_its_end(&grown, &seen), &objects).changes;
+        let told = Vec::from_iter(
+            changes
+                .iter()
+                .map(|it| format!("{:?} {} {}", it.verb, it.kind, it.component)),
+        );
+        for change in [
+            "Create Deployment service/order",
+            "Change ConfigMap gateway",
+            "Delete Deployment service/all-in-one",
+        ] {
+            assert!(told.iter().any(|it| it == change), "{change}: {told:?}");
+        }
     }
 
     #[test]

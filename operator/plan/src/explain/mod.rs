@@ -8,8 +8,11 @@ mod print;
 mod sizing;
 
 use crate::component;
+use crate::decide::Planned;
 use crate::names;
 use crate::object::{Object, Plan};
+use crate::observed::Observed;
+use crate::policy::migrate_from_single_process::retired;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
 use field::{Field, fields};
@@ -47,6 +50,25 @@ pub enum Verb {
     Create,
     Change,
     Delete,
+}
+
+/// With what a pass puts off until something else serves: new services, the gateway's turn to them, and the end of the old ones.
+pub fn to_its_end(Planned { shop, plan }: &Planned, seen: &Observed) -> Plan {
+    let unhindered = Observed {
+        deployments: Observed::nothing().deployments,
+        ..seen.clone()
+    };
+    let mut later = crate::plan(shop, &unhindered).unwrap_or_default().objects;
+    later.retain(|it| {
+        !plan
+            .objects
+            .iter()
+            .any(|now| (now.kind(), now.name()) == (it.kind(), it.name()))
+    });
+    let mut plan = plan.clone();
+    plan.objects.append(&mut later);
+    plan.keep.retain(|id| retired(shop).all(|gone| gone != *id));
+    plan
 }
 
 pub fn explain(shop: &ValidatedShop, plan: &Plan, before: &[Value]) -> Explanation {

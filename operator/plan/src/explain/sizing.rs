@@ -5,9 +5,11 @@ use crate::capacity::{Capacity, Demand, Part};
 use crate::decide::{self, Planned};
 use crate::inputs::Inputs;
 use crate::observed::Observed;
+use crate::shop::Replicas;
 use crate::topology::sizing::tier;
 use serde::Serialize;
 use serde_json::Value;
+use shop_api::autoscaling::SelectPolicy;
 use shop_api::spec::Audience;
 use shop_api::{ShopDeployment, ShopDeploymentSpec};
 use std::fmt::{Display, Formatter, Result};
@@ -85,11 +87,22 @@ impl Sizing {
             capacity: planned.plan.capacity.clone(),
             overridden,
             kept: kept(shop, inputs, &planned.shop),
-            doubts: doubts(&shop.spec),
+            doubts: doubts(&shop.spec).into_iter().chain(never_scaled_up(planned)).collect(),
             sized,
             before: None,
         }
     }
+}
+
+/// The needs are those of a part with all its pods.
+fn never_scaled_up(Planned { shop, plan }: &Planned) -> impl Iterator<Item = String> {
+    plan.capacity.parts.iter().filter_map(|part| {
+        let Replicas::Auto(auto) = shop.scaled(&part.name)?.replicas else {
+            return None;
+        };
+        let is_disabled = auto.behavior.scale_up.as_ref()?.select_policy == SelectPolicy::Disabled;
+        is_disabled.then(|| format!("{} gets no more pods for its CPU: its scaleUp is Disabled", part.name))
+    })
 }
 
 fn doubts(spec: &ShopDeploymentSpec) -> Vec<String> {

@@ -184,6 +184,11 @@ fn what_is_written_is_shown_beside_what_the_audience_gives_and_what_it_costs() {
         (None, "overcommit: true", "CPU is not checked"),
         (
             None,
+            "services: {user: {autoscaling: {behavior: {scaleUp: {selectPolicy: Disabled}}}}}",
+            "user gets no more pods",
+        ),
+        (
+            None,
             "audience: {peakRequestsPerSecond: 2k}",
             "by its daily users it is small",
         ),

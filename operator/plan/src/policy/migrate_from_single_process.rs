@@ -51,7 +51,7 @@ pub fn migrate_services(
 }
 
 /// The built-in services this shop does not have.
-fn retired(shop: &ValidatedShop) -> impl Iterator<Item = ComponentId> {
+pub fn retired(shop: &ValidatedShop) -> impl Iterator<Item = ComponentId> {
     let all = ALL.iter().map(|known| known.name).chain([ALL_IN_ONE]);
     all.filter(|name| shop.services.iter().all(|service| service.name != *name))
         .map(service)

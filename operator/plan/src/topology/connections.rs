@@ -18,6 +18,8 @@ pub struct Budget {
     pub database: String,
     /// Services' pools × their most replicas: what PgBouncer has to accept.
     pub clients: u32,
+    /// The service with most of them.
+    pub largest: String,
     /// By the poolers that are left when one is lost.
     pub clients_accepted: u32,
     /// All poolers' server connections: what Postgres has to accept, with the reserve.
@@ -31,6 +33,7 @@ impl Budget {
         let Self {
             database,
             clients,
+            largest,
             clients_accepted,
             servers,
             max_connections,
@@ -38,7 +41,7 @@ impl Budget {
         if clients > clients_accepted {
             return Some(format!(
                 "services may open {clients} connections to each shard of {database}, its poolers accept {clients_accepted}: \
-                 lower replicas or autoscaling.maxReplicas, and give each pod more CPU instead"
+                 lower replicas or autoscaling.maxReplicas ({largest} has most), and give each pod more CPU instead"
             ));
         }
         (servers > max_connections).then(|| {
@@ -74,7 +77,9 @@ pub fn most_pods(replicas: u16) -> u32 {
 
 fn budget(database: &Database, services: &[Service]) -> Budget {
     let left = u32::from(database.pooler.replicas).saturating_sub(1).max(1);
+    let largest = services.iter().max_by_key(|service| clients(service, &database.name));
     Budget {
+        largest: largest.map(|service| service.name.clone()).unwrap_or_default(),
         database: database.name.clone(),
         clients: services
             .iter()

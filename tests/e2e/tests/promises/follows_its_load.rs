@@ -51,7 +51,7 @@ async fn autoscale(demo: &Shop, services: Value) {
 async fn by_cpu() {
     let minutes = seed::number("SHOP_E2E_STEADY_MINUTES").unwrap_or(2);
     let test = async |demo: Shop| {
-        autoscale(&demo, json!({"user": {"autoscaling": {"maxReplicas": 8}}})).await;
+        autoscale(&demo, json!({"user": {"autoscaling": {"maxReplicas": 12}}})).await;
         let (http, base) = (shop_kit_tls::plain_http_client(), demo.storefront().await.address);
         let login =
             json!({"email": format!("{}@example.com", Uuid::now_v7()), "password": "correct horse battery staple"});

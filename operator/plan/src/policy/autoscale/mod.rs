@@ -30,6 +30,9 @@ use shop_api::status::AutoscalingStatus;
 use shop_contract::event::{self, Queue};
 use std::collections::BTreeMap;
 
+/// With Kubernetes' 300, pods follow the CPU that the same load takes beside changing neighbours. See docs/autoscaling.md.
+const SCALE_DOWN_AFTER_SECONDS: u16 = 900;
+const SECOND_AUTOSCALER: &str = "AmbiguousSelector";
 /// New pods have no metrics for a minute or two.
 const INACTIVE_AFTER: SignedDuration = SignedDuration::from_mins(5);
 
@@ -140,6 +143,9 @@ fn autoscaler(metadata: &Value, wanted: &Autoscaler, state: State) -> Value {
         }
         rules
     };
+    let mut down = rules(&wanted.behavior.scale_down, state.hold.is_some());
+    down.stabilization_window_seconds
+        .get_or_insert(SCALE_DOWN_AFTER_SECONDS);
     let target = match wanted.percent {
         Some(percent) => json!({"type": "Utilization", "averageUtilization": percent}),
         None => json!({"type": "AverageValue", "averageValue": format!("{}m", wanted.millicores)}),
@@ -155,7 +161,7 @@ fn autoscaler(metadata: &Value, wanted: &Autoscaler, state: State) -> Value {
             "metrics": [{"type": "Resource", "resource": {"name": "cpu", "target": target}}],
             "behavior": {
                 "scaleUp": rules(&wanted.behavior.scale_up, state.hold == Some(Hold::BacklogUnknown)),
-                "scaleDown": rules(&wanted.behavior.scale_down, state.hold.is_some()),
+                "scaleDown": down,
             },
         },
     });
@@ -267,24 +273,24 @@ impl Subject<'_> {
         }
     }
 
-    /// The autoscaler's reason, if it has been so for a while.
+    /// The autoscaler's reason, unless it may pass by itself.
     fn inactive(&self) -> Option<&str> {
         let mut conditions = self.live()?.status.as_ref()?.conditions.iter().flatten();
         let found = conditions.find(|it| it.type_ == "ScalingActive" && it.status == "False")?;
         let lasts = self.shop.now.duration_since(found.last_transition_time.as_ref()?.0) > INACTIVE_AFTER;
-        found.reason.as_deref().filter(|_| lasts)
+        found.reason.as_deref().filter(|it| lasts || *it == SECOND_AUTOSCALER)
     }
 
     fn problem(&self, wanted: &Autoscaler, state: State) -> Option<(&'static str, String)> {
         if self.replicas() > Some(wanted.min.into())
             && let Some(why) = self.lack_of_room()
         {
-            return Some(("NoRoomForPods", format!("{} needs more pods: {why}", self.part)));
+            return Some(("NoRoomForPods", format!("{} has pods without room: {why}", self.part)));
         }
         let conditions = self.live()?.status.as_ref()?.conditions.as_ref()?;
         if let Some(reason) = self.inactive() {
             let words = match reason {
-                "AmbiguousSelector" => format!("{} has a second autoscaler: delete it, or set {}.autoscaling.external", self.part, self.scaled.field),
+                SECOND_AUTOSCALER => format!("{} has a second autoscaler (kubectl get hpa): delete it, or set {}.autoscaling.external", self.part, self.scaled.field),
                 _ => "autoscalers do not get the CPU of their pods, so those for the peak run: kubectl describe hpa tells which; they need \
                       metrics-server, a ready pod, and a CPU request on every container"
                     .into(),

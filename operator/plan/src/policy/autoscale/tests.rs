@@ -244,6 +244,10 @@ fn behaviour_is_passed_through_and_a_token_request_is_no_target() {
         "policies": [{"type": "Pods", "value": 1, "periodSeconds": 60}]});
     let mut spec = json!({"services": {"order": {"worker": {"autoscaling": {"behavior": {"scaleDown": rules}}}}}});
     assert_eq!(World::new(&spec.to_string()).spec()["behavior"]["scaleDown"], rules);
+    assert_eq!(
+        World::new(SPEC).spec()["behavior"]["scaleDown"]["stabilizationWindowSeconds"],
+        900
+    );
     let target = |spec: &Value| World::new(&spec.to_string()).spec()["metrics"][0]["resource"]["target"].clone();
     assert_eq!(target(&spec)["averageUtilization"], 70);
     spec["overcommit"] = true.into();
@@ -259,6 +263,13 @@ fn an_autoscaler_that_cannot_follow_is_told() {
             "False",
             "FailedGetResourceMetric",
             6,
+            Some("AutoscalerInactive"),
+        ),
+        (
+            "ScalingActive",
+            "False",
+            "AmbiguousSelector",
+            0,
             Some("AutoscalerInactive"),
         ),
         ("ScalingLimited", "True", "TooFewReplicas", 6, None),
