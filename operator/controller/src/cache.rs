@@ -10,11 +10,10 @@ use crate::kinds::{KINDS, KindIndex, index_of, kind_at};
 pub use entry::{Entry, shop_of};
 use kube::api::{DynamicObject, ObjectMeta};
 use serde::de::DeserializeOwned;
-use shop_api::ShopDeployment;
 use shop_plan::Seen;
 use std::collections::{HashMap, HashSet};
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use store::Store;
 
 /// A shop, by namespace and name.
@@ -34,7 +33,7 @@ pub type ObjectKey = (KindIndex, String);
 
 #[derive(Default)]
 struct Inner {
-    shops: HashMap<ShopKey, Arc<ShopDeployment>>,
+    shops: HashMap<ShopKey, shops::Kept>,
     shops_listed: bool,
 }
 

@@ -9,16 +9,15 @@ use crate::report;
 use serde_json::json;
 use shop_api::ShopDeployment;
 use shop_plan::installation::{Manager, managed_elsewhere, manager};
-use std::sync::Arc;
 use std::time::Duration;
 
 /// `Err`: nothing may be done with this shop; when to look again without an event.
 pub async fn claim(
     context: &Context,
     key: &ShopKey,
-    shop: Arc<ShopDeployment>,
+    shop: Box<ShopDeployment>,
     memory: &Shared,
-) -> Result<Arc<ShopDeployment>, Option<Duration>> {
+) -> Result<Box<ShopDeployment>, Option<Duration>> {
     let installation = context.settings.installation();
     let recorded = match manager(&shop, &installation) {
         Manager::This => true,
@@ -41,20 +40,8 @@ pub async fn claim(
     });
     report::patch_status(context, &shop, &patch)
         .await
-        .map(Arc::new)
+        .map(Box::new)
         .map_err(Some)
-}
-
-/// All other shops it works on: they are upgraded one after another.
-pub fn others(context: &Context, shop: &ShopDeployment) -> Vec<Arc<ShopDeployment>> {
-    let installation = context.settings.installation();
-    let mut shops = context.cache.shops();
-    shops.retain(|other| {
-        other.metadata.uid != shop.metadata.uid
-            && other.metadata.deletion_timestamp.is_none()
-            && manager(other, &installation) == Manager::This
-    });
-    shops
 }
 
 /// Tells it once for each installation the shop is left to.

@@ -65,6 +65,8 @@ pub struct Shop {
     pub running: HashMap<String, bool>,
     /// Key → digest and the instant before which a failed task is not tried again.
     pub held: HashMap<String, (String, Instant, Backoff)>,
+    /// How often tasks have been chosen.
+    pub passes: u64,
     pub backoff: Backoff,
     pub pace: Pace,
     /// Digest of reason and note of each event → when it was told last.
@@ -102,6 +104,7 @@ impl Default for Shop {
             done: BTreeMap::new(),
             running: HashMap::new(),
             held: HashMap::new(),
+            passes: 0,
             backoff: Backoff::new(FIRST_DELAY, LONGEST_DELAY),
             pace: Pace::default(),
             events: HashMap::new(),

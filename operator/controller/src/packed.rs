@@ -15,7 +15,7 @@ const LIKE_SIZE: f64 = 1.25;
 type Dictionaries = BTreeMap<(&'static str, u8), Weak<Vec<u8>>>;
 static DICTIONARIES: Mutex<Dictionaries> = Mutex::new(BTreeMap::new());
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Packed<T> {
     open: OnceLock<Box<T>>,
     /// `None`: it may have changed since it was packed.

@@ -50,7 +50,7 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
     }
     certificates::refresh_given(context, key, shop, memory).await;
     let seen = step("observe").of(|| Observed {
-        others: installation::others(context, shop),
+        others: context.cache.peers(key, &context.settings.installation()),
         ..observe::observe(&context.cache, key, memory)
     });
     certificates::choose_tls(key, memory, &seen);

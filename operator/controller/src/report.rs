@@ -4,9 +4,7 @@
 use crate::cache::ShopKey;
 use crate::context::{Context, FIELD_MANAGER};
 use crate::events::{self, EventText};
-use crate::installation;
 use crate::memory::Shared;
-use crate::watch::read_shop;
 use k8s_openapi::api::core::v1::Endpoints;
 use kube::api::{ApiResource, DynamicObject, Patch, PatchParams};
 use kube::{Api, ResourceExt};
@@ -78,8 +76,9 @@ fn is_upgraded(before: &ShopDeploymentStatus, status: &ShopDeploymentStatus) -> 
 
 /// The upgrade of the next one may begin.
 fn wake_others(context: &Context, shop: &ShopDeployment) {
-    for other in installation::others(context, shop) {
-        context.queue.wake_now(key_of(&other));
+    for other in context.cache.peers(&key_of(shop), &context.settings.installation()) {
+        let (namespace, name) = (other.namespace.clone(), other.name.clone());
+        context.queue.wake_now(ShopKey { namespace, name });
     }
 }
 
@@ -101,10 +100,8 @@ pub async fn patch_status(context: &Context, shop: &ShopDeployment, patch: &Valu
     };
     match api.patch_status(&key.name, &params, &Patch::Merge(patch)).await {
         Ok(live) => {
-            let live = read_shop(&live);
             context.metrics.writes.with_label_values(&["ShopDeployment"]).inc();
-            context.cache.put_shop_if_known(&key, live.clone());
-            Ok(live)
+            Ok(context.cache.put_shop_if_known(&key, live))
         }
         Err(kube::Error::Api(answer)) if answer.is_not_found() || answer.is_conflict() => Err(AGAIN),
         Err(error) => {

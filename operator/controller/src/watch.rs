@@ -11,7 +11,7 @@ use kube::runtime::watcher::{self, Event, watcher};
 use kube::{Api, Resource};
 use serde::de::DeserializeOwned;
 use shop_api::ShopDeployment;
-use shop_plan::{names, unreadable};
+use shop_plan::names;
 use std::collections::HashSet;
 use std::fmt::Debug;
 use std::panic::AssertUnwindSafe;
@@ -143,8 +143,8 @@ async fn watch_shops(context: &Context) {
         match event {
             Ok(Event::Init) => listing.clear(),
             Ok(Event::InitApply(object)) => {
-                take(context, &object);
                 listing.extend(key_of(&object));
+                take(context, object);
             }
             Ok(Event::InitDone) => {
                 let listed = std::mem::take(&mut listing);
@@ -154,7 +154,7 @@ async fn watch_shops(context: &Context) {
                     .into_iter()
                     .for_each(|key| context.queue.wake_now(key));
             }
-            Ok(Event::Apply(object)) => take(context, &object),
+            Ok(Event::Apply(object)) => take(context, object),
             Ok(Event::Delete(object)) => {
                 if let Some(key) = key_of(&object) {
                     context.cache.remove_shop(&key);
@@ -173,12 +173,8 @@ fn key_of(object: &DynamicObject) -> Option<ShopKey> {
     })
 }
 
-fn take(context: &Context, object: &DynamicObject) {
-    if let Some(key) = context.cache.put_shop(read_shop(object)) {
+fn take(context: &Context, object: DynamicObject) {
+    if let Some(key) = context.cache.put_shop(object) {
         context.queue.wake_first(key);
     }
-}
-
-pub fn read_shop(object: &DynamicObject) -> ShopDeployment {
-    unreadable::read(&serde_json::to_value(object).unwrap_or_default())
 }

@@ -4,12 +4,12 @@ use crate::accepted::AcceptedSpec;
 use crate::component::View;
 use crate::policy::certificates::Certificates;
 use crate::policy::passwords::Passwords;
+use crate::policy::upgrade::Peer;
 use crate::task::Task;
 use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use serde::{Deserialize, Serialize};
-use shop_api::ShopDeployment;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -50,7 +50,7 @@ pub struct Observed {
     /// What the shop is run by while its present spec is refused.
     pub accepted_spec: Seen<AcceptedSpec>,
     /// All other shops of this installation, for the order of upgrades.
-    pub others: Vec<Arc<ShopDeployment>>,
+    pub others: Vec<Arc<Peer>>,
     /// How each datastore does, by its StatefulSet; one that nobody runs is not there. `Unknown` until this process has
     /// asked for the first time.
     pub datastores: Seen<BTreeMap<String, Seen<View>>>,

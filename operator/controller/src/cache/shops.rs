@@ -2,54 +2,88 @@
 
 use super::entry::newer;
 use super::{ALL, Cache, ShopKey};
+use crate::packed::Packed;
+use kube::ResourceExt;
+use kube::api::DynamicObject;
+use serde_json::Value;
 use shop_api::ShopDeployment;
+use shop_plan::digest::digest_of;
+use shop_plan::installation::{Manager, manager};
+use shop_plan::policy::upgrade::Peer;
+use shop_plan::unreadable;
 use std::collections::HashSet;
 use std::sync::Arc;
 
+pub(super) struct Kept {
+    uid: Option<String>,
+    resource_version: String,
+    /// A digest of what wakes the shop, as the watch told it last.
+    told: String,
+    /// The installation that works on it.
+    manager: Option<String>,
+    peer: Arc<Peer>,
+    resource: Packed<Value>,
+}
+
+impl Kept {
+    fn of(mut object: DynamicObject) -> (Self, ShopDeployment) {
+        object.metadata.managed_fields = None;
+        let mut resource = Packed::<Value>::default();
+        *resource = serde_json::to_value(object).unwrap_or_default();
+        let shop = unreadable::read(&resource);
+        resource.pack_like("shop");
+        let (meta, status) = (&shop.metadata, shop.status.as_ref());
+        let recorded = status.and_then(|it| it.managed_by.clone());
+        let drills = status.map(|it| &it.drills).filter(|it| !it.is_empty());
+        let kept = Self {
+            uid: shop.uid(),
+            resource_version: shop.resource_version().unwrap_or_default(),
+            told: digest_of(&(
+                meta.generation,
+                &meta.annotations,
+                &meta.deletion_timestamp,
+                &recorded,
+                drills,
+            )),
+            manager: recorded.filter(|it| meta.deletion_timestamp.is_none() && manager(&shop, it) == Manager::This),
+            peer: Arc::new(Peer::of(&shop)),
+            resource,
+        };
+        (kept, shop)
+    }
+}
+
 impl Cache {
-    pub fn put_shop(&self, shop: ShopDeployment) -> Option<ShopKey> {
+    /// From the watch. Returns the shop if the change matters, even if an answer has brought it first.
+    pub fn put_shop(&self, object: DynamicObject) -> Option<ShopKey> {
         let key = ShopKey {
-            namespace: shop.metadata.namespace.clone()?,
-            name: shop.metadata.name.clone()?,
+            namespace: object.namespace()?,
+            name: object.metadata.name.clone()?,
         };
+        let (now, _) = Kept::of(object);
         let mut inner = self.write();
-        let version = |shop: &ShopDeployment| shop.metadata.resource_version.clone().unwrap_or_default();
-        if let Some(known) = inner.shops.get(&key)
-            && known.metadata.uid == shop.metadata.uid
-            && !newer(&version(&shop), &version(known))
-        {
-            return None;
-        }
-        let manager = |shop: &ShopDeployment| shop.status.as_ref().and_then(|status| status.managed_by.clone());
-        let drills = |shop: &ShopDeployment| {
-            shop.status
-                .as_ref()
-                .map(|status| status.drills.clone())
-                .unwrap_or_default()
+        let Some(known) = inner.shops.get_mut(&key).filter(|known| known.uid == now.uid) else {
+            inner.shops.insert(key.clone(), now);
+            return Some(key);
         };
-        let before = inner.shops.insert(key.clone(), Arc::new(shop));
-        let now = inner.shops.get(&key)?;
-        let matters = before.is_none_or(|before| {
-            before.metadata.generation != now.metadata.generation
-                || before.metadata.uid != now.metadata.uid
-                || before.metadata.annotations != now.metadata.annotations
-                || before.metadata.deletion_timestamp != now.metadata.deletion_timestamp
-                || manager(&before) != manager(now)
-                || drills(&before) != drills(now)
-        });
+        let matters = std::mem::replace(&mut known.told, now.told.clone()) != now.told;
+        if newer(&now.resource_version, &known.resource_version) {
+            *known = now;
+        }
         matters.then_some(key)
     }
 
     /// Takes in the answer to a write of ours, unless the shop has gone or become another meanwhile.
-    pub fn put_shop_if_known(&self, key: &ShopKey, shop: ShopDeployment) {
-        let mut inner = self.write();
-        let Some(known) = inner.shops.get_mut(key) else { return };
-        let version = |shop: &ShopDeployment| shop.metadata.resource_version.clone().unwrap_or_default();
-        // A newer generation has its own event, which must not find itself known already.
-        let same = known.metadata.uid == shop.metadata.uid && known.metadata.generation == shop.metadata.generation;
-        if same && newer(&version(&shop), &version(known)) {
-            *known = Arc::new(shop);
+    pub fn put_shop_if_known(&self, key: &ShopKey, answer: DynamicObject) -> ShopDeployment {
+        let (now, shop) = Kept::of(answer);
+        if let Some(known) = self.write().shops.get_mut(key)
+            && known.uid == now.uid
+            && newer(&now.resource_version, &known.resource_version)
+        {
+            let told = std::mem::take(&mut known.told);
+            *known = Kept { told, ..now };
         }
+        shop
     }
 
     pub fn remove_shop(&self, key: &ShopKey) {
@@ -66,12 +100,20 @@ impl Cache {
         keys.into_iter().collect()
     }
 
-    pub fn shop(&self, key: &ShopKey) -> Option<Arc<ShopDeployment>> {
-        self.read().shops.get(key).cloned()
+    pub fn shop(&self, key: &ShopKey) -> Option<Box<ShopDeployment>> {
+        let resource = self.read().shops.get(key)?.resource.clone();
+        Some(Box::new(unreadable::read(&resource)))
     }
 
-    pub fn shops(&self) -> Vec<Arc<ShopDeployment>> {
-        self.read().shops.values().cloned().collect()
+    /// All other shops that this installation works on: they are upgraded one after another.
+    pub fn peers(&self, shop: &ShopKey, installation: &str) -> Vec<Arc<Peer>> {
+        let is_peer = |(key, it): &(&ShopKey, &Kept)| *key != shop && it.manager.as_deref() == Some(installation);
+        self.read()
+            .shops
+            .iter()
+            .filter(is_peer)
+            .map(|(_, it)| it.peer.clone())
+            .collect()
     }
 
     pub fn shops_known(&self) -> bool {

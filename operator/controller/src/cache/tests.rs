@@ -155,3 +155,37 @@ fn a_status_wakes_a_shop_only_when_another_installation_takes_it() {
     assert_eq!(put("2", "serving", None), None);
     assert_eq!(put("3", "serving", Some("blue/shop-operator")), Some(demo()));
 }
+
+#[test]
+fn an_annotation_wakes_a_shop_although_an_answer_has_brought_it_first() {
+    let cache = Cache::default();
+    let shop = |version: &str, asked: &str| {
+        let metadata = json!({"name": "demo", "namespace": "default", "resourceVersion": version, "annotations": {"rotate": asked}});
+        serde_json::from_value(json!({"metadata": metadata})).expect("a shop")
+    };
+    cache.put_shop(shop("1", ""));
+    cache.put_shop_if_known(&demo(), shop("3", "now"));
+    assert_eq!(cache.put_shop(shop("2", "now")), Some(demo()));
+    assert_eq!(cache.shop(&demo()).unwrap().metadata.resource_version.unwrap(), "3");
+    assert_eq!(cache.put_shop(shop("3", "now")), None);
+}
+
+#[test]
+fn peers_are_the_other_shops_that_stay_with_this_installation() {
+    let cache = Cache::default();
+    for (name, wanted, recorded, deleted) in [
+        ("demo", None, "blue", None),
+        ("peer", None, "blue", None),
+        ("foreign", None, "green", None),
+        ("leaving", Some("green"), "blue", None),
+        ("deleted", None, "blue", Some("2027-01-01T00:00:00Z")),
+    ] {
+        let shop = json!({"metadata": {"name": name, "namespace": "default", "deletionTimestamp": deleted},
+            "spec": {"managedBy": wanted}, "status": {"managedBy": recorded}});
+        cache.put_shop(serde_json::from_value(shop).expect("a shop"));
+    }
+    assert_eq!(
+        Vec::from_iter(cache.peers(&demo(), "blue").iter().map(|it| &it.name)),
+        ["peer"]
+    );
+}

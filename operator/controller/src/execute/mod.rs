@@ -37,10 +37,12 @@ pub fn execute(
     let now = Instant::now();
     let mut next: Option<Duration> = None;
     let keys: Vec<String> = tasks.iter().map(Task::key).collect();
+    memory.lock().passes += 1;
+    let pass = memory.lock().passes;
     memory.lock().held.retain(|held, _| keys.contains(held));
     for task in tasks {
         match start(&mut memory.lock(), task, now) {
-            Start::Now => spawn(context, key, memory, task.clone(), map.known().cloned()),
+            Start::Now => spawn(context, key, memory, task.clone(), map.known().cloned(), pass),
             Start::Running => {}
             Start::In(delay) => next = Some(next.map_or(delay, |next| next.min(delay))),
         }
@@ -85,7 +87,7 @@ fn start(memory: &mut memory::Shop, task: &Task, now: Instant) -> Start {
     Start::Now
 }
 
-fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, map: Option<ShardMap>) {
+fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, map: Option<ShardMap>, pass: u64) {
     let (context, key, memory) = (context.clone(), key.clone(), memory.clone());
     let tracker = context.tasks.clone();
     tracker.spawn(async move {
@@ -112,10 +114,26 @@ fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, 
             Ok(done) => tracing::debug!(shop = %key, task = task.key(), done, "task done"),
             Err(why) => tracing::warn!(shop = %key, task = task.key(), why, "task failed"),
         }
-        record(&mut memory.lock(), &task, outcome, Instant::now(), rand::random());
-        memory.lock().pack();
-        context.queue.wake_now(key);
+        let (mut memory, now) = (memory.lock(), Instant::now());
+        let is_news = is_news(&memory, &task, &outcome, pass);
+        record(&mut memory, &task, outcome, now, rand::random());
+        memory.pack();
+        match memory.held.get(&task.key()) {
+            Some((_, until, _)) if !is_news => context.queue.wake_in(key, *until - now),
+            _ => context.queue.wake_now(key),
+        }
     });
+}
+
+/// The same failure again is none, unless something may have waited for its end. `pass` has started it.
+fn is_news(memory: &memory::Shop, task: &Task, outcome: &Outcome, pass: u64) -> bool {
+    let before = memory
+        .done
+        .get(&task.key())
+        .filter(|it| !it.succeeded && it.digest == task.digest());
+    let is_same = before.is_some_and(|it| outcome.as_ref().err() == Some(&it.message));
+    let is_awaited = task.disruption().is_some() || matches!(task, Task::PlaceSyntheticOrder { .. });
+    !is_same || is_awaited || memory.passes != pass
 }
 
 fn record(memory: &mut memory::Shop, task: &Task, outcome: Outcome, now: Instant, jitter: f64) {

@@ -87,3 +87,22 @@ fn a_synthetic_order_is_placed_every_minute_and_at_once_after_a_change() {
     record(&mut memory, &synthetic_order(2), Ok(String::new()), now, 0.0);
     assert_eq!(start(&mut memory, &synthetic_order(1), now + INTERVAL), Start::Now);
 }
+
+#[test]
+fn the_same_failure_again_takes_no_pass_unless_it_was_waited_for() {
+    let grow = Task::GrowVolume {
+        component: "redis".into(),
+        claim: "data".into(),
+        from: "1Gi".into(),
+        to: "2Gi".into(),
+    };
+    let (mut memory, failed) = (memory::Shop::default(), Err("no answer".to_owned()));
+    for (task, again) in [(grow, false), (restart("a"), true), (synthetic_order(1), true)] {
+        assert!(is_news(&memory, &task, &failed, 0));
+        record(&mut memory, &task, failed.clone(), Instant::now(), 0.0);
+        assert_eq!(is_news(&memory, &task, &failed, 0), again);
+        for (outcome, pass) in [(failed.clone(), 1), (Err("refused".into()), 0), (Ok(String::new()), 0)] {
+            assert!(is_news(&memory, &task, &outcome, pass));
+        }
+    }
+}

@@ -17,9 +17,49 @@ use crate::unreadable;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
 use shop_api::condition::{NODE_LOST, READY, STALLED};
-use shop_api::spec::{Audience, Observability, Service};
+use shop_api::spec::{Audience, MaintenanceWindow, Observability, Service};
 use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
 use std::sync::Arc;
+
+/// What the order of upgrades asks about a shop. It is at hand for all of them, so it is small.
+#[derive(Clone, Debug)]
+pub struct Peer {
+    pub namespace: String,
+    pub name: String,
+    users: u64,
+    windows: Vec<MaintenanceWindow>,
+    version: String,
+    upgrading_to: Option<String>,
+    unwell_before_upgrade: bool,
+    is_readable: bool,
+    has_sold: bool,
+    has_problem: bool,
+    only_lacks_node: bool,
+}
+
+impl Peer {
+    pub fn of(shop: &ShopDeployment) -> Self {
+        let status = shop.status.as_ref();
+        Self {
+            namespace: shop.metadata.namespace.clone().unwrap_or_default(),
+            name: shop.metadata.name.clone().unwrap_or_default(),
+            users: shop
+                .spec
+                .audience
+                .daily_active_users
+                .unwrap_or(Audience::DEFAULT_USERS)
+                .0,
+            windows: shop.spec.maintenance_windows.clone(),
+            version: status.map(|it| it.version.clone()).unwrap_or_default(),
+            upgrading_to: status.and_then(|it| it.upgrading_to.clone()),
+            unwell_before_upgrade: status.is_some_and(|it| it.unwell_before_upgrade),
+            is_readable: unreadable::problem(shop).is_none(),
+            has_sold: status.is_some_and(ShopDeploymentStatus::has_sold),
+            has_problem: status.is_some_and(|it| !is_well(it)),
+            only_lacks_node: status.is_some_and(only_lacks_node),
+        }
+    }
+}
 
 /// `Err`: nobody knows which one the shop was given last.
 pub fn release(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Result<Release, String> {
@@ -31,12 +71,12 @@ pub fn release(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Resul
     };
     let given = accepted.release.as_ref().unwrap_or(&status.version);
     let goes_on = *given == newest || is_broken(status);
-    let has_failed = |other: &Arc<ShopDeployment>| has_failed(other, &newest);
+    let has_failed = |other: &Arc<Peer>| has_failed(other, &newest);
     let is_needed = restarts_pods(&accepted.spec, &shop.spec) && !seen.others.iter().any(has_failed);
     if goes_on || !status.has_sold() || is_needed {
         return Ok(Release::new(newest));
     }
-    Ok(match blocker(shop, &newest, inputs.now, seen) {
+    Ok(match blocker(&Peer::of(shop), &newest, inputs.now, seen) {
         None => Release::new(newest),
         Some(blocker) => Release {
             version: given.clone(),
@@ -117,41 +157,30 @@ fn without_harmless(spec: &ShopDeploymentSpec) -> ShopDeploymentSpec {
     spec
 }
 
-fn blocker(shop: &ShopDeployment, newest: &str, now: Timestamp, seen: &Observed) -> Option<String> {
-    if let Some(opens) = maintenance::next_opening(&shop.spec.maintenance_windows, now) {
+fn blocker(shop: &Peer, newest: &str, now: Timestamp, seen: &Observed) -> Option<String> {
+    if let Some(opens) = maintenance::next_opening(&shop.windows, now) {
         return Some(format!(
             "the upgrade to {newest} waits for the maintenance window of {opens}"
         ));
     }
     let ahead = seen.others.iter().filter(|other| is_ahead(other, shop, newest, now));
-    let first = ahead.min_by_key(|other| (!is_canary(other, newest), place(other)))?;
+    let first = ahead.min_by_key(|&other| (!is_canary(other, newest), place(other)))?;
     Some(format!("the upgrade to {newest} waits for {}", describe(first, newest)))
 }
 
 /// In the queue of all shops. Where there is a problem already, an upgrade may never end: those come last.
-fn place(shop: &ShopDeployment) -> (bool, u64, Option<String>, Option<String>) {
-    let has_problem = shop.status.as_ref().is_some_and(|status| !is_well(status));
-    let users = shop
-        .spec
-        .audience
-        .daily_active_users
-        .unwrap_or(Audience::DEFAULT_USERS)
-        .0;
-    let (namespace, name) = (shop.metadata.namespace.clone(), shop.metadata.name.clone());
-    (has_problem, users, namespace, name)
+fn place(shop: &Peer) -> (bool, u64, &str, &str) {
+    (shop.has_problem, shop.users, &shop.namespace, &shop.name)
 }
 
 /// Whether it is being upgraded, and was well before: what happens to it tells whether the release works.
-fn is_canary(shop: &ShopDeployment, newest: &str) -> bool {
-    let is_it =
-        |status: &ShopDeploymentStatus| status.upgrading_to.as_deref() == Some(newest) && !status.unwell_before_upgrade;
-    shop.status.as_ref().is_some_and(is_it)
+fn is_canary(shop: &Peer, newest: &str) -> bool {
+    shop.upgrading_to.as_deref() == Some(newest) && !shop.unwell_before_upgrade
 }
 
 /// Whether the release may be to blame for a problem of this shop. It is not for a lost node.
-fn has_failed(shop: &ShopDeployment, newest: &str) -> bool {
-    let is_unwell = |status: &ShopDeploymentStatus| status.has_sold() && !is_well(status) && !only_lacks_node(status);
-    is_canary(shop, newest) && shop.status.as_ref().is_some_and(is_unwell)
+fn has_failed(shop: &Peer, newest: &str) -> bool {
+    is_canary(shop, newest) && shop.has_sold && shop.has_problem && !shop.only_lacks_node
 }
 
 fn only_lacks_node(status: &ShopDeploymentStatus) -> bool {
@@ -182,37 +211,34 @@ fn is_true(status: &ShopDeploymentStatus, condition: &str) -> bool {
 
 /// Whether `shop` has to wait for another one. Nobody waits for one that has never sold, that only waits for a
 /// maintenance window or a lost node, or that had a problem before its upgrade, which may never end.
-fn is_ahead(other: &ShopDeployment, shop: &ShopDeployment, newest: &str, now: Timestamp) -> bool {
-    let takes_part = |status: &&ShopDeploymentStatus| status.has_sold() && unreadable::problem(other).is_none();
-    let Some(status) = other.status.as_ref().filter(takes_part) else {
+fn is_ahead(other: &Peer, shop: &Peer, newest: &str, now: Timestamp) -> bool {
+    if !other.has_sold || !other.is_readable {
         return false;
-    };
-    let is_open = maintenance::next_opening(&other.spec.maintenance_windows, now).is_none();
-    if is_canary(other, newest) {
-        return has_failed(other, newest) || (is_open && !only_lacks_node(status));
     }
-    let given = status.upgrading_to.as_ref().unwrap_or(&status.version);
+    let is_open = maintenance::next_opening(&other.windows, now).is_none();
+    if is_canary(other, newest) {
+        return has_failed(other, newest) || (is_open && !other.only_lacks_node);
+    }
+    let given = other.upgrading_to.as_ref().unwrap_or(&other.version);
     is_open && given != newest && place(other) < place(shop)
 }
 
 /// Which shop it is, and how far it has come.
-fn describe(shop: &ShopDeployment, newest: &str) -> String {
-    let name = shop.metadata.name.as_deref().unwrap_or_default();
-    let namespace = shop.metadata.namespace.as_deref().unwrap_or_default();
-    let status = shop.status.clone().unwrap_or_default();
+fn describe(shop: &Peer, newest: &str) -> String {
+    let Peer { name, namespace, .. } = shop;
     let state = if has_failed(shop, newest) {
         format!(
             "has a problem: kubectl describe shop {name} -n {namespace} tells which. Edits that restart pods wait as well, \
              until it is mended or helm rollback"
         )
-    } else if !is_well(&status) {
+    } else if shop.has_problem {
         format!("has a problem: kubectl describe shop {name} -n {namespace} tells which")
     } else if is_canary(shop, newest) {
         "is under way".to_owned()
     } else {
         "comes first".to_owned()
     };
-    format!("shop {namespace}/{name}, whose upgrade from {} {state}", status.version)
+    format!("shop {namespace}/{name}, whose upgrade from {} {state}", shop.version)
 }
 
 /// Whether every pod comes from the release's templates, and an order has passed since all of them are ready. Custom

@@ -72,7 +72,7 @@ fn waits_with(shop: &ShopDeployment, given: &str, spec: &ShopDeploymentSpec, oth
     };
     let seen = Observed {
         accepted_spec: Seen::Known(accepted),
-        others: others.iter().map(|other| Arc::new((*other).clone())).collect(),
+        others: others.iter().map(|other| Arc::new(Peer::of(other))).collect(),
         ..empty_world()
     };
     let release = release(shop, &inputs(), &seen).expect("all is known");
