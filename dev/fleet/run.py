@@ -172,16 +172,18 @@ def measure(subject):
         edited = range(made, count)[:EDITS]
         for number in edited:
             call(f"{path(number)}/it{number}", {"spec": subject.edit}, "PATCH")
-        time.sleep(QUIET)
+        requests.last_write = begun = time.time()
+        has_ended = has_converged and until("the edits end", 300, requests.are_quiet)
+        periods = (time.time() - begun) / QUIET
         in_edited = lambda counts: sum(namespace in [f"n{it}" for it in edited] for namespace, _ in counts.elements())
-        for_edit = (in_edited(requests.so_far() - before) - in_edited(at_rest)) / len(edited)
+        for_edit = (in_edited(requests.so_far() - before) - periods * in_edited(at_rest)) / len(edited)
         urllib.request.urlopen("http://127.0.0.1:8080/metrics", timeout=60).read()
         status = Path(f"/proc/{process.pid}/status").read_text()
         resident, peak = (int(re.search(rf"{name}:\s*(\d+)", status)[1]) // 1024 for name in ["VmRSS", "VmHWM"])
         pods = json.loads(call("/api/v1/pods?limit=1"))
         pods = len(pods["items"]) + pods["metadata"].get("remainingItemCount", 0)
         cells = [GIVEN["operator"], count, pods, f"{took:.0f}" if has_converged else f"> {took:.0f}", resident, peak,
-                 f"{1000 * cpu:.0f}", f"{at_rest.total() / QUIET:.1f}", f"{for_edit:.0f}" if has_converged else ""]
+                 f"{1000 * cpu:.0f}", f"{at_rest.total() / QUIET:.1f}", f"{for_edit:.0f}" if has_ended else ""]
         print("|", " | ".join(map(str, cells)), "|", flush=True)
         made = count
 

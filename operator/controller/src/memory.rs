@@ -3,6 +3,7 @@
 
 use crate::cache::{Entry, ShopKey};
 use crate::observe::certificates;
+use crate::observe::contested::Contested;
 use crate::observe::deleted_nodes::DeletedNodes;
 use crate::observe::refusals::Refusals;
 use crate::pace::Pace;
@@ -57,6 +58,7 @@ pub struct Shop {
     /// Pods came or went since the datastores were asked.
     pub pods_changed: bool,
     pub refusals: Refusals,
+    pub contested: Contested,
     pub deleted_nodes: DeletedNodes,
     pub synthetic_order: Option<SyntheticOrder>,
     pub synthetic_order_at: Option<Instant>,
@@ -98,6 +100,7 @@ impl Default for Shop {
             reading_datastores: false,
             pods_changed: true,
             refusals: Refusals::default(),
+            contested: Contested::default(),
             deleted_nodes: DeletedNodes::default(),
             synthetic_order: None,
             synthetic_order_at: None,

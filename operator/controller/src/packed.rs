@@ -15,7 +15,7 @@ const LIKE_SIZE: f64 = 1.25;
 type Dictionaries = BTreeMap<(&'static str, u8), Weak<Vec<u8>>>;
 static DICTIONARIES: Mutex<Dictionaries> = Mutex::new(BTreeMap::new());
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 pub struct Packed<T> {
     open: OnceLock<Box<T>>,
     /// `None`: it may have changed since it was packed.
@@ -106,6 +106,13 @@ impl Frame {
 
     fn unpack<T: DeserializeOwned>(&self) -> T {
         serde_json::from_slice(&self.json()).expect("this process has written it")
+    }
+}
+
+impl<T: Clone + Default + DeserializeOwned> Packed<T> {
+    /// Leaves it packed.
+    pub fn copy(&self) -> T {
+        self.frame.as_deref().map_or_else(|| T::clone(self), Frame::unpack)
     }
 }
 

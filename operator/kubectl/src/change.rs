@@ -12,11 +12,12 @@ use k8s_openapi::api::core::v1::Pod;
 use kube::ResourceExt;
 use kube::api::{Patch, PatchParams};
 use serde_json::{Value, json};
-use shop_api::condition::{Condition, ENCRYPTED, READY, RECONCILING, REPLACING_AUTHORITY, WAITING_FOR_ISSUER};
+use shop_api::condition::{Condition, ENCRYPTED, READY, RECONCILING, REPLACING_AUTHORITY, STALLED, WAITING_FOR_ISSUER};
 use shop_contract::degradation::Degradation;
 use shop_plan::names::{self, RESTARTED_ANNOTATION, ROTATE_ANNOTATION};
 use shop_plan::pod;
-use shop_plan::policy::rotate;
+use shop_plan::policy::{rollout, rotate};
+use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 const MANAGER: &str = "kubectl-shop";
@@ -265,7 +266,9 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
     if !how.wait {
         return Ok(told(how.dry_run, &format!("{name} will be {state}")));
     }
-    wait(how.timeout, async || {
+    let sells = Cell::new(false);
+    let waited = wait(how.timeout, async || {
+        sells.set(false);
         let now = shop.again().await?;
         ensure!(
             is_asked(&now, wanted)?,
@@ -275,8 +278,16 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
             return Ok(Some("waiting for the operator".into()));
         }
         if !wanted {
-            let ready = now.status.condition(READY).filter(|ready| ready.status == "True");
-            return Ok(ready.is_none().then(|| now.status.message.clone()));
+            let holding = |name| now.status.condition(name).filter(|it| it.status == "True");
+            if holding(READY).is_none() {
+                return Ok(Some(now.status.message.clone()));
+            }
+            // What was edited meanwhile restarts now.
+            let work = holding(RECONCILING)
+                .filter(|it| ["Waiting", "Updating"].contains(&it.reason.as_str()))
+                .filter(|it| holding(STALLED).is_none() && !it.message.contains(rollout::IN_THE_WINDOW));
+            sells.set(true);
+            return Ok(work.map(|it| format!("it sells; {}", it.message)));
         }
         // One that is not ready any more may still write to its volume.
         let pods: Vec<Pod> = shop.cluster.list(&shop.selector()).await?;
@@ -285,7 +296,11 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
             .first()
             .map(|first| format!("pods left: {}, such as {first}", left.len())))
     })
-    .await?;
+    .await;
+    match waited {
+        Err(late) if sells.get() => note(format!("warning: {late}")),
+        waited => waited?,
+    }
     Ok(format!("{name} is {state}\n"))
 }
 

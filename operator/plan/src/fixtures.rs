@@ -69,6 +69,7 @@ pub fn empty_world() -> Observed {
         datastores: Seen::Known(BTreeMap::new()),
         synthetic_order: Seen::Absent,
         held_before: Default::default(),
+        contested: Default::default(),
         done: BTreeMap::new(),
     }
 }

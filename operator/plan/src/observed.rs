@@ -58,6 +58,8 @@ pub struct Observed {
     pub synthetic_order: Seen<SyntheticOrder>,
     /// Workloads whose template stayed as it was when they were seen last; the controller still has it.
     pub held_before: BTreeSet<String>,
+    /// Deployments whose `replicas` somebody else sets again and again.
+    pub contested: BTreeSet<String>,
     /// Results of tasks that ran: task key → outcome, kept by the controller in memory.
     pub done: BTreeMap<String, TaskOutcome>,
 }
@@ -101,6 +103,7 @@ impl Observed {
             datastores: Seen::Known(BTreeMap::new()),
             synthetic_order: Seen::Absent,
             held_before: Default::default(),
+            contested: Default::default(),
             done: BTreeMap::new(),
         }
     }

@@ -17,10 +17,6 @@ pub fn read(resource: &Value) -> ShopDeployment {
     let (spec, status) = (&resource["spec"], &resource["status"]);
     let mut shop = ShopDeployment::new("", ShopDeploymentSpec::default());
     shop.metadata = Deserialize::deserialize(&resource["metadata"]).unwrap_or_default();
-    shop.metadata.managed_fields = None;
-    if let Some(annotations) = &mut shop.metadata.annotations {
-        annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
-    }
     shop.status = Deserialize::deserialize(status).unwrap_or_else(|_| {
         Some(ShopDeploymentStatus {
             managed_by: manager(status),

@@ -11,6 +11,7 @@ use serde_json::Value;
 use shop_plan::difference::{difference, stamped};
 use shop_plan::object::ComponentId;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::time::Instant;
 
 /// `stays`: the field that is left as it is where the object exists.
 pub async fn apply(
@@ -181,6 +182,7 @@ pub async fn tell_reverted(applier: &Applier<'_>, kind: &str, name: &str, field:
         .add([&applier.key.namespace, &applier.key.name], &[kind], 1);
     let way_out = match (kind, field) {
         ("Deployment", "spec.replicas") => {
+            applier.memory.lock().contested.set_back(name, Instant::now());
             "set replicas or autoscaling in the ShopDeployment instead, or autoscaling.external to scale it yourself"
         }
         ("Secret", _) => "the datastores still use these passwords",

@@ -28,6 +28,9 @@ pub(super) struct Kept {
 impl Kept {
     fn of(mut object: DynamicObject) -> (Self, ShopDeployment) {
         object.metadata.managed_fields = None;
+        if let Some(annotations) = &mut object.metadata.annotations {
+            annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
+        }
         let mut resource = Packed::<Value>::default();
         *resource = serde_json::to_value(object).unwrap_or_default();
         let shop = unreadable::read(&resource);
@@ -101,7 +104,7 @@ impl Cache {
     }
 
     pub fn shop(&self, key: &ShopKey) -> Option<Box<ShopDeployment>> {
-        let resource = self.read().shops.get(key)?.resource.clone();
+        let resource = self.read().shops.get(key)?.resource.copy();
         Some(Box::new(unreadable::read(&resource)))
     }
 

@@ -2,6 +2,7 @@
 //! after an edit waits for nobody; the datastores are asked in the background by [`datastores`].
 
 pub mod certificates;
+pub mod contested;
 pub mod datastores;
 pub mod deleted_nodes;
 pub mod refusals;
@@ -21,6 +22,7 @@ use shop_plan::names;
 use shop_plan::observed::{Observed, Seen};
 use shop_plan::pod::{self, refusal};
 use std::collections::BTreeMap;
+use std::time::Instant;
 
 /// Everything known about a shop at this moment.
 pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
@@ -65,6 +67,7 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
             .filter_map(|path| path.split_once('/').filter(|(kind, _)| *kind != "ConfigMap"))
             .map(|(_, name)| name.to_owned())
             .collect(),
+        contested: memory.contested.at(Instant::now()),
         done: memory.done.clone(),
     }
 }

@@ -89,10 +89,15 @@ pub fn deployment<'a>(seen: &'a Observed, name: &str) -> Option<&'a Deployment> 
     seen.deployments.known()?.iter().find(is_it)
 }
 
+/// Of a Deployment, whoever has set them.
+pub fn replicas(seen: &Observed, name: &str) -> Option<i32> {
+    deployment(seen, name)?.spec.as_ref()?.replicas
+}
+
 /// How many pods should be ready now. Those that an autoscaler has just added are not missed yet.
 pub fn wanted(shop: &ValidatedShop, seen: &Observed, component: &str, name: &str, replicas: &Replicas) -> u32 {
     let least = u32::from(replicas.min());
-    let live = deployment(seen, &names::service(&shop.name, name)).and_then(|found| found.spec.as_ref()?.replicas);
+    let live = self::replicas(seen, &names::service(&shop.name, name));
     let (Some(asked), Replicas::Auto(_) | Replicas::External { .. }) = (live, replicas) else {
         return least;
     };

@@ -25,6 +25,21 @@ pub fn fields(wanted: &Value, live: &Value) -> Vec<Field> {
     } else if fields.len() > 1 {
         fields.drain(..fields.len() - 1);
     }
+    if let [only] = &mut fields[..]
+        && only.path.ends_with(names::APPLIED_ANNOTATION)
+        && wanted["spec"]["replicas"].is_null()
+        && let Some(pods) = live["spec"]["replicas"].as_u64()
+    {
+        let mut fixed = wanted.clone();
+        fixed["spec"]["replicas"] = pods.into();
+        if difference(&stamped(&fixed), live).is_empty() {
+            *only = Field {
+                path: "spec.replicas".into(),
+                from: pods.to_string(),
+                to: "autoscaled".into(),
+            };
+        }
+    }
     fields
 }
 

@@ -13,6 +13,7 @@ use crate::names;
 use crate::object::{Object, Plan};
 use crate::observed::Observed;
 use crate::policy::migrate_from_single_process::retired;
+use crate::policy::template;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
 use field::{Field, fields};
@@ -88,11 +89,14 @@ pub fn explain(shop: &ValidatedShop, plan: &Plan, before: &[Value]) -> Explanati
             ),
             (Some(body), Some(found)) => {
                 let autoscaler = live.get(&("HorizontalPodAutoscaler", object.name()));
-                let (fields, pods) = compare(
+                let (fields, mut pods) = compare(
                     body,
                     found,
                     autoscaler.and_then(|it| it["spec"]["minReplicas"].as_u64()),
                 );
+                if shop.suspend || found["spec"]["replicas"] == 0 {
+                    pods = template::restarts_after_resuming(plan, object).into();
+                }
                 if fields.is_empty() {
                     explanation.unchanged += 1;
                 } else {
@@ -126,6 +130,7 @@ pub fn explain(shop: &ValidatedShop, plan: &Plan, before: &[Value]) -> Explanati
             Some(opens) if change.kind == "StatefulSet" && !component::only_watches(&change.component) => {
                 format!("{restarts}; not before the maintenance window of {opens}")
             }
+            _ if shop.suspend => format!("{restarts}; once the shop has resumed as it was"),
             _ => restarts,
         });
     }

@@ -207,3 +207,13 @@ fn what_is_written_is_shown_beside_what_the_audience_gives_and_what_it_costs() {
         assert!(told.contains(warning), "{told}");
     }
 }
+
+#[test]
+fn a_fixed_number_that_is_left_to_an_autoscaler_is_named() {
+    let of = |spec| json!({"kind": "Deployment", "metadata": {"name": "demo-order"}, "spec": spec});
+    let told = fields(&of(json!({})), &stamped(&of(json!({"replicas": 3}))));
+    assert_eq!(
+        [&told[0].label(), &told[0].from, &told[0].to],
+        ["replicas", "3", "autoscaled"]
+    );
+}

@@ -27,6 +27,9 @@ const AWAY_AT_MOST: SignedDuration = SignedDuration::from_mins(5);
 /// So long after its grace period a pod that is still there is not stopping, but held, such as by a finalizer.
 const OVERDUE_AFTER: SignedDuration = SignedDuration::from_secs(10);
 
+/// Begins the message of a wait that may take days.
+pub const IN_THE_WINDOW: &str = "pods are restarted in the maintenance window";
+
 /// The next step of a component; at most one.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Step {
@@ -105,7 +108,7 @@ fn step_of(shop: &ValidatedShop, sets: &[PlannedSet], turn: Turn, seen: &Observe
     let may_restart = |set: &&PlannedSet| shop.next_window.is_none() || set.is_restart_requested();
     let outdated = sets.iter().filter(may_restart).find(|set| set.is_outdated());
     if let (None, Some(opens)) = (outdated, &shop.next_window) {
-        return wait(format!("pods are restarted in the maintenance window of {opens}"));
+        return wait(format!("{IN_THE_WINDOW} of {opens}"));
     }
     if let Some(before) = before {
         return wait(format!("pods are restarted when those of {before} are, and ready"));

@@ -7,7 +7,7 @@
 use super::certificates;
 use crate::component::gateway;
 use crate::names;
-use crate::object::{Held, Object};
+use crate::object::{Held, Object, Plan};
 use crate::observed::{Observed, Seen};
 use crate::pod;
 use crate::shop::ValidatedShop;
@@ -66,6 +66,13 @@ pub fn held(shop: &ValidatedShop, objects: &[&Object], seen: &Observed, goes_liv
         held.extend(objects.iter().copied().filter(read).map(|files| field(files, "/data")));
     }
     held
+}
+
+/// Of a suspended StatefulSet: the pods that will start with its former template, and then restart.
+pub fn restarts_after_resuming(plan: &Plan, set: &Object) -> u32 {
+    let planned = set.applied().filter(|_| plan.held_field(set).is_some());
+    let noted = planned.and_then(|it| it["metadata"]["annotations"][names::REPLICAS_ANNOTATION].as_str());
+    noted.and_then(|pods| pods.parse().ok()).unwrap_or_default()
 }
 
 fn lacks_image(workload: &Object, seen: &Observed) -> bool {

@@ -5,7 +5,7 @@
 //! See docs/decisions/upgrades.md.
 
 use super::{maintenance, template};
-use crate::component::workload_status::deployment;
+use crate::component::workload_status;
 use crate::component::{gateway, only_watches};
 use crate::inputs::Inputs;
 use crate::names;
@@ -92,10 +92,7 @@ pub fn keep_pod_counts(shop: &mut ValidatedShop, seen: &Observed) {
         return;
     }
     let live = |part: &str| {
-        let pods = deployment(seen, &names::service(&shop.name, part))?
-            .spec
-            .as_ref()?
-            .replicas?;
+        let pods = workload_status::replicas(seen, &names::service(&shop.name, part))?;
         u16::try_from(pods).ok().filter(|pods| *pods > 0)
     };
     let keep = |part: &str, replicas: &mut Replicas| {

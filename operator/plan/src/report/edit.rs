@@ -51,7 +51,8 @@ pub fn explain_edit(
 /// By part: the pods that are not made from their planned template.
 fn restarts(running: Running, seen: &Observed) -> Vec<Restarts> {
     let mut all = BTreeMap::new();
-    for body in running.plan.objects.iter().filter_map(|object| object.applied()) {
+    for object in &running.plan.objects {
+        let Some(body) = object.applied() else { continue };
         let (Some(planned), Some(part)) = (
             template::digest(&body["spec"]["template"]),
             part::name(running.shop, body),
@@ -60,15 +61,21 @@ fn restarts(running: Running, seen: &Observed) -> Vec<Restarts> {
         };
         let pods = pod::of_workload(seen, body);
         let outdated = pods.known().into_iter().flatten().filter(|it| {
-            !pod::is_terminating(it) && template::annotation(&it.metadata, names::TEMPLATE_ANNOTATION) != Some(planned)
+            !pod::is_terminating(it)
+                && !pod::is_unschedulable(it)
+                && template::annotation(&it.metadata, names::TEMPLATE_ANNOTATION) != Some(planned)
         });
         // Those that go are not restarted.
-        for _ in outdated.take(
-            body["spec"]["replicas"]
-                .as_u64()
-                .map_or(usize::MAX, |pods| pods as usize),
-        ) {
-            *all.entry(part.clone()).or_default() += 1;
+        let staying = body["spec"]["replicas"]
+            .as_u64()
+            .map_or(usize::MAX, |pods| pods as usize);
+        let due = if running.shop.suspend || pods.known().is_some_and(Vec::is_empty) {
+            template::restarts_after_resuming(running.plan, object)
+        } else {
+            outdated.take(staying).count() as u32
+        };
+        if due > 0 {
+            *all.entry(part).or_default() += due;
         }
     }
     all.into_iter().map(|(part, pods)| Restarts { part, pods }).collect()
@@ -107,6 +114,35 @@ mod tests {
         );
         explain_edit(&mut status, resource, running, seen, &inputs());
         resource.status.insert(status).capacity.clone().unwrap()
+    }
+
+    #[test]
+    fn a_datastore_that_is_resized_while_suspended_is_told_to_restart() {
+        let (before, after) = (
+            "suspend: true",
+            "{suspend: true, rabbitmq: {resources: {requests: {cpu: '3'}}}}",
+        );
+        let objects = crate::plan(&shop_of(before), &Observed::nothing()).unwrap().objects;
+        let sets = objects.iter().filter(|it| it.kind() == "StatefulSet");
+        let sets = Vec::from_iter(sets.filter_map(|it| it.applied().map(crate::difference::stamped)));
+        let seen = Observed {
+            stateful_sets: Seen::Known(serde_json::from_value(sets.clone().into()).unwrap()),
+            ..Observed::nothing()
+        };
+        let mut resource = deployment(before);
+        pass(&mut resource, 1, before, &seen);
+        let restarts = pass(&mut resource, 2, after, &seen).last_edit.unwrap().restarts;
+        assert_eq!(
+            Vec::from_iter(restarts.iter().map(|it| (&*it.part, it.pods))),
+            [("rabbitmq", 3)]
+        );
+        let shop = shop_of(after);
+        let told = crate::explain::explain(&shop, &crate::plan(&shop, &seen).unwrap(), &sets).changes;
+        let told = String::from_iter(told.into_iter().filter_map(|it| it.restarts));
+        assert!(
+            told.starts_with("restarts 3 pods") && told.contains("has resumed"),
+            "{told}"
+        );
     }
 
     #[test]

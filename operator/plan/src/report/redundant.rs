@@ -3,10 +3,10 @@
 use super::Running;
 use super::conditions::Conditions;
 use super::ready::Facts;
-use crate::component::{Database, ENGINES};
+use crate::component::{Database, ENGINES, workload_status};
 use crate::health::State;
 use crate::observed::Observed;
-use crate::shop::{Service, ValidatedShop};
+use crate::shop::{Replicas, Service, ValidatedShop};
 use crate::topology::sizing::{self, Tier};
 use crate::{names, pod};
 use shop_api::condition::REDUNDANT;
@@ -51,7 +51,7 @@ pub fn set(facts: &Facts, conditions: &mut Conditions) {
         let message = format!("all instances share a node: {}", together.join(", "));
         return conditions.set(REDUNDANT, "False", "SharedNode", &message);
     }
-    let single = single_instances(shop);
+    let single = single_instances(shop, facts.seen);
     if single.is_empty() {
         return match ENGINES.iter().find_map(|engine| engine.exposure(shop, facts.seen)) {
             Some(message) => conditions.set(REDUNDANT, "False", "NoSpareMember", &message),
@@ -68,9 +68,15 @@ pub fn set(facts: &Facts, conditions: &mut Conditions) {
     conditions.set(REDUNDANT, "False", "SingleInstance", &message);
 }
 
-/// What an order needs and the spec asks for only once. Pods that restart change nothing here.
-fn single_instances(shop: &ValidatedShop) -> Vec<String> {
-    let gateway = ("gateway".to_owned(), shop.gateway.replicas.min(), 2);
+/// What an order needs and the spec, or the user's autoscaler, asks for only once. Pods that restart change nothing here.
+fn single_instances(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
+    let asked = |part: &str, replicas: &Replicas| {
+        let live = workload_status::replicas(seen, &names::service(&shop.name, part));
+        let live = live.filter(|_| !shop.suspend && matches!(replicas, Replicas::External { .. }));
+        live.and_then(|pods| pods.max(1).try_into().ok())
+            .unwrap_or(replicas.min())
+    };
+    let gateway = ("gateway".to_owned(), asked("gateway", &shop.gateway.replicas), 2);
     // A small shop has two pods of whatever an order needs, and one of the rest.
     let small = sizing::sizes(Tier::Small);
     let built_in = shop.services.iter().filter(|service| service.built_in.is_some());
@@ -78,8 +84,12 @@ fn single_instances(shop: &ValidatedShop) -> Vec<String> {
         let (id, needed) = (format!("service/{}", service.name), small.pods_of(&service.name));
         let worker = format!("{id} worker");
         [
-            (id, service.replicas.min(), needed.api),
-            (worker, service.worker_replicas.min(), needed.worker),
+            (id, asked(&service.name, &service.replicas), needed.api),
+            (
+                worker,
+                asked(&format!("{}-work", service.name), &service.worker_replicas),
+                needed.worker,
+            ),
         ]
     });
     let all = shop.datastores.instances().into_iter().chain([gateway]).chain(services);

@@ -97,7 +97,8 @@ pub fn plan(
             scaled,
         };
         match subject.scaled.replicas {
-            Replicas::Fixed(_) => {
+            Replicas::Fixed(pods) => {
+                reports.extend(subject.report_contested(*pods));
                 if let Some(pods) = subject.while_pods_grow(body) {
                     body["spec"]["replicas"] = pods.into();
                 }
@@ -107,6 +108,8 @@ pub fn plan(
             Replicas::Auto(wanted) => {
                 let min = subject
                     .inactive()
+                    // The other's maximum may be lower.
+                    .filter(|reason| *reason != SECOND_AUTOSCALER)
                     .map_or(wanted.min, |_| wanted.at_peak.clamp(wanted.min, wanted.max));
                 let max = subject.while_pods_grow(body).unwrap_or(wanted.max);
                 let wanted = &Autoscaler {
@@ -178,10 +181,7 @@ impl Subject<'_> {
     }
 
     fn replicas(&self) -> Option<i32> {
-        workload_status::deployment(self.seen, &self.name)?
-            .spec
-            .as_ref()?
-            .replicas
+        workload_status::replicas(self.seen, &self.name)
     }
 
     /// Larger pods are fewer. Until they run, as many stay as request the same together, unless the user has written the number.
@@ -290,7 +290,7 @@ impl Subject<'_> {
         let conditions = self.live()?.status.as_ref()?.conditions.as_ref()?;
         if let Some(reason) = self.inactive() {
             let words = match reason {
-                SECOND_AUTOSCALER => format!("{} has a second autoscaler (kubectl get hpa): delete it, or set {}.autoscaling.external", self.part, self.scaled.field),
+                SECOND_AUTOSCALER => format!("{} has a second autoscaler: {}", self.part, self.way_out()),
                 _ => "autoscalers do not get the CPU of their pods, so those for the peak run: kubectl describe hpa tells which; they need \
                       metrics-server, a ready pod, and a CPU request on every container"
                     .into(),
@@ -317,6 +317,32 @@ impl Subject<'_> {
         Some(("AutoscalerAtMaximum", words))
     }
 
+    /// From under an autoscaler of the user's.
+    fn way_out(&self) -> String {
+        match self.part.as_str() {
+            ALL_IN_ONE => "delete it (kubectl get hpa); a tiny shop scales by spec.policies.autoscaling".into(),
+            _ => format!(
+                "delete it (kubectl get hpa), or set {}.autoscaling.external",
+                self.scaled.field
+            ),
+        }
+    }
+
+    fn report_contested(&self, pods: u16) -> Option<Report> {
+        let (part, way_out) = (&self.part, self.way_out());
+        let words =
+            format!("{part} has a fixed number of pods, which some autoscaler changes again and again: {way_out}");
+        self.seen.contested.contains(&self.name).then(|| Report {
+            status: AutoscalingStatus {
+                name: part.clone(),
+                min_replicas: pods,
+                max_replicas: pods,
+                message: "fixed, but scaled by something else".into(),
+            },
+            problem: Some(("ReplicasContested", words)),
+        })
+    }
+
     fn report_external(&self, min: u16, max: u16) -> Report {
         let (part, field) = (&self.part, &self.scaled.field);
         let words = format!(
@@ -329,7 +355,15 @@ impl Subject<'_> {
                 max_replicas: max,
                 message: "scaled by you".into(),
             },
-            problem: (self.replicas() > Some(max.into())).then_some(("ScaledBeyondMaximum", words)),
+            problem: match self.replicas() {
+                Some(0) if !self.has_to_start() => Some((
+                    "ScaledToZero",
+                    format!(
+                        "{part} is scaled to zero, and the shop needs a pod of it: raise the minimum of your autoscaler"
+                    ),
+                )),
+                pods => (pods > Some(max.into())).then_some(("ScaledBeyondMaximum", words)),
+            },
         }
     }
 }

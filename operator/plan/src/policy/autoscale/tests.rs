@@ -349,3 +349,22 @@ fn every_queue_has_one_worker() {
     let taken = Vec::from_iter(shop_contract::service::ALL.iter().flat_map(|it| queues_of(it.name)));
     assert!(taken.len() == event::QUEUES.len() && event::QUEUES.iter().all(|queue| taken.contains(&queue)));
 }
+
+#[test]
+fn an_autoscaler_that_fights_a_fixed_number_is_told_until_it_is_allowed() {
+    for (worker, told) in [
+        ("replicas: 2", Some("ReplicasContested")),
+        ("autoscaling: {external: true, maxReplicas: 4}", None),
+    ] {
+        let mut world = World::new(&format!("services: {{order: {{worker: {{{worker}}}}}}}"));
+        assert_eq!(world.problem(), None);
+        world.seen.contested.insert("demo-order-work".into());
+        assert_eq!(world.pass().problem(), told);
+    }
+}
+
+#[test]
+fn a_zero_of_the_users_is_told() {
+    let mut world = World::new("services: {order: {worker: {autoscaling: {external: true, maxReplicas: 4}}}}");
+    assert_eq!(world.runs(0, 0).pass().problem(), Some("ScaledToZero"));
+}

@@ -336,7 +336,10 @@ fn single_instances(spec: &str) -> String {
         refused: None,
         running: Some(running),
     };
-    let status = report(&deployment("{}"), outcome, &tested(1, true), inputs().now);
+    let mut seen = tested(1, true);
+    let scaled_down = serde_json::json!([{"metadata": {"name": "demo-user"}, "spec": {"replicas": 1, "selector": {}, "template": {}}}]);
+    seen.deployments = Seen::Known(serde_json::from_value(scaled_down).unwrap());
+    let status = report(&deployment("{}"), outcome, &seen, inputs().now);
     let redundant = status.condition("Redundant").expect("it is told");
     assert_eq!((&*redundant.status, &*redundant.reason), ("False", "SingleInstance"));
     redundant.message.clone()
@@ -358,4 +361,6 @@ fn redundant_wants_a_second_instance_of_whatever_an_order_needs() {
     assert!(!others.contains("lost data"), "{others}");
     let one = single_instances("services: {order: {replicas: 1}, recommendation: {replicas: 1}}");
     assert_eq!(one, "orders need what has a single instance: service/order");
+    let own = single_instances("services: {user: {autoscaling: {external: true, minReplicas: 2, maxReplicas: 4}}}");
+    assert_eq!(own, "orders need what has a single instance: service/user");
 }
