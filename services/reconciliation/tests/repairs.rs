@@ -9,11 +9,13 @@ use shop::{Placed, Shop, TOTAL};
 use shop_contract::event::{OrderEvent, PaymentEvent, StockEvent};
 use shop_kit_postgres::Pool;
 use shop_reconciliation::check::Limits;
+use shop_reconciliation::job::lost_orders::{self, Choice, LostOrders};
 use shop_reconciliation::job::reconcile::reconcile_orders;
 use shop_reconciliation::job::scan::run_round;
 use shop_reconciliation::metrics::ReconciliationMetrics;
 use shop_reconciliation::read::Sources;
 use shop_reconciliation::store::{audit, cursor, finding, lease};
+use std::collections::BTreeSet;
 use uuid::Uuid;
 
 const AUTHORIZED: &[(&str, i64)] = &[("authorize", TOTAL)];
@@ -219,6 +221,95 @@ async fn an_absent_order_is_refunded_only_when_every_shard_answers() {
     let sent = shop.outbox(&shard, "outbox").await;
     assert_eq!(sent[0].0, "order.cancelled");
     assert_about(&sent[0].0, sent[0].1.clone(), order);
+}
+
+#[tokio::test]
+async fn many_lost_orders_wait_for_a_person_however_long() {
+    let (shop, metrics) = (Shop::start().await, shop::metrics());
+    let mut ids = Vec::new();
+    for _ in 0..7 {
+        ids.push(shop.confirmed(1).await.id);
+    }
+    for statement in ["create table copy as table orders", "delete from orders"] {
+        shop.shard(1, statement.into()).await;
+    }
+    // Returns the orders that a refund was sent for, so far.
+    let round = async |ids: &[Uuid], absent_seconds| {
+        let limits = Limits {
+            absent_seconds,
+            ..Limits::default()
+        };
+        for _ in 0..2 {
+            reconcile_orders(&shop.sources, ids, &limits, &metrics).await.unwrap();
+            age(&shop).await;
+        }
+        let sent = shop.outbox(&shop.shards().get(1).unwrap().pool, "outbox").await;
+        BTreeSet::<Uuid>::from_iter(
+            sent.iter()
+                .map(|(_, it)| it["order_id"].as_str().unwrap().parse().unwrap()),
+        )
+    };
+    let run = async |verb| lost_orders::run(verb, &shop.payments).await;
+    let choice = |orders: &[Uuid], all| Choice {
+        orders: orders.into(),
+        all,
+        by: "ada".into(),
+    };
+
+    assert!(round(&ids[..6], 3600).await.is_empty());
+    shop.payments("update reconciliation_lost_orders set found_at = now() - interval '40 days'".into())
+        .await;
+    assert!(round(&ids[..6], 1).await.is_empty());
+    let listed = run(LostOrders::List).await.unwrap();
+    assert!(listed.ends_with("wait: 6, 6000 minor units of EUR\n"), "{listed}");
+
+    assert!(round(&ids, 3600).await.is_empty(), "a late one waits with them");
+    for mistaken in [choice(&[], Some(6)), choice(&[ids[0], Uuid::nil()], None)] {
+        run(LostOrders::Refund(mistaken)).await.unwrap_err();
+    }
+    run(LostOrders::Keep(choice(&ids[..1], None))).await.unwrap();
+    run(LostOrders::Refund(choice(&[], Some(6)))).await.unwrap();
+    shop.shard(
+        1,
+        format!("insert into orders select * from copy where id = '{}'", ids[1]),
+    )
+    .await;
+    let refunded = BTreeSet::from_iter(ids[2..].to_vec());
+    assert_eq!(
+        round(&ids, 3600).await,
+        refunded,
+        "not the kept one, nor the one that is back"
+    );
+    let open = finding::open_ids(&shop.payments, "order", 10).await.unwrap();
+    assert!(!open.contains(&ids[0]));
+
+    shop.shard(1, "delete from orders".into()).await;
+    assert_eq!(round(&ids, 3600).await, refunded, "lost again, it waits again");
+    run(LostOrders::Refund(choice(&ids[..2], None))).await.unwrap();
+    run(LostOrders::Keep(choice(&ids[2..3], None)))
+        .await
+        .expect_err("its refund is sent");
+    shop.detach(1).await;
+    for _ in 0..2 {
+        // No scan reaches them.
+        run_round(&shop.sources, &Limits::default(), &metrics, 0).await.unwrap();
+        age(&shop).await;
+    }
+    assert_eq!(round(&[], 3600).await.len(), 7);
+}
+
+#[tokio::test]
+async fn a_refunded_order_that_is_back_is_told_and_not_repaired() {
+    let shop = Shop::start().await;
+    let order = shop.order(0, "confirmed").await;
+    shop.pay(order, "refunded", &[("capture", TOTAL), ("refund", TOTAL)])
+        .await;
+    assert_eq!(reconcile_later(&shop, &shop.sources, order).await, 0);
+    assert!(
+        finding::list(&shop.payments, 1).await.unwrap()[0]
+            .detail
+            .ends_with("cancel it")
+    );
 }
 
 #[tokio::test]

@@ -12,6 +12,7 @@ use shop_kit_postgres::{DatabaseSettings, OrdersSettings};
 use shop_kit_process::{Process, ProcessSettings, finish, logs, settings};
 use shop_reconciliation::check::Limits;
 use shop_reconciliation::config::WorkConfig;
+use shop_reconciliation::job::lost_orders::{self, LostOrders};
 use shop_reconciliation::job::report::Report;
 use shop_user::grant;
 use std::process::ExitCode;
@@ -66,6 +67,9 @@ enum Verb {
     /// List events that no worker could handle, requeue or drop them
     #[command(subcommand)]
     DeadLetters(DeadLetters),
+    /// List paid orders that no shard has, refund or keep them
+    #[command(subcommand)]
+    LostOrders(LostOrders),
     /// Fill the catalogue with believable products, and give stock to those that never had any
     Seed(Seed),
     /// Compare orders, stock and payments once, print what does not agree, repair nothing; ends with 1 if something does not
@@ -112,6 +116,7 @@ async fn run(verb: Verb) -> ExitCode {
         }
         Verb::Grant { email, role } => finish(grant_role(&email, role).await),
         Verb::DeadLetters(verb) => finish(handle_dead_letters(verb).await),
+        Verb::LostOrders(verb) => finish(handle_lost_orders(verb).await),
         Verb::Seed(seed) => finish(fill(seed).await),
         Verb::Reconcile { wait, output } => match reconcile(Duration::from_secs(wait), output).await {
             Ok(true) => ExitCode::SUCCESS,
@@ -202,6 +207,12 @@ async fn handle_dead_letters(verb: DeadLetters) -> anyhow::Result<()> {
     let (own, broker) = settings(Broker::read)?;
     logs(&own)?;
     Ok(dead_letters::run(verb, &broker, QUEUES).await?)
+}
+
+async fn handle_lost_orders(verb: LostOrders) -> anyhow::Result<()> {
+    let (_, payments) = settings(DatabaseSettings::payments)?;
+    print!("{}", lost_orders::run(verb, &payments.pool()).await?);
+    Ok(())
 }
 
 async fn fill(seed: Seed) -> anyhow::Result<()> {

@@ -30,7 +30,7 @@ pub struct Limits {
     pub outbox_seconds: i64,
     /// After a reservation expired.
     pub reservation_seconds: i64,
-    /// An order that is in no shard is reported up to this age.
+    /// An order that is in no shard is refunded without asking only up to this age.
     pub absent_seconds: i64,
 }
 

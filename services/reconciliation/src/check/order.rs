@@ -52,7 +52,7 @@ impl Check<'_> {
 
     fn absent(&mut self) {
         let (facts, age) = (self.facts, self.facts.age_seconds);
-        if age < self.limits.order_seconds || age > self.limits.absent_seconds {
+        if age < self.limits.order_seconds {
             return;
         }
         if let Some(payment) = facts.payment.as_ref().filter(|_| facts.ledger.holds()) {
@@ -99,6 +99,17 @@ impl Check<'_> {
                 ledger.refunded_minor
             );
             self.add(Invariant::PaidOnce, detail);
+        }
+        // It was lost and refunded, and its shard has it again.
+        if order.status == OrderStatus::Confirmed
+            && refunded > 0
+            && ledger.net_minor() == 0
+            && self.facts.claimed.is_empty()
+        {
+            self.add(
+                Invariant::PaidOnce,
+                "confirmed, but its money and its stock were returned: cancel it".into(),
+            );
         }
         if let Some(payment) = &self.facts.payment
             && payment.currency != order.currency

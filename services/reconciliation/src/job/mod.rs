@@ -1,5 +1,6 @@
 //! What runs in the worker and behind `shop-server reconcile`.
 
+pub mod lost_orders;
 pub mod reconcile;
 pub mod report;
 pub mod scan;

@@ -2,11 +2,12 @@
 //! for orders, repairs those that last. What could not be read because a database did not answer stays as it was.
 
 use crate::check::{Finding, Limits, Sums, check_order, check_outbox, check_stock, order_object, product_object};
-use crate::facts::OrderFacts;
+use crate::facts::{OrderFacts, Seen};
 use crate::invariant::Invariant;
 use crate::metrics::ReconciliationMetrics;
 use crate::read::Sources;
-use crate::repair::{RepairEvent, repair_for, send};
+use crate::repair::{RepairEvent, repair_for, returnable, send};
+use crate::store::lost_order::{self, Decision};
 use crate::store::{audit, finding};
 use shop_kit_postgres::{Pool, StoreError, Time};
 use std::collections::{BTreeMap, HashSet};
@@ -18,6 +19,8 @@ pub struct CheckedOrders {
     pub findings: Vec<Finding>,
     /// Orders that could not be checked because a shard did not answer.
     pub unknown: usize,
+    /// Lost orders that a person has chosen to keep.
+    pub kept: HashSet<Uuid>,
     /// By object.
     pub facts: BTreeMap<String, OrderFacts>,
 }
@@ -25,7 +28,23 @@ pub struct CheckedOrders {
 /// Writes nothing.
 pub async fn check_orders(sources: &Sources, ids: &[Uuid], limits: &Limits) -> Result<CheckedOrders, StoreError> {
     let mut checked = CheckedOrders::default();
-    for facts in sources.facts(ids).await? {
+    let all = sources.facts(ids).await?;
+    let absent = all
+        .iter()
+        .filter(|it| matches!(it.order, Seen::Absent | Seen::Detached) && it.payment.is_some());
+    let absent = Vec::from_iter(absent.map(|it| it.id));
+    let decisions = lost_order::decisions(&sources.payments, &absent).await?;
+    for mut facts in all {
+        match decisions.get(&facts.id) {
+            Some(Decision::Keep) => {
+                checked.kept.insert(facts.id);
+                checked.facts.insert(order_object(facts.id), facts);
+                continue;
+            }
+            // Also if its month has been detached since.
+            Some(_) => facts.order = Seen::Absent,
+            None => {}
+        }
         let Some(findings) = check_order(&facts, limits) else {
             checked.unknown += 1;
             continue;
@@ -57,12 +76,13 @@ pub async fn reconcile_orders(
             audit::complete(&sources.payments, &object, &json(facts)).await?;
         }
     }
+    let waiting = record_lost(&sources.payments, &checked, limits).await?;
     // One event per order and check, however many findings it has.
     let mut repaired = HashSet::new();
     for finding in findings {
         if let Some(facts) = facts
             .get(&finding.object)
-            .filter(|_| !repaired.contains(&finding.object))
+            .filter(|facts| !repaired.contains(&finding.object) && !waiting.contains(&facts.id))
             && repair(sources, finding, facts).await?
         {
             repaired.insert(&finding.object);
@@ -71,6 +91,35 @@ pub async fn reconcile_orders(
     }
     let repaired = repaired.len();
     Ok((checked, repaired))
+}
+
+/// Returns the lost orders that wait for a person.
+async fn record_lost(pool: &Pool, checked: &CheckedOrders, limits: &Limits) -> Result<Vec<Uuid>, StoreError> {
+    let found = HashSet::<&String>::from_iter(checked.findings.iter().map(|it| &it.object));
+    let lost = checked
+        .facts
+        .iter()
+        .filter(|(object, it)| it.order == Seen::Absent && found.contains(object));
+    let first = |it: &OrderFacts| {
+        if it.age_seconds > limits.absent_seconds {
+            Decision::Waiting
+        } else {
+            Decision::Few
+        }
+    };
+    let lost = Vec::from_iter(lost.filter_map(|(_, it)| Some((it.id, returnable(it)?, first(it)))));
+    let all = Vec::from_iter(
+        checked
+            .facts
+            .values()
+            .map(|it| it.id)
+            .filter(|id| !checked.kept.contains(id)),
+    );
+    lost_order::record(pool, &all, &lost).await?;
+    let mut ids = Vec::from_iter(lost.iter().map(|(id, ..)| *id));
+    let decisions = lost_order::decisions(pool, &ids).await?;
+    ids.retain(|id| decisions.get(id) == Some(&Decision::Waiting));
+    Ok(ids)
 }
 
 pub async fn reconcile_products(sources: &Sources, products: &[Uuid]) -> Result<(), StoreError> {
@@ -118,6 +167,9 @@ async fn repair(sources: &Sources, finding: &Finding, facts: &OrderFacts) -> Res
         return Ok(false);
     };
     if !finding::take_repair(&sources.payments, finding).await? {
+        return Ok(false);
+    }
+    if facts.order == Seen::Absent && !lost_order::take_refund(&sources.payments, facts.id).await? {
         return Ok(false);
     }
     tracing::warn!(invariant = %finding.invariant, order_id = %facts.id, object = finding.object, kind, "repairing");

@@ -7,7 +7,7 @@ use crate::check::{Finding, Limits, Sums, check_money, currency_object};
 use crate::invariant::Invariant;
 use crate::metrics::ReconciliationMetrics;
 use crate::read::Sources;
-use crate::store::{cursor, finding, total};
+use crate::store::{cursor, finding, lost_order, total};
 use shop_kit_postgres::{StoreError, purge};
 use uuid::Uuid;
 
@@ -61,6 +61,7 @@ async fn late_and_open(sources: &Sources, limits: &Limits, metrics: &Reconciliat
         .late_orders(limits.order_seconds, limits.reservation_seconds)
         .await;
     orders.extend(finding::open_ids(&sources.payments, "order", OPEN_PER_ROUND).await?);
+    orders.extend(lost_order::approved(&sources.payments, OPEN_PER_ROUND).await?);
     orders.sort_unstable();
     orders.dedup();
     reconcile_orders(sources, &orders, limits, metrics).await?;

@@ -8,7 +8,7 @@ mod send;
 pub use event::RepairEvent;
 pub use send::send;
 
-use crate::facts::{OrderFacts, OrderRow, PaymentState, ReservationState, Seen};
+use crate::facts::{OrderFacts, OrderRow, PaymentRow, PaymentState, ReservationState, Seen};
 use crate::invariant::Invariant;
 use shop_contract::api::OrderStatus;
 use shop_contract::event::{
@@ -23,7 +23,14 @@ pub type Repair = (&'static str, &'static str);
 pub fn repair_for(invariant: Invariant, facts: &OrderFacts) -> Option<Repair> {
     let order = match &facts.order {
         Seen::Known(order) => order,
-        Seen::Absent => return without_order(facts),
+        Seen::Absent => {
+            return returnable(facts).map(|_| {
+                (
+                    ORDER_CANCELLED,
+                    "no shard has the order: its money and its stock are returned",
+                )
+            });
+        }
         Seen::Detached | Seen::Unknown(_) => return None,
     };
     let cancelled = order.status == OrderStatus::Cancelled;
@@ -52,14 +59,11 @@ pub fn repair_for(invariant: Invariant, facts: &OrderFacts) -> Option<Repair> {
     }
 }
 
-/// Every shard answered and none has the order: its money and its stock are returned.
-fn without_order(facts: &OrderFacts) -> Option<Repair> {
+/// Its payment, if a cancellation would return money or stock.
+pub fn returnable(facts: &OrderFacts) -> Option<&PaymentRow> {
     let payment = facts.payment.as_ref()?;
     let open = payment.state != PaymentState::Cancelled && (facts.ledger.holds() || !facts.claimed.is_empty());
-    open.then_some((
-        ORDER_CANCELLED,
-        "no shard has the order: its money and its stock are returned",
-    ))
+    open.then_some(payment)
 }
 
 /// The event after the last step that is known to be done.

@@ -74,11 +74,13 @@ pub async fn set_checked(pool: &Pool, invariants: &[Invariant]) -> Result<(), St
     pool.execute(upsert.bind(names)).await.map(drop)
 }
 
-/// Ids of the orders (`kind` is `order`) or products with an open finding, those checked longest ago first.
+/// Ids of the orders (`kind` is `order`) or products with an open finding, those checked longest ago first. Lost orders
+/// come last: they may be many, and wait for days.
 pub async fn open_ids(pool: &Pool, kind: &str, limit: i64) -> Result<Vec<Uuid>, StoreError> {
     let select = sqlx::query(
         "select split_part(object, '/', 2)::uuid as id from reconciliation_findings \
-         where resolved_at is null and split_part(object, '/', 1) = $1 group by object order by min(last_seen) limit $2",
+         where resolved_at is null and split_part(object, '/', 1) = $1 group by object \
+         order by bool_or(invariant = 'payment_has_order'), min(last_seen) limit $2",
     );
     pool.fetch_all(select.bind(kind).bind(limit), |row| row.try_get("id"))
         .await

@@ -4,4 +4,5 @@ pub mod audit;
 pub mod cursor;
 pub mod finding;
 pub mod lease;
+pub mod lost_order;
 pub mod total;

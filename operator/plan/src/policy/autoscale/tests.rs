@@ -281,7 +281,9 @@ fn an_autoscaler_that_cannot_follow_is_told() {
             Some("AutoscalerAtMaximum"),
         ),
     ] {
-        let mut world = World::new(SPEC);
+        let mut world = World::new(&format!(
+            "{{audience: {{dailyActiveUsers: 10M, ordersPerDay: 5M}}, {SPEC}}}"
+        ));
         let (mut live, since) = (
             world.object("HorizontalPodAutoscaler").clone(),
             world.shop.now - SignedDuration::from_mins(minutes),
@@ -290,6 +292,8 @@ fn an_autoscaler_that_cannot_follow_is_told() {
             json!({"conditions": [{"type": kind, "status": status, "reason": reason, "lastTransitionTime": since}]});
         world.seen.autoscalers = Seen::Known(vec![serde_json::from_value(live).unwrap()]);
         assert_eq!(world.pass().problem(), problem, "{reason}");
+        let runs_for_the_peak = problem.is_some() && reason == "FailedGetResourceMetric";
+        assert_eq!(world.scaling().0 > 2, runs_for_the_peak, "{reason}");
     }
 }
 
