@@ -125,6 +125,96 @@ spec:
                     - message: must be at most 2G
                       rule: "type(self) == int ? self <= 2000000000 : !isQuantity(self) || quantity(self).compareTo(quantity('2G')) <= 0"
                 type: object
+              backup:
+                description: "Backups of the databases; default: none. Adding or removing it, or naming another Secret, restarts them one at a time."
+                properties:
+                  bucket:
+                    description: In `store` it has to exist.
+                    maxLength: 63
+                    minLength: 3
+                    pattern: ^[a-z0-9][a-z0-9.-]*[a-z0-9]$
+                    type: string
+                  fullSchedule:
+                    description: When all data are copied, as in cron, in UTC; default `0 2 * * Sun`.
+                    maxLength: 100
+                    type: string
+                  incrementalSchedule:
+                    description: >-
+                      When what has changed is copied; default `0 2 * * *`. A restore replays the WAL
+                      since then.
+                    maxLength: 100
+                    type: string
+                  keyIsKeptElsewhere:
+                    default: false
+                    description: >-
+                      Say true once the encryption key is also kept outside this cluster; until then
+                      `Recoverable` is false.
+                    type: boolean
+                  keySecretRef:
+                    description: |-
+                      A Secret of the shop's namespace with a long random `encryption-key`. Nothing can be restored without that, and
+                      another key needs another `path`.
+                    properties:
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  path:
+                    description: >-
+                      A folder in the bucket, for one shop alone; default `/<namespace>/<name>` of
+                      this shop.
+                    maxLength: 200
+                    pattern: ^(/[A-Za-z0-9][A-Za-z0-9._-]*)+$
+                    type: string
+                  retentionDays:
+                    description: >-
+                      For how many days a point can be restored, 1 to 90; default 14. What is older
+                      is deleted.
+                    maximum: 90.0
+                    minimum: 1.0
+                    type: integer
+                  store:
+                    description: "A store with the S3 API over HTTPS; default: that of `spec.storage`, which has to name the bucket."
+                    properties:
+                      endpoint:
+                        description: Its address without a bucket, such as `https://s3.eu-central-1.amazonaws.com`.
+                        maxLength: 253
+                        minLength: 8
+                        pattern: ^https?://[A-Za-z0-9.:\[\]-]+$
+                        type: string
+                      region:
+                        description: "Default: us-east-1, which most stores other than Amazon's accept."
+                        maxLength: 63
+                        minLength: 1
+                        pattern: ^[a-z0-9-]+$
+                        type: string
+                      secretRef:
+                        description: |-
+                          A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
+                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones.
+                        properties:
+                          name:
+                            description: Name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - endpoint
+                    - secretRef
+                    type: object
+                required:
+                - bucket
+                - keySecretRef
+                type: object
               deletionProtection:
                 default: true
                 description: >-
@@ -4813,6 +4903,81 @@ spec:
                 - fieldPath: .shards
                   message: "cannot be changed after creation: moving slots between primaries is not offered yet; create a new shop"
                   rule: "!has(oldSelf.shards) || !has(self.shards) || self.shards == oldSelf.shards"
+              restoreFrom:
+                description: |-
+                  A restore point with which a new shop begins; default: it begins empty. It needs as many shards of `orders` as the
+                  point has. It may be removed once the shop is ready, which restarts the databases one at a time.
+                properties:
+                  bucket:
+                    description: In `store` it has to exist.
+                    maxLength: 63
+                    minLength: 3
+                    pattern: ^[a-z0-9][a-z0-9.-]*[a-z0-9]$
+                    type: string
+                  keySecretRef:
+                    description: |-
+                      A Secret of the shop's namespace with a long random `encryption-key`. Nothing can be restored without that, and
+                      another key needs another `path`.
+                    properties:
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  path:
+                    description: >-
+                      A folder in the bucket, for one shop alone; default `/<namespace>/<name>` of
+                      this shop.
+                    maxLength: 200
+                    pattern: ^(/[A-Za-z0-9][A-Za-z0-9._-]*)+$
+                    type: string
+                  point:
+                    description: "Such as `20270101T120000Z`: from that shop's `status.backup`, or a name in the folder `points` of its path."
+                    maxLength: 16
+                    pattern: ^[0-9]{8}T[0-9]{6}Z$
+                    type: string
+                  store:
+                    description: "A store with the S3 API over HTTPS; default: that of `spec.storage`, which has to name the bucket."
+                    properties:
+                      endpoint:
+                        description: Its address without a bucket, such as `https://s3.eu-central-1.amazonaws.com`.
+                        maxLength: 253
+                        minLength: 8
+                        pattern: ^https?://[A-Za-z0-9.:\[\]-]+$
+                        type: string
+                      region:
+                        description: "Default: us-east-1, which most stores other than Amazon's accept."
+                        maxLength: 63
+                        minLength: 1
+                        pattern: ^[a-z0-9-]+$
+                        type: string
+                      secretRef:
+                        description: |-
+                          A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
+                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones.
+                        properties:
+                          name:
+                            description: Name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - endpoint
+                    - secretRef
+                    type: object
+                required:
+                - bucket
+                - keySecretRef
+                - point
+                type: object
               serviceAnnotations:
                 additionalProperties:
                   type: string
@@ -6100,6 +6265,24 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              backup:
+                description: >-
+                  What can be restored; absent without `spec.backup`. It changes with each
+                  restore point.
+                properties:
+                  lastBackup:
+                    description: Every database has a backup that ended then or later; RFC 3339.
+                    type: string
+                  newestPoint:
+                    description: For `spec.restoreFrom.point`. A point is named by its time, in UTC.
+                    type: string
+                  oldestPoint:
+                    type: string
+                  url:
+                    default: ""
+                    description: Endpoint, bucket and path.
+                    type: string
+                type: object
               capacity:
                 description: What it requests of the cluster, and what that costs.
                 properties:

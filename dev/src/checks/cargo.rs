@@ -75,7 +75,8 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 16] = [
+pub const LONG: [&str; 17] = [
+    "restore_point",
     "follows_its_load",
     "degradation_ladder",
     "policies_under_load",

@@ -11,6 +11,8 @@ pub const VALID: &str = "Valid";
 pub const DEGRADED: &str = "Degraded";
 /// Customers go on buying, and no acknowledged order is lost, when any one node or volume is lost.
 pub const REDUNDANT: &str = "Redundant";
+/// A restore point of the last five minutes would outlive the cluster. Absent without `spec.backup`.
+pub const RECOVERABLE: &str = "Recoverable";
 /// Its parts talk by TLS.
 pub const ENCRYPTED: &str = "Encrypted";
 /// Every gateway has the routes and policies of the spec in force, as in the Gateway API.

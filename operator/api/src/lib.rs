@@ -2,6 +2,7 @@
 //! Types and their schema only; no client, no decision. Field docs are the manual `kubectl explain` prints.
 
 pub mod autoscaling;
+pub mod backup;
 pub mod component;
 pub mod condition;
 mod crd;

@@ -5,6 +5,7 @@
 #![allow(clippy::duplicated_attributes)]
 
 pub use crate::autoscaling::{Autoscaling, Worker};
+use crate::backup::{Backup, RestoreFrom};
 pub use crate::component::email::{Email, EmailSecretRef, EmailTls};
 pub use crate::component::gateway::{
     AuthorizationRule, Cidr, ClientAddress, Cors, ExternalTrafficPolicy, Gateway, GatewayHttp, GatewayLimits,
@@ -113,6 +114,13 @@ pub struct ShopDeploymentSpec {
     /// Buckets for files; default: none, and no object store.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub storage: Option<ObjectStorage>,
+    /// Backups of the databases; default: none. Adding or removing it, or naming another Secret, restarts them one at a time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub backup: Option<Backup>,
+    /// A restore point with which a new shop begins; default: it begins empty. It needs as many shards of `orders` as the
+    /// point has. It may be removed once the shop is ready, which restarts the databases one at a time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restore_from: Option<RestoreFrom>,
     /// Metrics, logs, traces and alerts; default: nothing collects them.
     pub observability: Observability,
     /// Who may connect to the pods of the shop; default: only its own parts, each where it needs to. A change restarts nothing.
@@ -207,6 +215,8 @@ impl Default for ShopDeploymentSpec {
             gateway: Gateway::default(),
             email: None,
             storage: None,
+            backup: None,
+            restore_from: None,
             observability: Observability::default(),
             network_policy: NetworkPolicy::default(),
             tls: Tls::default(),

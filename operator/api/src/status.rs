@@ -1,5 +1,6 @@
 //! What the operator answers. Slow facts only: an idle shop's status does not change (lag and latency are metrics).
 
+use crate::backup::BackupStatus;
 use crate::condition::{CHECKOUT_FAILS, Condition, READY};
 use crate::drill::DrillSummary;
 use schemars::JsonSchema;
@@ -51,6 +52,9 @@ pub struct ShopDeploymentStatus {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub autoscaling: Vec<AutoscalingStatus>,
+    /// What can be restored; absent without `spec.backup`. It changes with each restore point.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub backup: Option<BackupStatus>,
     /// Where the gateway answers inside the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,

@@ -9,7 +9,7 @@ use k8s_openapi::api::core::v1::Endpoints;
 use kube::api::{ApiResource, DynamicObject, Patch, PatchParams};
 use kube::{Api, ResourceExt};
 use serde_json::{Value, json};
-use shop_api::condition::{CAPACITY_SUFFICIENT, READY, REDUNDANT, STALLED, VALID};
+use shop_api::condition::{CAPACITY_SUFFICIENT, READY, RECOVERABLE, REDUNDANT, STALLED, VALID};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 use shop_plan::Observed;
 use shop_plan::component::Database;
@@ -223,7 +223,7 @@ fn changes(known: &mut BTreeMap<String, String>, now: BTreeMap<String, String>) 
 async fn tell(context: &Context, shop: &ShopDeployment, memory: &Shared, status: &ShopDeploymentStatus) {
     let before = |kind| shop.status.as_ref().and_then(|status| status.condition(kind));
     let was_ready = before(READY).is_some_and(|ready| ready.status == "True");
-    for kind in [VALID, STALLED, READY, REDUNDANT, CAPACITY_SUFFICIENT] {
+    for kind in [VALID, STALLED, READY, REDUNDANT, RECOVERABLE, CAPACITY_SUFFICIENT] {
         let Some(now) = status.condition(kind) else { continue };
         let was_as_meant =
             before(kind).is_some_and(|it| it.status == "True" || (was_ready && it.reason == "SingleInstance"));

@@ -3,7 +3,7 @@
 // Test code may stop at the first surprise; clippy counts only the tests themselves as such, not what they call.
 #![allow(clippy::unwrap_used)]
 
-use shop_drivers::postgres::{Database, Login, PostgresError, connect, ensure_database, free_space, oldest_wal};
+use shop_drivers::postgres::{Database, Login, PostgresError, connect, ensure_database, oldest_wal, space_and_backups};
 use shop_drivers::{Class, Report};
 use shop_kit_testbed::Postgres;
 use sqlx::{AssertSqlSafe, Connection};
@@ -160,7 +160,7 @@ async fn free_space_is_told_also_where_transactions_do_not_write() {
         database: database.database,
         ..login
     };
-    let free = free_space(&inside).await.unwrap();
+    let (free, _) = space_and_backups(&inside).await.unwrap();
     assert!(free > 1 << 20, "{free} bytes");
 }
 
@@ -180,7 +180,7 @@ async fn free_space_is_told_also_while_the_standby_is_lost() {
         database: database.database,
         ..login
     };
-    let told = tokio::time::timeout(std::time::Duration::from_secs(30), free_space(&inside)).await;
+    let told = tokio::time::timeout(std::time::Duration::from_secs(30), space_and_backups(&inside)).await;
     assert!(matches!(told, Ok(Ok(_))), "{told:?}");
 }
 

@@ -13,7 +13,9 @@ use kube::api::{ListParams, PostParams};
 use kube::{Api, ResourceExt};
 use serde::Serialize;
 use serde_json::json;
-use shop_api::condition::{CAPACITY_SUFFICIENT, DEGRADED, ENCRYPTED, READY, REDUNDANT, ROLLING_OUT, STALLED, VALID};
+use shop_api::condition::{
+    CAPACITY_SUFFICIENT, DEGRADED, ENCRYPTED, READY, RECOVERABLE, REDUNDANT, ROLLING_OUT, STALLED, VALID,
+};
 use shop_operator::VERSION;
 
 /// As `kubeVersion` of the charts.
@@ -119,6 +121,7 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         let (outcome, page) = match (kind, found.status.as_str(), found.reason.as_str()) {
             (READY, "Unknown", _) => (Failed, "ShopReadyUnknown"),
             (CAPACITY_SUFFICIENT, ..) => (Warning, page),
+            (RECOVERABLE, _, "NoPointYet" | "StoreInCluster" | "KeyOnlyInCluster") => (Warning, ""),
             (ENCRYPTED, ..) | (DEGRADED, _, ROLLING_OUT) | (REDUNDANT, _, "SingleInstance") => (Warning, ""),
             _ => (Failed, page),
         };
@@ -196,6 +199,9 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         ),
         Check::passed("version", VERSION).unless(!release.is_empty() && release != VERSION, Warning, other, ""),
     ]);
+    if let Some(found) = shop.status.condition(RECOVERABLE) {
+        checks.push(condition("backups", RECOVERABLE, "True", &found.message, ""));
+    }
     checks
 }
 

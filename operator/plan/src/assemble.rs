@@ -89,6 +89,8 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
     passwords::plan(shop, seen, &mut plan);
     plan.tasks
         .extend(synthetic_order::plan_synthetic_order(shop, &plan.health));
+    plan.tasks
+        .extend(component::postgres::backup::restore_point(shop, seen));
     plan.objects
         .sort_by(|a, b| (a.wave, a.kind(), a.name()).cmp(&(b.wave, b.kind(), b.name())));
     Ok(plan)

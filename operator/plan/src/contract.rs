@@ -149,6 +149,8 @@ pub enum Caller {
     Drills,
     Gateway,
     Collector,
+    /// Their members and poolers.
+    Databases,
     /// The shop's store of metrics, and `spec.networkPolicy.monitoringNamespaces`.
     Monitoring,
     /// The built-in services that use this, with their workers.

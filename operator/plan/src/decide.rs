@@ -10,7 +10,7 @@ use crate::observed::Observed;
 use crate::policy::{passwords, rollout, synthetic_order, upgrade};
 use crate::shop::ValidatedShop;
 use crate::unreadable;
-use crate::validate::{ImmutableShape, Problem, validate};
+use crate::validate::{ImmutableShape, Problem, Problems, validate};
 use shop_api::ShopDeployment;
 use shop_api::condition::READY;
 use std::fmt;
@@ -38,6 +38,11 @@ pub fn validated(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Res
     let shape = ImmutableShape::of(seen).map_err(Refused::Blocked)?;
     let release = upgrade::release(shop, inputs, seen).map_err(Refused::Blocked)?;
     let valid = validate(shop, inputs, &shape).map_err(Refused::Invalid)?;
+    let mut problems = Problems::default();
+    postgres::backup::settings::check_edit(&valid, seen, &mut problems);
+    if !problems.0.is_empty() {
+        return Err(Refused::Invalid(problems.0));
+    }
     let mut valid = ValidatedShop {
         release,
         is_overdue: synthetic_order::is_overdue(seen, inputs.now),

@@ -9,6 +9,7 @@ macro_rules! log {
     };
 }
 
+mod backup;
 mod member;
 mod pooler;
 mod silence;
@@ -27,11 +28,12 @@ async fn main() -> Result<()> {
     match std::env::args().nth(1).as_deref() {
         Some("member") => member::run().await,
         Some("pooler") => pooler::run().await,
+        Some("backup") => backup::main(),
         Some("--version") => {
             println!("shop-sentinel {}", env!("CARGO_PKG_VERSION"));
             Ok(())
         }
-        _ => bail!("usage: shop-sentinel member | pooler"),
+        _ => bail!("usage: shop-sentinel member | pooler | backup"),
     }
 }
 

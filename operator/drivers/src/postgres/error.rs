@@ -27,6 +27,12 @@ pub enum PostgresError {
         code: String,
         cause: String,
     },
+    #[error("{host} failed while {action}: {cause}")]
+    Failed {
+        host: String,
+        action: &'static str,
+        cause: String,
+    },
     #[error("{host} is not a primary: it is in recovery and takes no writes")]
     NotPrimary { host: String },
     #[error("{what} {value:?} cannot be used: {rule}")]
@@ -69,6 +75,7 @@ impl PostgresError {
     pub fn class(&self) -> Class {
         match self {
             Self::Deadline { .. }
+            | Self::Failed { .. }
             | Self::Unreachable { .. }
             | Self::NotPrimary { .. }
             | Self::NoPatroni { .. }

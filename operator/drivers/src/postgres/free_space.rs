@@ -2,21 +2,23 @@
 
 use super::connect::named;
 use super::{Login, PostgresError, connect};
+use shop_plan::component::postgres::backup::Report;
 use sqlx::{Connection, PgConnection};
 
 /// SQLSTATE of a full disk.
 const DISK_FULL: &str = "53100";
 
-/// Bytes that are free where the data are. `login` is a superuser's, to the primary.
-pub async fn free_space(login: &Login) -> Result<u64, PostgresError> {
+/// Bytes that are free where the data are, and how its backups do. `login` is a superuser's, to the primary.
+pub async fn space_and_backups(login: &Login) -> Result<(u64, Option<Box<Report>>), PostgresError> {
     let mut server = connect(login).await?;
     let free = match read(&mut server).await {
         // There is not even room for the answer.
         Err(sqlx::Error::Database(error)) if error.code().as_deref() == Some(DISK_FULL) => 0,
         answer => answer.map_err(|error| named(login, "reading its free space", error))?,
     };
+    let report = super::restore_point::report(&mut server).await;
     let _ = server.close().await;
-    Ok(u64::try_from(free).unwrap_or_default())
+    Ok((u64::try_from(free).unwrap_or_default(), report))
 }
 
 /// The program runs in the folder of the data. `%a` are the free blocks and `%S` is their size.

@@ -11,6 +11,7 @@ mod logins;
 mod monitor;
 mod patroni;
 mod pooler;
+mod restore_point;
 mod standby;
 pub(crate) mod statistics;
 mod wanted;
@@ -18,7 +19,7 @@ mod wanted;
 pub use connect::{Login, connect};
 pub use database::ensure_database;
 pub use error::PostgresError;
-pub use free_space::free_space;
+pub use free_space::space_and_backups;
 pub use logins::{ensure_second_login, set_password};
 pub use monitor::ensure_monitor;
 pub use standby::oldest_wal;
@@ -45,10 +46,14 @@ pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Resul
     };
     if view.primary().is_some() {
         let asking = async {
-            Ok::<_, Error>(free_space(&superuser(&cluster.host, &cluster.superuser_password, secrets).await?).await?)
+            Ok::<_, Error>(
+                space_and_backups(&superuser(&cluster.host, &cluster.superuser_password, secrets).await?).await?,
+            )
         };
         let told = tokio::time::timeout(FREE_SPACE_TIMEOUT, asking).await;
-        view.free_space = told.ok().and_then(Result::ok);
+        if let Ok(Ok((free, backup))) = told {
+            (view.free_space, view.backup) = (Some(free), backup);
+        }
     }
     Ok(view)
 }
@@ -88,6 +93,21 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
                 }
             }
             Ok(report.to_string())
+        }
+        Task::MakeRestorePoint {
+            primaries,
+            superuser_password,
+            ..
+        } => {
+            let mut logins = Vec::new();
+            for it in primaries {
+                let login = Login {
+                    database: it.database.clone(),
+                    ..superuser(&it.host, superuser_password, secrets).await?
+                };
+                logins.push((it.stanza.clone(), login));
+            }
+            Ok(restore_point::make(&logins).await?)
         }
         Task::EnsureConfig { members, config, .. } => {
             let ensure =

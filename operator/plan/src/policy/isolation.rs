@@ -78,6 +78,10 @@ fn peers(shop: &ValidatedShop, own: &str, caller: &Caller) -> Vec<Value> {
         Caller::Drills => vec![installed(names::DRILL_RUNNER)],
         Caller::Gateway => vec![pods(gateway::NAME, gateway::NAME)],
         Caller::Collector => vec![pods(observability::NAME, COLLECTOR)],
+        Caller::Databases => {
+            let labels = json!({names::INSTANCE: shop.name, names::COMPONENT: crate::component::postgres::NAME});
+            vec![json!({"podSelector": {"matchLabels": labels}})]
+        }
         Caller::Monitoring => {
             let theirs = shop.spec.network_policy.monitoring_namespaces.iter();
             let theirs = theirs.map(|name| namespace(name));

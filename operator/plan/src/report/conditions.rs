@@ -46,6 +46,10 @@ impl<'a> Conditions<'a> {
         }
     }
 
+    pub fn remove(&mut self, kind: &str) {
+        self.after.retain(|it| it.kind != kind);
+    }
+
     pub fn done(self) -> Vec<Condition> {
         self.after
     }

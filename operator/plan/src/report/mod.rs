@@ -19,6 +19,7 @@ mod reconciling;
 mod redundant;
 mod summary;
 
+use crate::component::postgres::backup;
 use crate::component::{gateway, only_watches};
 use crate::decide::Refused;
 use crate::object::Plan;
@@ -31,7 +32,7 @@ pub use edit::explain_edit;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use shop_api::condition::{READY, VALID};
+use shop_api::condition::{READY, RECOVERABLE, VALID};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 
 /// What came of a pass.
@@ -85,6 +86,14 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
             status.message = describe(&facts, &mut conditions);
             components::fill(&mut status, running, seen);
             capacity::fill(&mut status, running);
+            status.backup = backup::status(running.shop, seen, status.backup.take());
+            match running.shop.spec.backup.as_ref().zip(status.backup.as_ref()) {
+                Some((wanted, found)) => {
+                    let (holds, reason, message) = backup::verdict(running.shop, wanted, found, seen);
+                    conditions.set(RECOVERABLE, holds, reason, &message);
+                }
+                None => conditions.remove(RECOVERABLE),
+            }
             status.degradations = gateway::degradations(running.shop, seen);
         }
         (None, Some(refused)) if informed => {

@@ -119,6 +119,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         spec: shop.spec.clone(),
         name,
     };
+    crate::component::postgres::backup::settings::check(&validated, &mut problems);
     if problems.0.is_empty() {
         replicas::fit_connection_budget(&mut validated);
         let budgets = connections::budgets(&validated);

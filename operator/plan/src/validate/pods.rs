@@ -53,6 +53,8 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
         rabbitmq,
         gateway,
         email: _,
+        backup: _,
+        restore_from: _,
         storage,
         observability,
         network_policy: _,

@@ -1,6 +1,7 @@
 //! The relay's side of the outbox: which rows wait, which are taken, which are done with.
 
 use crate::Tables;
+use shop_contract::database::RELAY_LOCK;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
@@ -35,7 +36,7 @@ pub(crate) async fn any_due(pool: &Pool, tables: &Tables) -> Result<bool, StoreE
         .await
 }
 
-/// Locks the oldest due rows; another relay skips them.
+/// Locks the oldest due rows; another relay skips them. None while a restore point is made.
 pub(crate) async fn claim(
     transaction: &mut Transaction,
     tables: &Tables,
@@ -43,7 +44,7 @@ pub(crate) async fn claim(
 ) -> Result<Vec<Claimed>, StoreError> {
     let statement = format!(
         "select id, kind, payload from {} where published_at is null and retry_at <= now() \
-         order by id limit $1 for update skip locked",
+         and (select pg_try_advisory_xact_lock_shared({RELAY_LOCK})) order by id limit $1 for update skip locked",
         tables.outbox
     );
     let read = |row: &PgRow| {

@@ -40,6 +40,7 @@ mod redis_heals;
 mod refused_pods;
 mod refuses_bad_specs;
 mod repairs_children;
+mod restore_point;
 mod routes_an_order_to_the_right_shard;
 mod scales;
 mod sells_and_refunds;

@@ -39,6 +39,7 @@ pub(super) fn cluster(body: &Value) -> Result<View, serde_json::Error> {
         settings: String::new(),
         read_only: false,
         free_space: None,
+        backup: None,
     })
 }
 

@@ -102,6 +102,12 @@ struct DynamicPostgresql {
 pub fn dynamic(shard: &Shard<'_>, memory: Bytes, disk: Bytes) -> Dynamic {
     let mut parameters = parameters(shard.database, memory, disk);
     parameters.remove(SHARED_BUFFERS);
+    if shard.shop.spec.backup.is_some() {
+        parameters.insert(
+            "archive_command".into(),
+            super::backup::settings::ARCHIVE_COMMAND.into(),
+        );
+    }
     Dynamic {
         ttl: 20,
         loop_wait: 5,

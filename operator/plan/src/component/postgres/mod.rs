@@ -2,6 +2,7 @@
 //! Comes in: the validated database and what was seen of its shards. Goes out: objects, tasks, health.
 
 mod account;
+pub mod backup;
 mod client;
 mod config;
 mod credentials;

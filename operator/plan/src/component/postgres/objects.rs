@@ -1,5 +1,6 @@
 //! The Kubernetes objects of one shard, besides its pooler.
 
+use super::backup::settings as backup;
 use super::config::{PATRONI_PORT, POSTGRES_PORT};
 use super::{Shard, config, names, pod};
 use crate::component::common_objects::{Backends, port_named};
@@ -19,6 +20,7 @@ pub fn objects(shard: &Shard<'_>, instances: u32, seen: &Observed) -> Vec<Object
     let files: Vec<(&str, String)> = scripts
         .into_iter()
         .chain([(config::FILE, config::file(shard))])
+        .chain(backup::file(shard).map(|text| (backup::FILE, text)))
         .collect();
     let mut objects = vec![
         owner.config_map(&names::config(shop, &shard.id), &files),

@@ -1,6 +1,7 @@
 //! The pod of one member: Patroni, which starts and stops Postgres as its child.
 //! See docs/decisions/interrupted-startup.md.
 
+use super::backup::settings as backup;
 use super::config::{self, DATA, FILE, FOLDER, PATRONI_PORT, POSTGRES_PORT, SCRIPTS, SOCKETS, START_SCRIPT};
 use super::pooler::{self, Upstream};
 use super::shards::{self, Ports};
@@ -38,6 +39,7 @@ pub fn pod(shard: &Shard<'_>) -> Pod {
             "/dev/shm",
             &crate::shop::Bytes(shard.database.memory.0 / 4).to_string(),
         );
+    let volumes = backup::with_secrets(shop, volumes);
     let selector = shard.owner().selector();
     let spec = PodSpec {
         service_account_name: Some(names::account(&shop.name)),
@@ -74,7 +76,8 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
         ProbeAction::Http
     };
     // Before the volume is locked: the lock must end with Patroni.
-    let beside = format!(r#"{} exec "$@""#, sentinel::BESIDE_MEMBER);
+    let agent = shard.shop.spec.backup.as_ref().map_or("", |_| backup::BESIDE_MEMBER);
+    let beside = format!(r#"{}{agent} exec "$@""#, sentinel::BESIDE_MEMBER);
     let beside = ["/bin/sh", "-c", &beside, "sentinel"].map(str::to_owned);
     Container {
         name: CONTAINER.into(),

@@ -3,6 +3,7 @@ once it holds the volume. Without those arguments it only records that this memb
 `--grace-period` it only prints that of its deleted pod, with `--password` it gives Patroni's file the present one, and
 with `--missing-wal` it prints what a rewound database lacks."""
 
+import contextlib
 import http.server
 import json
 import os
@@ -26,6 +27,8 @@ INCOMPLETE = "/data/postgres.incomplete"
 UNFINISHED = "/data/.unfinished"
 # `kubectl shop fence`. In the volume, so that it outlasts the pod.
 FENCED = "/data/.fenced"
+# The Secrets of `spec.restoreFrom`.
+RESTORE = "/etc/restore"
 # Patroni's file as this pod runs with it.
 OWN_FILE = "/tmp/patroni.yml"
 # What Patroni runs as pg_rewind.
@@ -308,6 +311,20 @@ class Probes(http.server.BaseHTTPRequestHandler):
         pass
 
 
+@contextlib.contextmanager
+def seeming_alive():
+    http.server.ThreadingHTTPServer.address_family = socket.AF_INET6 if ":" in os.environ["POD_IP"] else socket.AF_INET
+    with http.server.ThreadingHTTPServer(("", int(os.environ["REST_PORT"])), Probes) as server:
+        if folder := os.environ.get("SHOP_TLS"):
+            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            tls.load_cert_chain(folder + "/tls.crt", folder + "/tls.key")
+            server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+        server.handle_error = lambda *_: None
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield
+        server.shutdown()
+
+
 def wait_while_fenced():
     """The container runs, so that a person can look at the data, and nothing touches them."""
 
@@ -319,17 +336,9 @@ def wait_while_fenced():
         print("this member is fenced: it starts after kubectl shop fence --lift", flush=True)
         # Without its status it is no member for the others.
         tell({"shop-operator.io/fenced": "true", "status": None})
-        http.server.ThreadingHTTPServer.address_family = socket.AF_INET6 if ":" in os.environ["POD_IP"] else socket.AF_INET
-        with http.server.ThreadingHTTPServer(("", int(os.environ["REST_PORT"])), Probes) as server:
-            if folder := os.environ.get("SHOP_TLS"):
-                tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-                tls.load_cert_chain(folder + "/tls.crt", folder + "/tls.key")
-                server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
-            server.handle_error = lambda *_: None
-            threading.Thread(target=server.serve_forever, daemon=True).start()
+        with seeming_alive():
             while os.path.exists(FENCED):
                 time.sleep(1)
-            server.shutdown()
     # Also after a restart between the lift and this.
     if is_fenced or "shop-operator.io/fenced" in annotations(api("pods/" + os.environ["PATRONI_NAME"])):
         tell({"shop-operator.io/fenced": None})
@@ -348,6 +357,17 @@ def wait_for_its_turn():
             print("waiting for the member that has the database or creates it", flush=True)
         time.sleep(1)
         waited = time.monotonic() - began
+
+
+def restore():
+    """The first member does, and the others clone it. None of them may reach Patroni with an empty volume before that
+    has a database, or it would create one."""
+    with seeming_alive():
+        while not annotations(api(f"endpoints/{sys.argv[1]}-config")).get("initialize"):
+            if entries() or os.environ["PATRONI_NAME"].endswith("-0"):
+                return subprocess.run(["shop-sentinel", "backup", "restore"]).returncode
+            time.sleep(2)
+    return 0
 
 
 if sys.argv[1:] == ["--grace-period"]:
@@ -369,4 +389,6 @@ try:
     wait_for_its_turn()
 except OSError as error:
     sys.exit(f"the database is left as it is: {error}")
+if os.path.exists(RESTORE) and restore():
+    sys.exit(1)
 os.execv(sys.argv[2], [sys.argv[2], with_own_buffers(sys.argv[3])])

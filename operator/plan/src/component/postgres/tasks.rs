@@ -55,6 +55,13 @@ pub enum Task {
         superuser_password: SecretRef,
         standby: Patroni,
     },
+    /// In all databases of the shop.
+    MakeRestorePoint {
+        primaries: Vec<super::backup::Primary>,
+        superuser_password: SecretRef,
+        /// So that it runs again with each.
+        turn: i64,
+    },
 }
 
 impl Task {
@@ -71,6 +78,10 @@ impl Task {
                 secrets: vec![superuser_password.clone(), password.clone(), monitor_password.clone()],
                 sets_passwords: true,
                 ..Summary::new("ensure_database", scope)
+            },
+            Task::MakeRestorePoint { superuser_password, .. } => Summary {
+                secrets: vec![superuser_password.clone()],
+                ..Summary::new("make_restore_point", "")
             },
             Task::EnsureConfig { scope, members, .. } => Summary {
                 secrets: password_of(members),

@@ -323,7 +323,7 @@ fn shrunk(shop: &ValidatedShop, seen: &Observed) -> (u64, Option<String>, Vec<St
         .unwrap();
     let to = tasks(&plan).into_iter().find_map(|task| match task {
         Task::Switchover { to, .. } => Some(to.clone()),
-        Task::EnsureDatabase { .. } | Task::EnsureConfig { .. } | Task::Reinitialize { .. } => None,
+        _ => None,
     });
     // The component's own step: a restart could plan the same switchover a second time.
     assert_eq!(plan.rollouts.is_empty(), to.is_some());

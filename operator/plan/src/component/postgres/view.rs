@@ -25,6 +25,8 @@ pub struct View {
     pub read_only: bool,
     /// Bytes on the volume of the primary, if that answers.
     pub free_space: Option<u64>,
+    /// From beside the primary.
+    pub backup: Option<Box<super::backup::Report>>,
 }
 
 /// A shard: its members, and how to log in to whoever is the primary.
@@ -197,6 +199,7 @@ impl View {
             settings: String::new(),
             read_only: false,
             free_space: None,
+            backup: None,
         }
     }
 }

@@ -19,7 +19,7 @@ use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Waiting,
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub use engine::Engine;
-pub use settings::{Server, Settings};
+pub use settings::{REGION, Server, Settings};
 use shop_contract::port::{FREE_SPACE, STORAGE};
 pub use tasks::Task;
 pub use view::{ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Store, View, secret_key};
@@ -29,8 +29,14 @@ pub const NAME: &str = "storage";
 pub struct Storage(pub Settings);
 
 /// Its StatefulSet, Service, account and Secret.
-fn object_name(shop: &str) -> String {
+pub(super) fn object_name(shop: &str) -> String {
     format!("{shop}-storage")
+}
+
+/// Of the shop's own server.
+pub(super) fn endpoint(shop: &ValidatedShop) -> String {
+    let host = names::host(&shop.namespace, &object_name(&shop.name));
+    tasks::own_endpoint(&shop.name, &host, shop.is_encrypted).0
 }
 
 fn view<'a>(shop: &ValidatedShop, seen: &'a Observed) -> Seen<&'a View> {
@@ -58,9 +64,14 @@ impl Component for Storage {
         Ok(plan)
     }
 
-    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
+    fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
+        let backups = super::postgres::backup::settings::uses_own_store(shop).then_some(Caller::Databases);
         vec![
-            Listener::new(NAME, STORAGE, [Caller::Operator, Caller::CustomServices]),
+            Listener::new(
+                NAME,
+                STORAGE,
+                [Caller::Operator, Caller::CustomServices].into_iter().chain(backups),
+            ),
             Listener::new(NAME, FREE_SPACE, [Caller::Collector]),
         ]
     }

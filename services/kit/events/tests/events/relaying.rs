@@ -2,6 +2,7 @@
 
 use crate::place::{Place, Running, TABLES};
 use prometheus::{Registry, TextEncoder};
+use shop_contract::database::RELAY_LOCK;
 use shop_contract::event::ORDER_WORK;
 use shop_kit_events::{EventMetrics, RelayError, purge, relay_all_shards, relay_batch, relay_one};
 use shop_kit_testbroker::{TestBroker, Wire};
@@ -65,6 +66,21 @@ async fn a_confirm_that_is_lost_leads_to_a_second_copy_and_never_to_none() {
         (0, 0)
     );
     broker.until_waiting(ORDER_WORK.name, 2).await;
+}
+
+#[tokio::test]
+async fn nothing_is_published_while_a_restore_point_is_made() {
+    let (place, broker) = start().await;
+    let (pool, (_connection, channel)) = (place.pool(0), broker.broker.open("test").await.unwrap());
+    let mut point = pool.begin().await.unwrap();
+    point
+        .execute(sqlx::query("select pg_advisory_xact_lock($1)").bind(RELAY_LOCK))
+        .await
+        .unwrap();
+    place.append(0, 1).await;
+    assert_eq!(relay_batch(&pool, &TABLES, &channel, TIMEOUT).await.unwrap(), (0, 0));
+    point.commit().await.unwrap();
+    assert_eq!(relay_batch(&pool, &TABLES, &channel, TIMEOUT).await.unwrap(), (1, 0));
 }
 
 #[tokio::test]

@@ -38,7 +38,7 @@ fn cloned(change: fn(&mut View)) -> Option<String> {
     let plan = orders().plan(&shop, &seen).unwrap();
     tasks(&plan).into_iter().find_map(|task| match task {
         Task::Reinitialize { standby, .. } => Some(standby.pod.clone()),
-        Task::EnsureDatabase { .. } | Task::EnsureConfig { .. } | Task::Switchover { .. } => None,
+        _ => None,
     })
 }
 
@@ -150,7 +150,7 @@ fn settings(shop: &ValidatedShop, seen: &Observed) -> Value {
     let plan = orders().plan(shop, seen).unwrap();
     let settings = tasks(&plan).into_iter().find_map(|task| match task {
         Task::EnsureConfig { config, .. } => Some(config["postgresql"]["parameters"].clone()),
-        Task::EnsureDatabase { .. } | Task::Reinitialize { .. } | Task::Switchover { .. } => None,
+        _ => None,
     });
     settings.unwrap()
 }

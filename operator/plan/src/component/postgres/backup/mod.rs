@@ -1,0 +1,173 @@
+//! Backups of all databases together. Comes in: what the agent beside each primary reports. Goes out: when a restore point is
+//! made, and whether the shop can be recovered.
+//! See docs/decisions/backups.md.
+
+pub(crate) mod settings;
+#[cfg(test)]
+mod tests;
+
+use super::{Postgres, Shard, Task, credentials};
+use crate::names;
+use crate::observed::Observed;
+use crate::shop::ValidatedShop;
+use crate::task::SecretRef;
+use jiff::SignedDuration;
+use jiff::civil::DateTime;
+use serde::{Deserialize, Serialize};
+use shop_api::backup::{Backup, BackupStatus};
+use shop_api::condition::SUSPENDED;
+use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+
+/// The name of a point, for `strftime`.
+pub const POINT_NAME: &str = "%Y%m%dT%H%M%SZ";
+const EVERY_SECONDS: i64 = 120;
+const TOO_OLD: SignedDuration = SignedDuration::from_mins(5);
+
+/// Of `shop-sentinel backup agent`. Only that of `catalog` names points.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Report {
+    pub place: String,
+    /// A backup and the archive lead to the present, as far as is known.
+    pub is_continuous: bool,
+    /// Reason and message.
+    pub problem: Option<(String, String)>,
+    pub last_backup: Option<String>,
+    pub oldest_point: Option<String>,
+    pub newest_point: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Primary {
+    /// `orders-0`
+    pub stanza: String,
+    pub host: String,
+    pub database: String,
+}
+
+/// `catalog` comes last.
+fn shards(shop: &ValidatedShop) -> Vec<Shard<'_>> {
+    [ORDERS, PAYMENTS, CATALOG]
+        .iter()
+        .flat_map(|it| Postgres::of(shop.database(it)).shards(shop))
+        .collect()
+}
+
+fn report<'a>(shard: &Shard<'_>, seen: &'a Observed) -> Option<&'a Report> {
+    let place = settings::place(shard.shop, &shard.shop.spec.backup.as_ref()?.repository);
+    shard
+        .view(seen)
+        .known()?
+        .backup
+        .as_deref()
+        .filter(|it| it.place == place)
+}
+
+fn is_full(shard: &Shard<'_>, seen: &Observed) -> bool {
+    shard.view(seen).known().is_some_and(|it| it.read_only)
+}
+
+fn task(shop: &ValidatedShop) -> crate::Task {
+    let primary = |shard: &Shard<'_>| Primary {
+        stanza: shard.label(),
+        host: names::host(&shop.namespace, &shard.scope()),
+        database: shard.id.database.clone(),
+    };
+    Task::MakeRestorePoint {
+        primaries: shards(shop).iter().map(primary).collect(),
+        superuser_password: SecretRef::of(&shop.name, credentials::SUPERUSER),
+        // Not all shops at once.
+        turn: (shop.now.as_second() + shop.uid.bytes().map(i64::from).sum::<i64>()) / EVERY_SECONDS,
+    }
+    .into()
+}
+
+/// Not while the store is away or a volume nearly full: each try ends a file of WAL.
+pub fn restore_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
+    shop.spec.backup.as_ref().filter(|_| !shop.suspend && shop.has_sold)?;
+    let all_archive = shards(shop)
+        .iter()
+        .all(|it| !is_full(it, seen) && report(it, seen).is_some_and(|it| it.is_continuous));
+    seen.due(all_archive.then(|| task(shop))?)
+}
+
+/// What nobody tells now stays as it was told `before`.
+pub fn status(shop: &ValidatedShop, seen: &Observed, before: Option<BackupStatus>) -> Option<BackupStatus> {
+    let url = settings::place(shop, &shop.spec.backup.as_ref()?.repository);
+    let mut status = before.filter(|it| it.url == url).unwrap_or_default();
+    status.url = url;
+    let knows = |it: &&Report| it.problem.is_none() || it.last_backup.is_some();
+    let reports = Vec::from_iter(shards(shop).iter().map(|it| report(it, seen).filter(knows)));
+    if let Some(Some(it)) = reports.last() {
+        (status.oldest_point, status.newest_point) = (it.oldest_point.clone(), it.newest_point.clone());
+    }
+    if reports.iter().all(Option::is_some) {
+        status.last_backup = reports
+            .iter()
+            .flatten()
+            .map(|it| it.last_backup.clone())
+            .min()
+            .flatten();
+    }
+    Some(status)
+}
+
+/// Status, reason and message of `Recoverable`.
+pub fn verdict<'a>(
+    shop: &ValidatedShop,
+    backup: &Backup,
+    status: &BackupStatus,
+    seen: &'a Observed,
+) -> (&'static str, &'a str, String) {
+    let reach = status
+        .newest_point
+        .as_ref()
+        .map_or("there is no restore point".into(), |it| {
+            format!("the newest restore point is {it}")
+        });
+    let no = |reason, why: &str| ("False", reason, format!("{why}; {reach}"));
+    if shop.suspend {
+        return ("Unknown", SUSPENDED, reach);
+    }
+    let shards = shards(shop);
+    if let Some((shard, (reason, why))) = shards
+        .iter()
+        .find_map(|it| Some((it, report(it, seen)?.problem.as_ref()?)))
+    {
+        return no(reason.as_str(), &format!("{}: {why}", shard.words()));
+    }
+    let made = status
+        .newest_point
+        .as_ref()
+        .and_then(|it| DateTime::strptime(POINT_NAME, it).ok());
+    if made.is_none_or(|made| jiff::tz::Offset::UTC.to_datetime(shop.now).duration_since(made) > TOO_OLD) {
+        let lacking = shards.iter().find_map(|it| match report(it, seen) {
+            None => Some(format!("{} has no primary that runs with this spec.backup", it.words())),
+            Some(_) if is_full(it, seen) => Some(format!("the volume of {} is nearly full", it.words())),
+            Some(told) => (!told.is_continuous).then(|| format!("a backup of {} is being taken", it.words())),
+        });
+        let why = lacking
+            .as_deref()
+            .or(seen.failure_of(&task(shop)))
+            .unwrap_or("points are made while the shop sells");
+        return no(if made.is_some() { "PointTooOld" } else { "NoPointYet" }, why);
+    }
+    if is_inside(&settings::endpoint(shop, &backup.repository)) {
+        return no(
+            "StoreInCluster",
+            "the backups would be lost with this cluster: name another store in spec.backup.store",
+        );
+    }
+    if !backup.key_is_kept_elsewhere {
+        let secret = &backup.repository.key_secret_ref.name;
+        return no(
+            "KeyOnlyInCluster",
+            &format!("keep a copy of Secret {secret} outside this cluster, then set spec.backup.keyIsKeptElsewhere"),
+        );
+    }
+    ("True", "PointArchived", reach)
+}
+
+/// By its name alone.
+fn is_inside(endpoint: &str) -> bool {
+    !endpoint.contains(['.', '[']) || endpoint.split(['.', ':']).any(|label| label == "svc")
+}

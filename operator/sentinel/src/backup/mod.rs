@@ -1,0 +1,101 @@
+//! `shop-sentinel backup`: tells pgBackRest what to do, beside the data. Backups and the archive need no operator; restore points do.
+//! See docs/decisions/backups.md.
+
+mod agent;
+mod chain;
+mod point;
+mod repository;
+mod restore;
+
+use anyhow::{Context, Result, bail, ensure};
+use repository::Repository;
+use serde::Deserialize;
+use std::io::Write;
+use std::os::unix::process::CommandExt;
+use std::process::{Command, Stdio};
+
+const SETTINGS: &str = "/etc/patroni/backup.json";
+const DATA: &str = "/data/postgres";
+/// In the data of a restored database, and so in its copies: the point, and what tells this restore from any other.
+const ORIGIN: &str = "shop-origin";
+
+/// As the operator writes them. They may change at any time.
+#[derive(Deserialize)]
+struct Settings {
+    backup: Option<Backup>,
+    restore: Option<restore::Restore>,
+}
+
+#[derive(Deserialize)]
+struct Backup {
+    repository: Repository,
+    /// As in cron, with a time zone.
+    full: String,
+    incremental: String,
+    retention_days: u16,
+    /// One database of a shop does.
+    keeps_points: bool,
+}
+
+fn settings() -> Result<Settings> {
+    let text = read_if_there(SETTINGS)?;
+    Ok(serde_json::from_str(text.as_deref().unwrap_or("{}"))?)
+}
+
+fn backup() -> Result<Backup> {
+    settings()?.backup.context("this pod has no settings for backups")
+}
+
+/// Its last line ends up in the shop's status.
+pub fn main() -> ! {
+    let arguments = Vec::from_iter(std::env::args().skip(2));
+    let outcome = run(&Vec::from_iter(arguments.iter().map(String::as_str)));
+    let told = outcome.inspect_err(|error| eprintln!("{}", repository::explain(error).1));
+    std::process::exit(told.is_err().into())
+}
+
+fn run(arguments: &[&str]) -> Result<()> {
+    match arguments {
+        ["agent"] => agent::run(),
+        ["push", file] => agent::push(file),
+        ["confirm", file] => point::confirm(&backup()?.repository, file),
+        ["announce", name] => point::announce(&backup()?, name),
+        ["restore"] => restore::run(&settings()?.restore.context("this pod has nothing to restore")?),
+        ["pgbackrest", rest @ ..] => Err(backup()?.repository.command(0, rest)?.exec().into()),
+        _ => bail!("usage: shop-sentinel backup pgbackrest ARGUMENT…"),
+    }
+}
+
+fn read_if_there(path: &str) -> Result<Option<String>> {
+    match std::fs::read_to_string(path) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
+        read => read.map(Some).with_context(|| format!("cannot read {path}")),
+    }
+}
+
+/// What it prints; the error is its complaint, in one line.
+fn output(command: &mut Command, input: &str) -> Result<String> {
+    let mut child = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()?;
+    let given = child
+        .stdin
+        .take()
+        .context("it takes input")?
+        .write_all(input.as_bytes());
+    let ended = child.wait_with_output()?;
+    // As `timeout` ends.
+    ensure!(ended.status.code() != Some(124), "the store gives no answer in time");
+    let complaint = String::from_utf8_lossy(&ended.stderr);
+    let complaint = complaint.split_once("ERROR: ").map_or(&*complaint, |(_, error)| error);
+    ensure!(
+        ended.status.success(),
+        "{} ({})",
+        Vec::from_iter(complaint.split_whitespace()).join(" "),
+        ended.status
+    );
+    given?;
+    Ok(String::from_utf8_lossy(&ended.stdout).into())
+}
