@@ -174,6 +174,10 @@ impl ShopDeploymentSpec {
         self.volumes_mut().for_each(|volume| *volume = Storage::default());
         self.network_policy = NetworkPolicy::default();
         self.tls = Tls::default();
+        if let Some(it) = &mut self.backup {
+            (it.full_schedule, it.incremental_schedule, it.retention_days) = Default::default();
+            (it.repository.path, it.key_is_kept_elsewhere) = Default::default();
+        }
         (self.policies.failover, self.policies.autoscaling) = Default::default();
         self.audience.growth_percent_per_year = None;
         (self.gateway.tls.secret_ref, self.gateway.tls.issuer_ref) = (None, None);

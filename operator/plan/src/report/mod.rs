@@ -97,6 +97,9 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
             status.degradations = gateway::degradations(running.shop, seen);
         }
         (None, Some(refused)) if informed => {
+            if conditions.before(RECOVERABLE).is_some() {
+                conditions.set(RECOVERABLE, "False", refused.reason(), "no restore point is made");
+            }
             if let Some(ready) = ready::without_plan(refused, before.has_sold(), seen, now) {
                 conditions.set(READY, ready.status, &ready.reason, &ready.message);
             }

@@ -56,6 +56,7 @@ pub fn main() -> ! {
 
 fn run(arguments: &[&str]) -> Result<()> {
     match arguments {
+        ["version"] => Err(Command::new("pgbackrest").arg("version").exec().into()),
         ["agent"] => agent::run(),
         ["push", file] => agent::push(file),
         ["confirm", file] => point::confirm(&backup()?.repository, file),

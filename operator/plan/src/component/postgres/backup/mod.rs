@@ -84,9 +84,13 @@ fn task(shop: &ValidatedShop) -> crate::Task {
 /// Not while the store is away or a volume nearly full: each try ends a file of WAL.
 pub fn restore_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
     shop.spec.backup.as_ref().filter(|_| !shop.suspend && shop.has_sold)?;
-    let all_archive = shards(shop)
-        .iter()
-        .all(|it| !is_full(it, seen) && report(it, seen).is_some_and(|it| it.is_continuous));
+    // Also at the former place, while the new one waits for a maintenance window.
+    let place = |shard: &Shard<'_>| {
+        let told = shard.view(seen).known()?.backup.as_deref()?;
+        (told.is_continuous && !is_full(shard, seen)).then_some(&told.place)
+    };
+    let places: Vec<_> = shards(shop).iter().map(place).collect::<Option<_>>()?;
+    let all_archive = places.iter().all(|it| *it == places[0]);
     seen.due(all_archive.then(|| task(shop))?)
 }
 

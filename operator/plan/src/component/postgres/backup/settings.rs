@@ -21,9 +21,10 @@ const BACKUP: &str = "backup";
 const RESTORE: &str = "restore";
 const ENCRYPTION_KEY: &str = "encryption-key";
 
-/// It reaches all members at once, also those that wait for their restart.
-pub const ARCHIVE_COMMAND: &str =
-    "test ! -d /etc/backup || ! command -v pgbackrest > /dev/null || shop-sentinel backup push %p";
+/// It reaches all members at once, also those that wait for their restart or whose image lacks a program.
+/// pgBackRest takes no backup unless it finds its own name in it.
+pub const ARCHIVE_COMMAND: &str = "test ! -d /etc/backup || ! command -v pgbackrest > /dev/null \
+    || ! shop-sentinel backup version > /dev/null 2>&1 || shop-sentinel backup push %p";
 /// Shell that keeps the agent running.
 pub const BESIDE_MEMBER: &str = "while :; do nice shop-sentinel backup agent; sleep 5; done &";
 
