@@ -59,7 +59,12 @@ drills:
   shops: []
   # Any of the others takes privileged pods in this namespace: processHang, diskHang, slowNetwork, dependencyDown, nodeCut,
   # nodeKill. The last two hit all that runs on a node, whoever it belongs to.
+  # And restore, which takes none, rehearses a restore (docs/backups.md).
   actions: [podKill, switchover]
+  # For restore: the Secrets that spec.backup of these shops names. The runner may read them.
+  backupSecrets: []
+  # For restore: this chart creates it, and deletes it with all that is in it. Default: this namespace with "-rehearsals".
+  rehearsalNamespace: ""
 
 # Refuse the deletion of a ShopDeployment whose spec.deletionProtection is true.
 deletionProtection: true

@@ -134,6 +134,7 @@ spec:
                 default:
                   lostOrders: 0
                   recoveryTime: 10s
+                  restoreTime: 30m
                 description: What a run has to show in order to pass.
                 properties:
                   lostOrders:
@@ -156,6 +157,17 @@ spec:
                     x-kubernetes-validations:
                     - message: must be between 1ms and 3m
                       rule: duration(self) >= duration('1ms') && duration(self) <= duration('3m')
+                  restoreTime:
+                    default: 30m
+                    description: "For `restore`: how long it may take until the copy sells, from `1m` to `12h`; default `30m`."
+                    maxLength: 12
+                    minLength: 2
+                    pattern: >-
+                      ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be between 1m and 12h
+                      rule: duration(self) >= duration('1m') && duration(self) <= duration('12h')
                 type: object
               ordersPerSecond:
                 default: 2
@@ -228,7 +240,8 @@ spec:
                       `podKill` deletes the pod without a grace period; `switchover` has a primary hand over; `processHang` stops the pod's
                       processes; `diskHang` freezes a primary's volume; `slowNetwork` loses a tenth of the pod's packets; `dependencyDown`
                       refuses the clients of all pods of `redis` or `rabbitmq`; `nodeCut` takes the network from the pod's node, with all
-                      that runs there; `nodeKill` also kills the shop's processes on it. The chart's `drills.actions` must allow it.
+                      that runs there; `nodeKill` also kills the shop's processes on it. `restore` is no fault: it rehearses a restore of
+                      the newest point in another namespace, by `hypothesis.restoreTime` and `guards.windows` alone. The chart's `drills.actions` must allow it.
                     enum:
                     - podKill
                     - switchover
@@ -238,6 +251,7 @@ spec:
                     - dependencyDown
                     - nodeCut
                     - nodeKill
+                    - restore
                     type: string
                   component:
                     default: orders
@@ -360,6 +374,33 @@ spec:
                       description: From 1.
                       minimum: 0.0
                       type: integer
+                    rehearsal:
+                      description: Of a `restore` that has shown whether the backups are good.
+                      properties:
+                        failure:
+                          description: Why the point could not be restored.
+                          type: string
+                        lossSeconds:
+                          default: 0
+                          description: "The age of the point then: what the loss of the cluster would have cost (RPO)."
+                          minimum: 0.0
+                          type: integer
+                        point:
+                          default: ""
+                          type: string
+                        restoreSeconds:
+                          description: Until the copy passed a synthetic order (RTO).
+                          minimum: 0.0
+                          type: integer
+                        time:
+                          default: ""
+                          description: When it began; RFC 3339.
+                          type: string
+                        url:
+                          default: ""
+                          description: As in `status.backup`.
+                          type: string
+                      type: object
                     report:
                       description: The ConfigMap that has all this, and the acknowledged orders.
                       type: string
@@ -416,7 +457,7 @@ spec:
           message: "must be shorter than spec.target.duration: a run would pass merely because the fault ends"
           rule: >-
             duration(self.spec.hypothesis.recoveryTime) <
-            duration(self.spec.target.duration) || self.spec.target.action in ['podKill', 'switchover']
+            duration(self.spec.target.duration) || self.spec.target.action in ['podKill', 'switchover', 'restore']
         - fieldPath: .spec.hypothesis.recoveryTime
           message: "must be shorter than spec.stop.outage: a run that could pass would be stopped"
           rule: duration(self.spec.hypothesis.recoveryTime) < duration(self.spec.stop.outage)

@@ -171,6 +171,13 @@ spec:
                     maxLength: 200
                     pattern: ^(/[A-Za-z0-9][A-Za-z0-9._-]*)+$
                     type: string
+                  restoreTo:
+                    description: |-
+                      A point that this shop is to go back to, such as `20270101T120000Z`. It is loaded beside the data while the shop sells,
+                      and nothing more happens until somebody confirms it as the condition `Restored` says. Removing it calls that off.
+                    maxLength: 16
+                    pattern: ^[0-9]{8}T[0-9]{6}Z$
+                    type: string
                   retentionDays:
                     description: >-
                       For how many days a point can be restored, 1 to 90; default 14. What is older
@@ -196,7 +203,8 @@ spec:
                       secretRef:
                         description: |-
                           A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
-                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones.
+                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones; for
+                          backups, instead of them.
                         properties:
                           name:
                             description: Name of the Secret.
@@ -4940,6 +4948,12 @@ spec:
                     maxLength: 16
                     pattern: ^[0-9]{8}T[0-9]{6}Z$
                     type: string
+                  rehearsal:
+                    default: false
+                    description: |-
+                      For a copy that customers must not hear from: it forgets their webhooks, may have no `email`, and the operator has no
+                      metrics of its status, and so no alerts. Default false.
+                    type: boolean
                   store:
                     description: "A store with the S3 API over HTTPS; default: that of `spec.storage`, which has to name the bucket."
                     properties:
@@ -4958,7 +4972,8 @@ spec:
                       secretRef:
                         description: |-
                           A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
-                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones.
+                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones; for
+                          backups, instead of them.
                         properties:
                           name:
                             description: Name of the Secret.
@@ -5802,7 +5817,8 @@ spec:
                       secretRef:
                         description: |-
                           A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
-                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones.
+                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones; for
+                          backups, instead of them.
                         properties:
                           name:
                             description: Name of the Secret.
@@ -6273,6 +6289,33 @@ spec:
                   lastBackup:
                     description: Every database has a backup that ended then or later; RFC 3339.
                     type: string
+                  lastRehearsal:
+                    description: The last drill that has shown whether these backups can be restored.
+                    properties:
+                      failure:
+                        description: Why the point could not be restored.
+                        type: string
+                      lossSeconds:
+                        default: 0
+                        description: "The age of the point then: what the loss of the cluster would have cost (RPO)."
+                        minimum: 0.0
+                        type: integer
+                      point:
+                        default: ""
+                        type: string
+                      restoreSeconds:
+                        description: Until the copy passed a synthetic order (RTO).
+                        minimum: 0.0
+                        type: integer
+                      time:
+                        default: ""
+                        description: When it began; RFC 3339.
+                        type: string
+                      url:
+                        default: ""
+                        description: As in `status.backup`.
+                        type: string
+                    type: object
                   newestPoint:
                     description: For `spec.restoreFrom.point`. A point is named by its time, in UTC.
                     type: string
@@ -6527,6 +6570,33 @@ spec:
                           description: From 1.
                           minimum: 0.0
                           type: integer
+                        rehearsal:
+                          description: Of a `restore` that has shown whether the backups are good.
+                          properties:
+                            failure:
+                              description: Why the point could not be restored.
+                              type: string
+                            lossSeconds:
+                              default: 0
+                              description: "The age of the point then: what the loss of the cluster would have cost (RPO)."
+                              minimum: 0.0
+                              type: integer
+                            point:
+                              default: ""
+                              type: string
+                            restoreSeconds:
+                              description: Until the copy passed a synthetic order (RTO).
+                              minimum: 0.0
+                              type: integer
+                            time:
+                              default: ""
+                              description: When it began; RFC 3339.
+                              type: string
+                            url:
+                              default: ""
+                              description: As in `status.backup`.
+                              type: string
+                          type: object
                         report:
                           description: The ConfigMap that has all this, and the acknowledged orders.
                           type: string
@@ -6631,6 +6701,35 @@ spec:
               primaries:
                 default: ""
                 type: string
+              restore:
+                description: How far `spec.backup.restoreTo` has come.
+                properties:
+                  confirmation:
+                    description: >-
+                      For the annotation `shop-operator.io/confirm-restore`, while the point is
+                      loaded and waits for that.
+                    type: string
+                  generation:
+                    default: 0
+                    description: Of the spec that has asked for it.
+                    format: int64
+                    type: integer
+                  lastPoint:
+                    description: "Made when the shop had closed, if that succeeded: going back to it undoes this restore."
+                    type: string
+                  phase:
+                    default: Loading
+                    description: It can be called off until it is `Switching`.
+                    enum:
+                    - Loading
+                    - Stopping
+                    - Switching
+                    - Done
+                    type: string
+                  point:
+                    default: ""
+                    type: string
+                type: object
               services:
                 default: ""
                 type: string

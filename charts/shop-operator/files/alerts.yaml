@@ -530,6 +530,19 @@ groups:
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPrimaryFlapping.md
 
+      # Without the reason, so that it does not begin anew with each. Where the store and the key are is a choice.
+      - alert: ShopNotRecoverable
+        expr: max by (namespace, shop) (shop_backup_state{reason!~"PointArchived|StoreInCluster|KeyOnlyInCluster|Suspended"})
+        for: 15m
+        keep_firing_for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: Backups of {{ $labels.namespace }}/{{ $labels.shop }} fail
+          description: Customers notice nothing, but what they do now may be in no restore point.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-backups?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRecoverable.md
+
       - alert: ShopDrillFailed
         expr: max by (namespace, shop, drill) (shop_drill_passed) == 0
         labels: {severity: warning}

@@ -34,3 +34,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- $ours := "https://github.com/shop-operator/shop-operator/blob/main/runbooks" }}
 {{- last . | replace $ours ((first .).Values.alerts.runbooksUrl | default $ours | trimSuffix "/") }}
 {{- end }}
+
+{{- /* The namespace in which restores are rehearsed, or nothing. */ -}}
+{{- define "shop-operator.rehearsals" -}}
+{{- $drills := .Values.drills | default dict -}}
+{{- if has "restore" ($drills.actions | default list) -}}
+{{- $drills.rehearsalNamespace | default (printf "%s-rehearsals" .Release.Namespace) -}}
+{{- end -}}
+{{- end }}

@@ -4,7 +4,8 @@
 {{- $name := printf "%s-drills" (include "shop-operator.name" .) }}
 {{- $image := required "drills need images.drill" .Values.images.drill }}
 {{- $actions := $drills.actions | default (list "podKill" "switchover") }}
-{{- $injects := without $actions "podKill" "switchover" }}
+{{- $injects := without $actions "podKill" "switchover" "restore" }}
+{{- $rehearsals := include "shop-operator.rehearsals" . }}
 {{- $hitsNodes := or (has "nodeCut" $actions) (has "nodeKill" $actions) }}
 {{- $selector := dict "app.kubernetes.io/name" "shop-drill" "app.kubernetes.io/instance" .Release.Name }}
 {{- $labels := merge (dict) $selector (include "shop-operator.labels" . | fromYaml) | toJson }}
@@ -41,6 +42,9 @@ spec:
             - --image={{ $image }}
             - --shops={{ join "," $drills.shops }}
             - --actions={{ join "," $actions }}
+            {{- with $rehearsals }}
+            - --rehearsal-namespace={{ . }}
+            {{- end }}
           env:
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
@@ -88,6 +92,45 @@ metadata: {name: {{ $wide }}, labels: {{ $labels }}}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $wide }}}
 subjects: {{ $subjects }}
 {{- end }}
+{{- if $rehearsals }}
+{{- if .Values.watchNamespace }}{{ fail "the action restore needs an operator for all namespaces" }}{{ end }}
+{{- range append $drills.shops (printf "%s/operator" .Release.Namespace) }}
+{{- if eq (dir .) $rehearsals }}{{ fail "drills.rehearsalNamespace has to be a namespace of its own" }}{{ end }}
+{{- end }}
+---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: {{ quote $rehearsals }}
+  labels: {shop-operator.io/rehearsals-of: {{ quote .Release.Namespace }}}
+---
+# The services of a copy reach nobody outside.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: {{ $name }}, namespace: {{ quote $rehearsals }}, labels: {{ $labels }}}
+spec:
+  podSelector: {matchLabels: {app.kubernetes.io/instance: rehearsal, app.kubernetes.io/component: service}}
+  policyTypes: [Egress]
+  egress:
+    - to: [{podSelector: {}}]
+    - ports: [{protocol: UDP, port: 53}, {protocol: TCP, port: 53}, {protocol: UDP, port: 5353}, {protocol: TCP, port: 5353}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: {{ $name }}, namespace: {{ quote $rehearsals }}, labels: {{ $labels }}}
+rules:
+  - {apiGroups: [shop-operator.io], resources: [shopdeployments], verbs: [get, create, deletecollection]}
+  - {apiGroups: [""], resources: [secrets], verbs: [get, create, deletecollection]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [deletecollection]}
+  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {apiGroups: [""], resources: [pods/exec], verbs: [get, create]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: {{ $name }}, namespace: {{ quote $rehearsals }}, labels: {{ $labels }}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
+subjects: {{ $subjects }}
+{{- end }}
 {{- range $drills.shops }}
 {{- $namespace := dir . | quote }}
 {{- $shop := base . }}
@@ -106,6 +149,10 @@ rules:
   {{- end }}
   - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $shop }}-secrets-in-use, {{ $shop }}-client-certificate], verbs: [get]}
   - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ $shop }}-shard-map], verbs: [get]}
+  {{- if $rehearsals }}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list]}
+  - {apiGroups: [""], resources: [secrets], resourceNames: {{ append ($drills.backupSecrets | default list) (printf "%s-storage" $shop) | toJson }}, verbs: [get]}
+  {{- end }}
   # Reports.
   - {apiGroups: [""], resources: [configmaps], verbs: [create, delete]}
   - {apiGroups: [events.k8s.io], resources: [events], verbs: [create]}

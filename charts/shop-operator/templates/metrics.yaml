@@ -67,6 +67,9 @@ spec:
       tlsConfig: {insecureSkipVerify: true}
       {{- end }}
       relabelings:
+        {{- with include "shop-operator.rehearsals" $ }}
+        - {sourceLabels: [__meta_kubernetes_namespace], regex: {{ quote . }}, action: drop}
+        {{- end }}
         {{- if eq . "patroni" }}
         - {sourceLabels: [__meta_kubernetes_pod_label_shop_operator_io_tls], regex: "true", targetLabel: __scheme__, replacement: https}
         {{- end }}

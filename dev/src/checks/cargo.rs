@@ -75,7 +75,8 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
 const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 17] = [
+pub const LONG: [&str; 18] = [
+    "rehearses_restores",
     "restore_point",
     "follows_its_load",
     "degradation_ladder",
@@ -96,7 +97,8 @@ pub const LONG: [&str; 17] = [
 ];
 
 /// They make shops of their own, and need no demo shop.
-const ON_TINY_SHOPS: [&str; 9] = [
+const ON_TINY_SHOPS: [&str; 10] = [
+    "goes_back",
     "all_in_one",
     "changes_that_restart_and_remove_servers",
     "custom_service",

@@ -31,7 +31,7 @@ pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
         .collect();
     let mut values = vec![format!("images={}", serde_json::Value::Object(images))];
     values.extend(OPTIONAL.iter().map(|part| format!("{part}.enabled=true")));
-    values.push(r#"drills={"shops": ["a/b"], "actions": ["podKill", "nodeCut"]}"#.into());
+    values.push(r#"drills={"shops": ["a/b"], "actions": ["podKill", "nodeCut", "restore"]}"#.into());
     // A helm built from its module takes itself for a client of Kubernetes 1.20.
     let kubernetes = tools::version(place, &list::KUBECTL)?;
     let mut objects = 0;

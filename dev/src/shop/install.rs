@@ -20,7 +20,8 @@ use crate::wait::{self, Look};
 pub const NAMESPACE: &str = "shop-system";
 pub const RELEASE: &str = "shop-operator";
 const CRDS: &str = "shop-operator-crds";
-const ALL_ACTIONS: &str = "{podKill,switchover,processHang,diskHang,slowNetwork,dependencyDown,nodeCut,nodeKill}";
+const ALL_ACTIONS: &str =
+    "{podKill,switchover,processHang,diskHang,slowNetwork,dependencyDown,nodeCut,nodeKill,restore}";
 
 /// Returns what to show: chart and version.
 pub fn ensure(place: &Place, kube: &Kube, images: &BTreeMap<String, String>) -> Result<String> {
@@ -35,7 +36,7 @@ pub fn ensure(place: &Place, kube: &Kube, images: &BTreeMap<String, String>) -> 
         let mut drills = format!("drills.shops={{{}/{}}}", demo::NAMESPACE, demo::NAME);
         // The nodes of somebody else's cluster are left alone.
         if kube.context.is_none() {
-            drills += &format!(",drills.actions={ALL_ACTIONS}");
+            drills += &format!(",drills.actions={ALL_ACTIONS},drills.backupSecrets={{backup-key,s3}}");
         }
         command::logged(
             &mut upgrade(kube, RELEASE, &charts, &["--set-json", &values, "--set", &drills]),

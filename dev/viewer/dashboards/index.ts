@@ -1,5 +1,6 @@
 // The source of the files in dashboards/, in the order of the viewer's menu.
 
+import backups from "./backups";
 import capacity from "./capacity";
 import checkout from "./checkout";
 import drills from "./drills";
@@ -25,5 +26,6 @@ export const DASHBOARDS = [
   capacity,
   sizing,
   drills,
+  backups,
   operator,
 ];

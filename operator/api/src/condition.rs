@@ -13,6 +13,8 @@ pub const DEGRADED: &str = "Degraded";
 pub const REDUNDANT: &str = "Redundant";
 /// A restore point of the last five minutes would outlive the cluster. Absent without `spec.backup`.
 pub const RECOVERABLE: &str = "Recoverable";
+/// All databases have the point of `spec.backup.restoreTo` or `spec.restoreFrom`. Absent without either.
+pub const RESTORED: &str = "Restored";
 /// Its parts talk by TLS.
 pub const ENCRYPTED: &str = "Encrypted";
 /// Every gateway has the routes and policies of the spec in force, as in the Gateway API.
@@ -29,6 +31,8 @@ pub const STALLED: &str = "Stalled";
 pub const CHECKOUT_FAILS: &str = "CheckoutFails";
 /// Reason of [`READY`] while the shop is run by a spec with `suspend`.
 pub const SUSPENDED: &str = "Suspended";
+/// Reason of [`RESTORED`] while nothing is in the way.
+pub const RESTORING: &str = "Restoring";
 /// Reasons of [`ENCRYPTED`] while new certificates are on their way.
 pub const REPLACING_AUTHORITY: &str = "ReplacingAuthority";
 pub const WAITING_FOR_ISSUER: &str = "WaitingForIssuer";

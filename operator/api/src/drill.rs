@@ -3,6 +3,7 @@
 // Clippy takes the repeated keys of printer columns for repeated attributes.
 #![allow(clippy::duplicated_attributes)]
 
+use crate::backup::Rehearsal;
 use crate::maintenance::MaintenanceWindow;
 use crate::policy::DURATION;
 use crate::rule;
@@ -86,7 +87,8 @@ pub struct Target {
     /// `podKill` deletes the pod without a grace period; `switchover` has a primary hand over; `processHang` stops the pod's
     /// processes; `diskHang` freezes a primary's volume; `slowNetwork` loses a tenth of the pod's packets; `dependencyDown`
     /// refuses the clients of all pods of `redis` or `rabbitmq`; `nodeCut` takes the network from the pod's node, with all
-    /// that runs there; `nodeKill` also kills the shop's processes on it. The chart's `drills.actions` must allow it.
+    /// that runs there; `nodeKill` also kills the shop's processes on it. `restore` is no fault: it rehearses a restore of
+    /// the newest point in another namespace, by `hypothesis.restoreTime` and `guards.windows` alone. The chart's `drills.actions` must allow it.
     pub action: Action,
     /// A database (`orders`, `catalog`, `payments`), whose primary is hit, or any other part, such as `gateway`, `redis`,
     /// `rabbitmq` or `order-work`, of which each run hits the next pod; default `orders`.
@@ -115,6 +117,7 @@ pub enum Action {
     DependencyDown,
     NodeCut,
     NodeKill,
+    Restore,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -129,6 +132,10 @@ pub struct Hypothesis {
     /// Acknowledged orders that may be missing afterwards (RPO); default 0.
     #[schemars(range(max = 1_000_000))]
     pub lost_orders: u32,
+    /// For `restore`: how long it may take until the copy sells, from `1m` to `12h`; default `30m`.
+    #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["1m", "12h"])]))]
+    pub restore_time: String,
 }
 
 /// Besides these, the shop has to be well, with no change and no other drill under way.
@@ -197,6 +204,9 @@ pub struct Run {
     pub message: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub measured: Option<Measured>,
+    /// Of a `restore` that has shown whether the backups are good.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rehearsal: Option<Rehearsal>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub timeline: Vec<Moment>,
     /// The ConfigMap that has all this, and the acknowledged orders.
@@ -268,7 +278,7 @@ pub struct DrillSummary {
 }
 
 impl Action {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::PodKill,
         Self::Switchover,
         Self::ProcessHang,
@@ -277,6 +287,7 @@ impl Action {
         Self::DependencyDown,
         Self::NodeCut,
         Self::NodeKill,
+        Self::Restore,
     ];
 
     pub fn named(name: &str) -> Option<Self> {
@@ -285,7 +296,7 @@ impl Action {
 
     /// It lasts until it is taken back, which takes a privileged pod on the node.
     pub fn is_lasting(self) -> bool {
-        !matches!(self, Self::PodKill | Self::Switchover)
+        !matches!(self, Self::PodKill | Self::Switchover | Self::Restore)
     }
 
     pub fn hits_node(self) -> bool {
@@ -296,6 +307,13 @@ impl Action {
 impl fmt::Display for Action {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.serialize(out)
+    }
+}
+
+impl Run {
+    /// It has no fault, and may take hours.
+    pub fn is_restore(&self) -> bool {
+        self.fault.split(' ').next().and_then(Action::named) == Some(Action::Restore)
     }
 }
 
@@ -321,6 +339,7 @@ impl Default for Hypothesis {
         Self {
             recovery_time: "10s".into(),
             lost_orders: 0,
+            restore_time: "30m".into(),
         }
     }
 }

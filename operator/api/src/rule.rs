@@ -364,7 +364,7 @@ pub fn only_dependencies_go_down() -> Rule {
 pub fn recovery_before_the_fault_ends() -> Rule {
     let why = "a run would pass merely because the fault ends";
     let mut rule = shorter("hypothesis.recoveryTime", "target.duration", why);
-    rule.rule += " || self.spec.target.action in ['podKill', 'switchover']";
+    rule.rule += " || self.spec.target.action in ['podKill', 'switchover', 'restore']";
     rule
 }
 

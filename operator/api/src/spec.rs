@@ -176,7 +176,7 @@ impl ShopDeploymentSpec {
         self.tls = Tls::default();
         if let Some(it) = &mut self.backup {
             (it.full_schedule, it.incremental_schedule, it.retention_days) = Default::default();
-            (it.repository.path, it.key_is_kept_elsewhere) = Default::default();
+            (it.repository.path, it.key_is_kept_elsewhere, it.restore_to) = Default::default();
         }
         (self.policies.failover, self.policies.autoscaling) = Default::default();
         self.audience.growth_percent_per_year = None;

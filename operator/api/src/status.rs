@@ -1,6 +1,6 @@
 //! What the operator answers. Slow facts only: an idle shop's status does not change (lag and latency are metrics).
 
-use crate::backup::BackupStatus;
+use crate::backup::{BackupStatus, RestoreStatus};
 use crate::condition::{CHECKOUT_FAILS, Condition, READY};
 use crate::drill::DrillSummary;
 use schemars::JsonSchema;
@@ -55,6 +55,9 @@ pub struct ShopDeploymentStatus {
     /// What can be restored; absent without `spec.backup`. It changes with each restore point.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backup: Option<BackupStatus>,
+    /// How far `spec.backup.restoreTo` has come.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restore: Option<RestoreStatus>,
     /// Where the gateway answers inside the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,

@@ -1,11 +1,12 @@
 //! The operator's own figures. Labels come from fixed words, names of shops and methods, never from free text.
 
 mod by_shop;
+mod figures;
 
 use by_shop::ByShop;
+use figures::{BACKUP_FIGURES, DRILL_FIGURES, seconds};
 use prometheus::{CounterVec, HistogramOpts, HistogramVec, IntGauge, Opts, Registry, TextEncoder};
 use shop_api::ShopDeploymentStatus;
-use shop_api::drill::{DrillSummary, Measured, Verdict};
 use shop_api::status::ComponentStatus;
 use shop_plan::capacity::Capacity;
 use std::collections::BTreeMap;
@@ -34,6 +35,9 @@ pub struct Metrics {
     replication_lag_bytes: ByShop,
     /// In the order of [`DRILL_FIGURES`].
     drills: Vec<ByShop>,
+    /// In that of [`BACKUP_FIGURES`].
+    backups: Vec<ByShop>,
+    backup_state: ByShop,
     autoscaler_pods: ByShop,
     capacity_needed: ByShop,
     connection_budget: ByShop,
@@ -41,47 +45,6 @@ pub struct Metrics {
     overridden: ByShop,
     edit_cost: ByShop,
     edit_restarts: ByShop,
-}
-
-/// Name, help and value. The operator exports them, so that a drill is overdue also when its runner is gone.
-type DrillFigure = (&'static str, &'static str, fn(&DrillSummary) -> Option<f64>);
-const DRILL_FIGURES: [DrillFigure; 6] = [
-    (
-        "shop_drill_passed",
-        "1 when the last result of a drill is Passed, 0 when it is Failed.",
-        |drill| Some((drill.last_run.as_ref()?.verdict? == Verdict::Passed).into()),
-    ),
-    (
-        "shop_drill_recovery_seconds",
-        "The recovery time of that run.",
-        |drill| Some(measured(drill)?.recovery_milliseconds as f64 / 1000.0),
-    ),
-    (
-        "shop_drill_recovery_bound_seconds",
-        "What its hypothesis allowed.",
-        |drill| Some(measured(drill)?.bound_milliseconds as f64 / 1000.0),
-    ),
-    (
-        "shop_drill_lost_orders",
-        "Acknowledged orders that were missing after it.",
-        |drill| Some(measured(drill)?.books?.lost_orders.into()),
-    ),
-    ("shop_drill_timestamp_seconds", "When it began.", |drill| {
-        seconds(&drill.last_run.as_ref()?.started_at)
-    }),
-    (
-        "shop_drill_due_timestamp_seconds",
-        "The first time of a drill's schedule since its last result.",
-        |drill| seconds(drill.due_at.as_ref()?),
-    ),
-];
-
-fn measured(drill: &DrillSummary) -> Option<&Measured> {
-    drill.last_run.as_ref()?.measured.as_ref()
-}
-
-fn seconds(time: &str) -> Option<f64> {
-    Some(time.parse::<jiff::Timestamp>().ok()?.as_second() as f64)
 }
 
 const STEP_BUCKETS: [f64; 10] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.25, 1.0, 5.0];
@@ -180,6 +143,15 @@ impl Metrics {
                 .iter()
                 .map(|(name, help, _)| ByShop::new(name, help, &["drill"]))
                 .collect::<Result<_, _>>()?,
+            backups: BACKUP_FIGURES
+                .iter()
+                .map(|(name, help, _)| ByShop::new(name, help, &[]))
+                .collect::<Result<_, _>>()?,
+            backup_state: ByShop::new(
+                "shop_backup_state",
+                "The reason of the condition Recoverable, always 1.",
+                &["reason"],
+            )?,
             autoscaler_pods: ByShop::new(
                 "shop_autoscaler_pods",
                 "The bounds of a part whose number of pods is not fixed.",
@@ -252,8 +224,9 @@ impl Metrics {
             &self.overridden,
             &self.edit_cost,
             &self.edit_restarts,
+            &self.backup_state,
         ];
-        all.into_iter().chain(&self.drills)
+        all.into_iter().chain(&self.drills).chain(&self.backups)
     }
 
     /// What a status says of its shop.
@@ -274,6 +247,11 @@ impl Metrics {
                 status.drills.iter().filter_map(|it| Some(([&*it.name], value(it)?))),
             );
         }
+        for (gauge, (_, _, value)) in self.backups.iter().zip(BACKUP_FIGURES) {
+            gauge.set(shop, status.backup.as_ref().and_then(value).map(|it| ([], it)));
+        }
+        let recoverable = status.condition(shop_api::condition::RECOVERABLE);
+        self.backup_state.set(shop, recoverable.map(|it| ([&*it.reason], 1.0)));
         let states = Vec::from_iter(status.components.iter().map(state_labels));
         let states = states
             .iter()

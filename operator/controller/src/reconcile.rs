@@ -9,6 +9,7 @@ use crate::memory;
 use crate::observe::{self, certificates, datastores, secrets};
 use crate::{execute, installation, orphans, report, retry};
 use shop_api::ShopDeployment;
+use shop_api::condition::{RESTORED, RESTORING};
 use shop_plan::component::gateway;
 use shop_plan::decide::{self, Planned, Refused};
 use shop_plan::digest::digest_of;
@@ -74,7 +75,10 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
             (has_round && applied.failed.is_empty()).then_some(Duration::from_secs(1)),
         ]);
         let is_programmed = plan.waiting.iter().all(|waiting| waiting.component.0 != gateway::NAME);
-        healthy = is_programmed && plan.health.values().all(|health| health.state == State::Ready);
+        let restored = shop.status.as_ref().and_then(|it| it.condition(RESTORED));
+        healthy = is_programmed
+            && restored.is_none_or(|it| it.reason != RESTORING)
+            && plan.health.values().all(|health| health.state == State::Ready);
         let states = Vec::from_iter(plan.health.values().map(|health| (health.state, health.ready)));
         let sells = seen.synthetic_order.known().map(|order| order.succeeded);
         memory.lock().pace.note_health(digest_of(&(states, sells)));

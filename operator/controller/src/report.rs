@@ -9,7 +9,7 @@ use k8s_openapi::api::core::v1::Endpoints;
 use kube::api::{ApiResource, DynamicObject, Patch, PatchParams};
 use kube::{Api, ResourceExt};
 use serde_json::{Value, json};
-use shop_api::condition::{CAPACITY_SUFFICIENT, READY, RECOVERABLE, REDUNDANT, STALLED, VALID};
+use shop_api::condition::{CAPACITY_SUFFICIENT, READY, RECOVERABLE, REDUNDANT, RESTORED, STALLED, VALID};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 use shop_plan::Observed;
 use shop_plan::component::Database;
@@ -41,7 +41,9 @@ pub async fn write(
         explain_edit(&mut status, shop, running, seen, &inputs);
     }
     let (namespace, name) = (shop.metadata.namespace.as_deref()?, shop.metadata.name.as_deref()?);
-    context.metrics.status(namespace, name, &status);
+    if !shop.spec.restore_from.as_ref().is_some_and(|it| it.rehearsal) {
+        context.metrics.status(namespace, name, &status);
+    }
     if let Some(running) = outcome.running {
         context.metrics.capacity(namespace, name, &running.plan.capacity);
     }
@@ -61,6 +63,13 @@ pub async fn write(
         Ok(_) => {
             if shop.status.as_ref().is_some_and(|before| is_upgraded(before, &status)) {
                 wake_others(context, shop);
+            }
+            if shop
+                .status
+                .as_ref()
+                .is_some_and(|before| before.restore != status.restore)
+            {
+                context.queue.wake_now(key_of(shop));
             }
             tell(context, shop, memory, &status).await;
             blocked
@@ -223,7 +232,15 @@ fn changes(known: &mut BTreeMap<String, String>, now: BTreeMap<String, String>) 
 async fn tell(context: &Context, shop: &ShopDeployment, memory: &Shared, status: &ShopDeploymentStatus) {
     let before = |kind| shop.status.as_ref().and_then(|status| status.condition(kind));
     let was_ready = before(READY).is_some_and(|ready| ready.status == "True");
-    for kind in [VALID, STALLED, READY, REDUNDANT, RECOVERABLE, CAPACITY_SUFFICIENT] {
+    for kind in [
+        VALID,
+        STALLED,
+        READY,
+        REDUNDANT,
+        RECOVERABLE,
+        RESTORED,
+        CAPACITY_SUFFICIENT,
+    ] {
         let Some(now) = status.condition(kind) else { continue };
         let was_as_meant =
             before(kind).is_some_and(|it| it.status == "True" || (was_ready && it.reason == "SingleInstance"));
@@ -236,7 +253,7 @@ async fn tell(context: &Context, shop: &ShopDeployment, memory: &Shared, status:
             before.status != now.status || before.reason != now.reason || edited
         });
         let wrong = now.status == if kind == STALLED { "True" } else { "False" };
-        if !turned || (kind != READY && !wrong) {
+        if !turned || (![READY, RESTORED].contains(&kind) && !wrong) {
             continue;
         }
         if kind == READY && now.status == "True" {

@@ -46,6 +46,9 @@ struct Settings {
     /// For injectors: this program's own.
     #[arg(long)]
     image: String,
+    /// Where restores are rehearsed.
+    #[arg(long)]
+    rehearsal_namespace: Option<String>,
     /// On which this process runs.
     #[arg(long, env = "NODE_NAME")]
     node: String,

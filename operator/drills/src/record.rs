@@ -119,8 +119,14 @@ pub async fn in_shop(context: &Context, namespace: &str, shop: &str, drills: &[&
             timeline: Vec::new(),
             ..run.clone()
         });
-        let (name, due_at) = (drill.name_any(), status.due_at.clone());
-        let running_since = status.under_way().map(|run| run.started_at.clone());
+        let (name, mut due_at) = (drill.name_any(), status.due_at.clone());
+        let mut running_since = status.under_way().map(|run| run.started_at.clone());
+        // It holds no autoscaler still, and is not overdue while it takes its time.
+        if status.under_way().is_some_and(Run::is_restore) {
+            let limit = 2 * crate::duration(&drill.spec.hypothesis.restore_time);
+            due_at = due_at.and_then(|it| Some((it.parse::<Timestamp>().ok()? + limit).to_string()));
+            running_since = None;
+        }
         (last_run.is_some() || due_at.is_some() || running_since.is_some()).then_some(DrillSummary {
             name,
             due_at,

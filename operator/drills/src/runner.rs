@@ -1,6 +1,7 @@
 //! Looks at all drills when one changes, and every few seconds. Several processes may: whoever gets the lock has the run.
 
 use crate::lock::Lock;
+use crate::run::{Work, rehearsal};
 use crate::victim::{self, Victim};
 use crate::world::World;
 use crate::{Context, ask, fault, record, run, schedule};
@@ -12,7 +13,7 @@ use kube::api::ListParams;
 use kube::core::DeserializeGuard;
 use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, ResourceExt};
-use shop_api::drill::{FailoverDrill, Run, Verdict, WAITING};
+use shop_api::drill::{Action, FailoverDrill, Run, Verdict, WAITING};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -70,6 +71,9 @@ pub async fn serve(context: Arc<Context>) {
                 tracing::warn!(namespace, "its drills were not looked at: {error:#}");
             }
         }
+        if let Err(error) = runner.sweep().await {
+            tracing::warn!("what a rehearsal has left was not removed: {error:#}");
+        }
         sleep(REST).await;
         context
             .stop
@@ -81,6 +85,17 @@ pub async fn serve(context: Arc<Context>) {
 }
 
 impl Runner {
+    /// After a rehearsal whose runner has ended.
+    async fn sweep(&mut self) -> Result<()> {
+        if let Some(copy) = rehearsal::Copy::of(&self.context)
+            && copy.exists().await?
+            && self.lock.holder().await?.is_none()
+        {
+            copy.remove().await?;
+        }
+        Ok(())
+    }
+
     async fn look(&mut self, namespace: &str) -> Result<()> {
         let context = self.context.clone();
         let listed =
@@ -104,7 +119,8 @@ impl Runner {
         let mut status = schedule::status(drill, now);
         let mut due = schedule::due(drill, &status, now);
         if let Some(due) = due.as_mut().filter(|due| due.is_scheduled && due.refusal.is_none()) {
-            due.refusal = schedule::recent_trouble(of_shop, now);
+            due.refusal =
+                schedule::recent_trouble(of_shop, now).filter(|_| drill.spec.target.action != Action::Restore);
         }
         if due.is_none() && status.under_way().is_none() {
             if status.next_run_at.is_some()
@@ -144,9 +160,9 @@ impl Runner {
                 schedule::take_up(drill, &mut status, &due, now);
                 record::run(&context, drill, status, &run).await
             }
-            Ok(Some((world, victim))) => {
+            Ok(Some((world, work))) => {
                 self.lock.take(&record::id(drill)).await?;
-                run.fault = victim.words();
+                run.fault = work.words();
                 schedule::take_up(drill, &mut status, &due, now);
                 if let Err(error) = record::run(&context, drill, status, &run).await {
                     self.lock.keep(None).await?;
@@ -158,7 +174,7 @@ impl Runner {
                     drill.clone(),
                     run,
                     world,
-                    victim,
+                    work,
                 ));
                 Ok(())
             }
@@ -175,6 +191,10 @@ impl Runner {
         ensure!(!self.targets_sought.contains_key(&as_written), "it was just sought");
         self.targets_sought.insert(as_written, Instant::now());
         let world = World::read(&self.context, record::namespace(drill), &drill.spec.shop).await?;
+        if drill.spec.target.action == Action::Restore {
+            let why = rehearsal::Source::read(&self.context, &world).await.err();
+            return Ok(why.map(|why| format!("{why:#}")));
+        }
         // Else the shop may be getting that part.
         victim::is_well(&world)?;
         let victim = Victim::of(&drill.spec.target, 1, &world);
@@ -191,17 +211,17 @@ impl Runner {
     }
 
     /// `None`: it is left to another process. An error is the reason for a refusal.
-    async fn admit(
-        &mut self,
-        drill: &FailoverDrill,
-        run: &Run,
-        due: &schedule::Due,
-    ) -> Result<Option<(World, Victim)>> {
+    async fn admit(&mut self, drill: &FailoverDrill, run: &Run, due: &schedule::Due) -> Result<Option<(World, Work)>> {
         self.is_allowed(drill)?;
         let (context, spec) = (&self.context, &drill.spec);
         let world = World::read(context, record::namespace(drill), &spec.shop).await?;
         // Without pods it would be said to lack the target.
         ensure!(world.spec["suspend"] != true, "{} is suspended", world.name);
+        if spec.target.action == Action::Restore {
+            victim::is_in_window(spec, Timestamp::now())?;
+            let source = rehearsal::Source::read(context, &world).await?;
+            return Ok(Some((world, Work::Restore(source))));
+        }
         let victim = Victim::of(&spec.target, run.number, &world)?;
         victim::guards(spec, &victim, &world, Timestamp::now())?;
         if due.is_scheduled {
@@ -222,6 +242,6 @@ impl Runner {
                 bail!("no runner on another node than {name} has taken it");
             }
         }
-        Ok(Some((world, victim)))
+        Ok(Some((world, Work::Fault(victim))))
     }
 }

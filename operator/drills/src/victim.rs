@@ -70,9 +70,12 @@ impl Victim {
         let goes_too = |pod: &&Pod| match action {
             Action::NodeCut | Action::NodeKill => pod::node(pod) == pod::node(meant),
             Action::DependencyDown => pod::label(pod, names::NAME) == Some(component),
-            Action::PodKill | Action::Switchover | Action::ProcessHang | Action::DiskHang | Action::SlowNetwork => {
-                false
-            }
+            Action::PodKill
+            | Action::Switchover
+            | Action::ProcessHang
+            | Action::DiskHang
+            | Action::SlowNetwork
+            | Action::Restore => false,
         };
         let others = world.pods.iter().filter(|pod| pod::name(pod) != pod::name(meant));
         Ok(Self {
@@ -112,9 +115,7 @@ impl Victim {
 
 /// What was found to be so; the error is the reason for a refusal.
 pub fn guards(spec: &FailoverDrillSpec, victim: &Victim, world: &World, now: Timestamp) -> Result<String> {
-    if let Some(next) = maintenance::next_opening(&spec.guards.windows, now) {
-        anyhow::bail!("it is outside of spec.guards.windows; the next opens {next}");
-    }
+    is_in_window(spec, now)?;
     is_well(world)?;
     let shards = world.shards.iter().filter(|shard| shard.database == ORDERS).count();
     ensure!(
@@ -142,6 +143,13 @@ pub fn guards(spec: &FailoverDrillSpec, victim: &Victim, world: &World, now: Tim
         None => passed.push("no error budget is kept".into()),
     }
     Ok(passed.join(", ") + ", no other drill")
+}
+
+pub fn is_in_window(spec: &FailoverDrillSpec, now: Timestamp) -> Result<()> {
+    if let Some(next) = maintenance::next_opening(&spec.guards.windows, now) {
+        anyhow::bail!("it is outside of spec.guards.windows; the next opens {next}");
+    }
+    Ok(())
 }
 
 /// Nobody wants a fault in the moment in which a real one is over.

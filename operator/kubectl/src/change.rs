@@ -1,7 +1,8 @@
 //! `kubectl shop restart`, `rotate`, `suspend` and `resume`. Each is one patch; the operator and Kubernetes do the work.
 
-use crate::cluster::{Refusal, TIMEOUT, ask, refuse};
-use crate::shop::{self, Operator, Shop};
+use crate::cluster::{TIMEOUT, ask, refuse};
+use crate::request::{needs_operator, options, patch, wait};
+use crate::shop::{Operator, Shop};
 use crate::terminal::{confirm, note};
 use crate::{Named, duration};
 use anyhow::{Result, ensure};
@@ -10,17 +11,15 @@ use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
 use k8s_openapi::api::core::v1::Pod;
 use kube::ResourceExt;
-use kube::api::{Patch, PatchParams};
-use serde_json::{Value, json};
+use kube::api::Patch;
+use serde_json::json;
 use shop_api::condition::{Condition, ENCRYPTED, READY, RECONCILING, REPLACING_AUTHORITY, STALLED, WAITING_FOR_ISSUER};
 use shop_contract::degradation::Degradation;
 use shop_plan::names::{self, RESTARTED_ANNOTATION, ROTATE_ANNOTATION};
 use shop_plan::pod;
 use shop_plan::policy::{rollout, rotate};
 use std::cell::Cell;
-use std::time::{Duration, Instant};
 
-const MANAGER: &str = "kubectl-shop";
 /// By an operator that runs and has nothing else to do with the shop.
 const TAKEN_UP_WITHIN: SignedDuration = SignedDuration::from_mins(1);
 
@@ -304,64 +303,10 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
     Ok(format!("{name} is {state}\n"))
 }
 
-/// Otherwise the change would be made whenever it is back, and nobody is watching then.
-async fn needs_operator(shop: &Shop) -> Result<()> {
-    match shop.operator(TIMEOUT).await {
-        Operator::Away(why) => return Err(refuse(format!("that takes the operator: {why}"))),
-        Operator::Unknown(why) => note(format!(
-            "warning: if the operator is away, this happens when it is back; {why}"
-        )),
-        Operator::Runs => {}
-    }
-    Ok(())
-}
-
-async fn patch(shop: &Shop, mut change: Value, dry_run: bool) -> Result<()> {
-    // Not another shop that has the name by now.
-    change["metadata"]["uid"] = json!(shop.object.uid());
-    let (api, options, patch) = (shop::api(&shop.cluster), options(dry_run), Patch::Merge(change));
-    ask(
-        format!("change shop {}", shop.name),
-        api.patch(&shop.name, &options, &patch),
-    )
-    .await
-    .map(drop)
-}
-
-pub fn options(dry_run: bool) -> PatchParams {
-    PatchParams {
-        dry_run,
-        field_manager: Some(MANAGER.into()),
-        ..PatchParams::default()
-    }
-}
-
 fn told(dry_run: bool, what: &str) -> String {
     match dry_run {
         true => format!("dry run, nothing was changed: {what}\n"),
         false => format!("requested: {what}; kubectl shop status -w follows it\n"),
-    }
-}
-
-/// `missing` says what is, until nothing is. A request that fails is repeated.
-pub async fn wait(limit: SignedDuration, missing: impl AsyncFn() -> Result<Option<String>>) -> Result<()> {
-    let (begun, mut before) = (Instant::now(), String::new());
-    loop {
-        let now = match missing().await {
-            Ok(None) => return Ok(()),
-            Ok(Some(now)) => now,
-            Err(error) if error.is::<Refusal>() => return Err(error),
-            Err(error) => format!("{error:#}"),
-        };
-        ensure!(
-            begun.elapsed() < limit.unsigned_abs(),
-            refuse(format!("not done after {limit:#}, and it goes on: {now}"))
-        );
-        if now != before {
-            note(&now);
-        }
-        before = now;
-        tokio::time::sleep(Duration::from_secs(1)).await;
     }
 }
 

@@ -14,7 +14,7 @@ use kube::{Api, ResourceExt};
 use serde::Serialize;
 use serde_json::json;
 use shop_api::condition::{
-    CAPACITY_SUFFICIENT, DEGRADED, ENCRYPTED, READY, RECOVERABLE, REDUNDANT, ROLLING_OUT, STALLED, VALID,
+    CAPACITY_SUFFICIENT, DEGRADED, ENCRYPTED, READY, RECOVERABLE, REDUNDANT, RESTORED, ROLLING_OUT, STALLED, VALID,
 };
 use shop_operator::VERSION;
 
@@ -122,7 +122,7 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
             (READY, "Unknown", _) => (Failed, "ShopReadyUnknown"),
             (CAPACITY_SUFFICIENT, ..) => (Warning, page),
             (RECOVERABLE, _, "NoPointYet" | "StoreInCluster" | "KeyOnlyInCluster") => (Warning, ""),
-            (ENCRYPTED, ..) | (DEGRADED, _, ROLLING_OUT) | (REDUNDANT, _, "SingleInstance") => (Warning, ""),
+            (ENCRYPTED | RESTORED, ..) | (DEGRADED, _, ROLLING_OUT) | (REDUNDANT, _, "SingleInstance") => (Warning, ""),
             _ => (Failed, page),
         };
         let hint = if page.is_empty() {
@@ -200,7 +200,16 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         Check::passed("version", VERSION).unless(!release.is_empty() && release != VERSION, Warning, other, ""),
     ]);
     if let Some(found) = shop.status.condition(RECOVERABLE) {
-        checks.push(condition("backups", RECOVERABLE, "True", &found.message, ""));
+        checks.push(condition(
+            "backups",
+            RECOVERABLE,
+            "True",
+            &found.message,
+            "ShopNotRecoverable",
+        ));
+    }
+    if let Some(found) = shop.status.condition(RESTORED) {
+        checks.push(condition("restore", RESTORED, "True", &found.message, ""));
     }
     checks
 }

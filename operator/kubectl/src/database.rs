@@ -1,8 +1,8 @@
 //! `kubectl shop psql`, `switchover` and `fence`. Each runs a program in a member's pod, where it needs no password.
 
-use crate::change::wait;
 use crate::cluster::{TIMEOUT, refuse};
 use crate::drill;
+use crate::request::wait;
 use crate::shards::{self, Member, Role, Shard};
 use crate::shop::Shop;
 use crate::terminal::{confirm, note};

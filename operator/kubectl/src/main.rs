@@ -1,5 +1,6 @@
 //! `kubectl shop`: looks at a shop and operates it, with the rights of whoever calls it. See docs/kubectl-shop.md.
 
+mod backup;
 mod capacity;
 mod change;
 mod check;
@@ -10,6 +11,7 @@ mod drill;
 mod logs;
 mod order;
 mod report;
+mod request;
 mod shards;
 mod shop;
 mod status;
@@ -97,6 +99,11 @@ enum Command {
     /// Inject a fault on purpose, and measure what it costs
     #[command(subcommand)]
     Drill(drill::Command),
+    /// List the restore points, or take a backup
+    #[command(subcommand)]
+    Backup(backup::Command),
+    /// Take the shop back to a restore point, or bring back one table or one customer
+    Restore(backup::Restore),
     /// Replace the pods of a part, one at a time
     Restart(change::Restart),
     /// Replace certificates, passwords or the key of access tokens
@@ -203,6 +210,8 @@ async fn run(
         Command::Switchover(it) => database::switchover(&find(&None).await?, &it).await?.into(),
         Command::Fence(it) => database::fence(&find(&None).await?, &it).await?.into(),
         Command::Drill(it) => drill::carry_out(&find(&None).await?, it).await?,
+        Command::Backup(it) => backup::carry_out(&find(&None).await?, it).await?.into(),
+        Command::Restore(it) => backup::restore(&find(&None).await?, &it).await?.into(),
         Command::Restart(it) => change::restart(&find(&None).await?, &it).await?.into(),
         Command::Rotate(it) => change::rotate(&find(&None).await?, &it).await?.into(),
         Command::Suspend(it) => change::suspend(&find(&it.named.name).await?, &it).await?.into(),

@@ -85,7 +85,7 @@ fn rows(shard: &Shard) -> impl Iterator<Item = [String; 6]> {
     })
 }
 
-async fn of_customer(shop: &Shop, customer: Uuid) -> Result<String> {
+pub async fn of_customer(shop: &Shop, customer: Uuid) -> Result<String> {
     let name = shop_plan::names::shard_map(&shop.name);
     let files = ask("read the shard map", shop.cluster.api::<ConfigMap>().get(&name))
         .await?

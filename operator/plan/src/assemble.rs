@@ -3,6 +3,7 @@
 
 use crate::capacity::{self, Capacity};
 use crate::component;
+use crate::component::postgres::backup;
 use crate::contract::{Component, ComponentPlan, PlanError};
 use crate::digest::digest_of_json;
 use crate::health::{Health, State};
@@ -52,12 +53,13 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
                 .extend(lost_volume::replace(&id, &part.rollouts, health, seen));
             left_out = former_pods::wait_for(&id, &mut part, health, seen);
         }
-        if !shop.suspend {
+        let is_stopped = shop.suspend || backup::in_place::stops(shop, &id);
+        if !is_stopped {
             plan.autoscaling
                 .extend(autoscale::plan(shop, &mut part.objects, &health, seen));
         }
         let mut goes_live = None;
-        if shop.suspend {
+        if is_stopped {
             suspend(&id, &mut part, seen);
         } else if let Some(need) = first_unserved(component.as_ref(), &health)?
             && !has_run(&id, seen)
@@ -89,8 +91,8 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
     passwords::plan(shop, seen, &mut plan);
     plan.tasks
         .extend(synthetic_order::plan_synthetic_order(shop, &plan.health));
-    plan.tasks
-        .extend(component::postgres::backup::restore_point(shop, seen));
+    plan.tasks.extend(backup::restore_point(shop, seen));
+    backup::in_place::plan(shop, seen, &mut plan);
     plan.objects
         .sort_by(|a, b| (a.wave, a.kind(), a.name()).cmp(&(b.wave, b.kind(), b.name())));
     Ok(plan)

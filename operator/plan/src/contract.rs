@@ -151,6 +151,8 @@ pub enum Caller {
     Collector,
     /// Their members and poolers.
     Databases,
+    /// The namespace in which drills rehearse restores.
+    Rehearsals,
     /// The shop's store of metrics, and `spec.networkPolicy.monitoringNamespaces`.
     Monitoring,
     /// The built-in services that use this, with their workers.

@@ -45,6 +45,9 @@ pub struct ValidatedShop {
     pub is_encrypted: bool,
     /// The value of [`crate::names::ROTATE_ANNOTATION`], or nothing.
     pub rotate: String,
+    /// As the status last told it: only what is written there is acted on.
+    #[serde(skip)]
+    pub restore: Option<shop_api::backup::RestoreStatus>,
     /// See [`crate::policy::passwords::Step`].
     pub password_step: Step,
     /// Deployments that stay at an earlier step for now.

@@ -77,6 +77,8 @@ pub struct PaymentRow {
     pub refunded_minor: i64,
     /// A refund is under way: the provider may have done it already.
     pub refunding: bool,
+    /// It has heard that its order is.
+    pub cancelled: bool,
     pub reason: Option<String>,
     pub lines: Vec<PricedLine>,
     pub synthetic: bool,

@@ -4,6 +4,7 @@
 //! and knows the operator only from outside: its pods, its metrics, its writes.
 
 pub mod audit;
+pub mod backup;
 pub mod catalogue;
 pub mod cluster;
 pub mod event;

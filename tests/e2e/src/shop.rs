@@ -69,6 +69,26 @@ impl Shop {
         self.cluster.api(&self.namespace)
     }
 
+    /// What `kubectl shop` prints; the error has its complaint too.
+    pub async fn plugin(&self, arguments: &[&str]) -> Result<String> {
+        let mut plugin = tokio::process::Command::new("kubectl-shop");
+        plugin
+            .args(["-n", &self.namespace])
+            .args(arguments)
+            .stdin(std::process::Stdio::null());
+        let ended = plugin.kill_on_drop(true).output().await?;
+        let [text, complaint] = [&ended.stdout, &ended.stderr].map(|it| String::from_utf8_lossy(it));
+        ensure!(ended.status.success(), "{arguments:?}: {text}{complaint}");
+        Ok(text.trim().into())
+    }
+
+    /// As the superuser, on the primary of a shard such as `orders-0`.
+    pub async fn sql(&self, shard: &str, statements: &str) -> String {
+        self.plugin(&["psql", shard, "--write", "--", "-qAtc", statements])
+            .await
+            .expect("it runs")
+    }
+
     pub async fn create(&self) {
         let api: Api<DynamicObject> = self.cluster.raw_shops(&self.namespace);
         let wanted = document(&self.name, self.spec.clone());

@@ -99,7 +99,7 @@ pub enum RoundKind {
 const RANDOM: &[&str] = &["repairs_children"];
 
 /// For all of them and the long ones.
-const MINUTES: u64 = 150;
+const MINUTES: u64 = 180;
 
 /// Kills of the operator during one bring-up.
 const KILLS: &str = "10";

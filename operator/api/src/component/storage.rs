@@ -50,7 +50,8 @@ pub struct ExternalStorage {
     #[schemars(length(min = 1, max = 63), regex(pattern = r"^[a-z0-9-]+$"))]
     pub region: Option<String>,
     /// A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
-    /// `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones.
+    /// `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones; for
+    /// backups, instead of them.
     pub secret_ref: StorageSecretRef,
 }
 

@@ -7,6 +7,8 @@ use std::time::{Duration, Instant};
 
 /// Without the API server nobody could abort a run, and no database could fail over.
 const UNWATCHED_AT_MOST: Duration = Duration::from_secs(10);
+/// It harms nobody, and may have taken hours.
+const RESTORE_UNWATCHED_AT_MOST: Duration = Duration::from_secs(600);
 /// Of a timeline. What comes in the end always has room.
 const MOST_DETAILS: usize = 24;
 
@@ -67,7 +69,12 @@ impl Journal {
     }
 
     pub fn interruption(&self) -> Option<&'static str> {
-        if lock(&self.watched).elapsed() > UNWATCHED_AT_MOST {
+        let limit = if lock(&self.run).is_restore() {
+            RESTORE_UNWATCHED_AT_MOST
+        } else {
+            UNWATCHED_AT_MOST
+        };
+        if lock(&self.watched).elapsed() > limit {
             self.interrupt("its runner has lost the API server, or has stood still");
         }
         self.interruption.get().copied()

@@ -4,6 +4,7 @@ mod customers;
 mod experiment;
 mod history;
 mod journal;
+pub mod rehearsal;
 mod verdict;
 mod witnesses;
 
@@ -16,7 +17,7 @@ use experiment::Experiment;
 use journal::Journal;
 use kube::ResourceExt;
 use serde_json::{Value, json};
-use shop_api::drill::{ABORT_ANNOTATION, FailoverDrill, Run, Verdict};
+use shop_api::drill::{ABORT_ANNOTATION, Action, FailoverDrill, Run, Verdict};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
@@ -27,6 +28,20 @@ const MOST_IN_REPORT: usize = 8000;
 /// Of a verdict that cannot be written. After that whoever looks next finds the run abandoned.
 const TRY_FOR: Duration = Duration::from_secs(300);
 
+pub enum Work {
+    Fault(Victim),
+    Restore(rehearsal::Source),
+}
+
+impl Work {
+    pub fn words(&self) -> String {
+        match self {
+            Work::Fault(victim) => victim.words(),
+            Work::Restore(source) => format!("{} of {}", Action::Restore, source.point),
+        }
+    }
+}
+
 /// With the lock held, and `run` in the drill's status.
 pub async fn carry_out(
     context: Arc<Context>,
@@ -34,12 +49,15 @@ pub async fn carry_out(
     drill: FailoverDrill,
     run: Run,
     world: World,
-    victim: Victim,
+    work: Work,
 ) {
     let (journal, is_over) = (Arc::new(Journal::new(run)), tokio_util::sync::CancellationToken::new());
     let conducted = async {
         let _over = is_over.drop_guard_ref();
-        conduct(&context, &journal, &drill, &world, &victim).await
+        match &work {
+            Work::Fault(victim) => conduct(&context, &journal, &drill, &world, victim).await,
+            Work::Restore(source) => (rehearsal::conduct(&context, &journal, &drill.spec, source).await, None),
+        }
     };
     let watched = async {
         while is_over.run_until_cancelled(sleep(WATCH_EVERY)).await.is_some() {
@@ -93,6 +111,9 @@ async fn watch(
         Some(now) if now.annotations().get(ABORT_ANNOTATION) == Some(&run.number.to_string()) => {
             journal.interrupt("somebody has aborted it");
         }
+        Some(now) if run.is_restore() && now.status.as_ref().and_then(|it| it.under_way()).is_none() => {
+            journal.interrupt("its runner has lost the lock");
+        }
         Some(_) => {}
     }
     lock.keep(Some(&record::id(drill))).await?;
@@ -101,7 +122,9 @@ async fn watch(
     let shop = ask(world::shops(context, &world.namespace).get_metadata_opt(&world.name)).await?;
     match shop.filter(|shop| shop.metadata.deletion_timestamp.is_none()) {
         None => journal.interrupt("the shop was deleted"),
-        Some(shop) if shop.metadata.generation != world.generation => journal.interrupt("the shop was edited"),
+        Some(shop) if shop.metadata.generation != world.generation && !run.is_restore() => {
+            journal.interrupt("the shop was edited")
+        }
         Some(_) => {}
     }
     let Some(now) = now else { return Ok(()) };

@@ -109,6 +109,14 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
             }
             Ok(restore_point::make(&logins).await?)
         }
+        Task::Restore {
+            host,
+            superuser_password,
+            order,
+        } => {
+            restore_point::order(&superuser(host, superuser_password, secrets).await?, order).await?;
+            Ok(order.clone())
+        }
         Task::EnsureConfig { members, config, .. } => {
             let ensure =
                 |password: String| async move { Ok(patroni::ensure_config(members, tls, &password, config).await?) };

@@ -113,6 +113,17 @@ async fn archive(session: &mut Session<'_>) -> Result<Value, PostgresError> {
     session.sentinel(action, format!("confirm {file}"), "").await
 }
 
+/// Also while the volume is nearly full: the order may make room.
+pub(super) async fn order(login: &Login, order: &str) -> Result<(), PostgresError> {
+    let (action, server, file) = ("ordering a restore", connect(login).await?, String::new());
+    let mut session = Session { login, server, file };
+    session
+        .run(action, "set default_transaction_read_only = off".into())
+        .await?;
+    let order = order.replace(|it: char| !it.is_ascii_alphanumeric(), " ");
+    session.sentinel(action, format!("order {order}"), "").await.map(drop)
+}
+
 /// `None` where no agent runs.
 pub(super) async fn report(server: &mut PgConnection) -> Option<Box<Report>> {
     let text = sqlx::query_scalar::<_, Option<String>>("select pg_read_file('/tmp/backup-report', 0, 10000, true)");

@@ -1,7 +1,8 @@
 //! RabbitMQ through its management API: users, permissions, exchanges, queues, policies and bindings of the shop.
 //!
 //! `api` asks, `seen` holds the answers, `layout` says what is wanted and `topology` what is missing, both without any
-//! input or output; this file holds the verbs. Repairs only what is missing or different; never deletes or purges a queue.
+//! input or output; this file holds the verbs. Repairs only what is missing or different; never deletes a queue, and
+//! purges them only for a restore.
 
 mod api;
 mod error;
@@ -14,7 +15,8 @@ mod topology;
 pub use error::RabbitError;
 
 use crate::{Error, Report, Secrets};
-use api::Api;
+use api::{Api, Request};
+use shop_contract::event::VHOST;
 use shop_kit_tls::Tls;
 use shop_plan::component::rabbitmq::{ADMIN, Broker, Ports, Task, USER, View};
 use std::time::Duration;
@@ -72,7 +74,34 @@ pub(crate) async fn read_view(broker: &Broker, secrets: &Secrets<'_>) -> Result<
         .await
 }
 
-pub(crate) async fn run(Task::EnsureTopology(broker): &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
+pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
+    match task {
+        Task::EnsureTopology(broker) => ensure_all(broker, secrets).await,
+        Task::Purge(broker, _) => {
+            let purge = |password| async move { Ok(purge(&Admin::of(broker, password, secrets)).await?) };
+            secrets
+                .with_either(&broker.admin_password, Error::is_wrong_password, purge)
+                .await?;
+            Ok(String::new())
+        }
+    }
+}
+
+/// Twice: a message may be on its way from one queue to another.
+async fn purge(admin: &Admin) -> Result<(), RabbitError> {
+    let (api, queues) = (Api::new(admin)?, layout::queues());
+    for queue in queues.iter().chain(&queues) {
+        let request = Request {
+            method: reqwest::Method::DELETE,
+            path: ["queues", VHOST, queue.name, "contents"].map(str::to_owned).into(),
+            body: serde_json::json!({}),
+        };
+        api.send(&request, &format!("purging queue {}", queue.name)).await?;
+    }
+    Ok(())
+}
+
+async fn ensure_all(broker: &Broker, secrets: &Secrets<'_>) -> Result<String, Error> {
     let (wanted, (other, others_password)) = &Wanted::of(broker, secrets)?;
     let present = &secrets.get(&broker.admin_password)?;
     let ensure = |password| async move {

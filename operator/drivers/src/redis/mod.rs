@@ -1,7 +1,7 @@
 //! Redis (or Valkey): forms, heals and reads a cluster, or looks at a single server.
 //!
 //! `link` asks, `seen` reads the answers, `decide` and `pair` say what to do next without any input or output, `act`
-//! does it; this file holds the verbs. Never deletes a key and never resets a server.
+//! does it; this file holds the verbs. Deletes keys only for a restore, and never resets a server.
 
 mod act;
 mod decide;
@@ -71,6 +71,20 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
                         .await?;
                 }
                 link.ask::<()>(&["CONFIG", "SET", "masterauth", &auth.password]).await?;
+            }
+            Ok(String::new())
+        }
+        Task::Flush { servers, password, .. } => {
+            let auth = Auth::of(password, secrets)?;
+            for server in servers {
+                let mut link = Link::open(server, &auth).await?;
+                if link
+                    .ask::<String>(&["INFO", "replication"])
+                    .await?
+                    .contains("role:master")
+                {
+                    link.ask::<()>(&["FLUSHALL", "ASYNC"]).await?;
+                }
             }
             Ok(String::new())
         }

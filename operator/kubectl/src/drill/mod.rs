@@ -7,8 +7,8 @@ mod tests;
 mod wait;
 
 use crate::Answer;
-use crate::change::options;
 use crate::cluster::{ask, refuse, within};
+use crate::request::options;
 use crate::shop::{OPTIONAL, Shop};
 use crate::terminal::{Format, Output, confirm, note, say};
 use anyhow::{Context as _, Result, ensure};
@@ -21,7 +21,7 @@ use shop_api::drill::{
     ABORT_ANNOTATION, Action, FailoverDrill, INVALID, Moment, NOT_RESTORED, Run, UNSEEN, Verdict, WAITING,
 };
 use spec::Spec;
-use wait::{ENDS_WITHIN, TAKEN_UP_WITHIN, begin, follow, waits, when_begun};
+use wait::{TAKEN_UP_WITHIN, begin, ends_within, follow, waits, when_begun};
 
 #[derive(clap::Subcommand)]
 pub enum Command {
@@ -52,7 +52,7 @@ pub enum Command {
 #[derive(clap::Args)]
 pub struct Request {
     /// The name of a FailoverDrill, or an action for which one is made: podKill, switchover, processHang, diskHang,
-    /// slowNetwork, dependencyDown, nodeCut, nodeKill
+    /// slowNetwork, dependencyDown, nodeCut, nodeKill, restore
     #[arg(value_name = "DRILL|ACTION")]
     what: String,
     #[command(flatten)]
@@ -128,7 +128,10 @@ pub async fn confirm_if_under_way(shop: &Shop, only_warn: bool) -> Result<()> {
         note(format!("warning: a drill may be under way: {error:#}"));
         Vec::new()
     });
-    let Some(drill) = drills.iter().find(|drill| under_way(drill).is_some()) else {
+    let Some(drill) = drills
+        .iter()
+        .find(|drill| under_way(drill).is_some_and(|run| !run.is_restore()))
+    else {
         return Ok(());
     };
     let warning = format!("drill {} is under way, and this adds to its fault", drill.name_any());
@@ -200,7 +203,7 @@ fn under_way(drill: &FailoverDrill) -> Option<&Run> {
 
 fn is_recent(run: &Run) -> bool {
     let begun = run.started_at.parse::<Timestamp>();
-    begun.is_ok_and(|begun| Timestamp::now() < begun + ENDS_WITHIN)
+    begun.is_ok_and(|begun| Timestamp::now() < begun + ends_within(run))
 }
 
 async fn annotate(shop: &Shop, name: &str, annotations: Value) -> Result<()> {
@@ -224,6 +227,10 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
                 action != Action::DependencyDown || spec.on.is_some(),
                 "{action} needs --on redis or --on rabbitmq"
             );
+            ensure!(
+                action != Action::Restore || spec.has_only_a_bound(),
+                "{action} takes only --bound"
+            );
             let made = spec.drill(&shop.name, action);
             (
                 made["metadata"]["name"].as_str().unwrap_or_default().to_owned(),
@@ -244,7 +251,7 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
     if let Some(other) = drills.iter().find(|drill| under_way(drill).is_some()) {
         return Err(refuse(format!("drill {} is under way", other.name_any())));
     }
-    if !request.yes {
+    if !request.yes && action != Action::Restore {
         let others = if action.hits_node() {
             ", and so do all pods of a node"
         } else {

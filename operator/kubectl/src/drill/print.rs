@@ -10,7 +10,7 @@ use anyhow::Result;
 use console::Color;
 use jiff::Timestamp;
 use kube::ResourceExt;
-use shop_api::drill::{FailoverDrill, Moment, Run, Verdict};
+use shop_api::drill::{Action, FailoverDrill, Moment, Run, Verdict};
 
 pub fn list(screen: &mut Screen, drills: &[FailoverDrill]) {
     if drills.is_empty() {
@@ -26,7 +26,10 @@ pub fn list(screen: &mut Screen, drills: &[FailoverDrill]) {
         };
         [
             drill.name_any(),
-            format!("{} of {}{shard}", target.action, target.component),
+            match target.action {
+                Action::Restore => target.action.to_string(),
+                action => format!("{action} of {}{shard}", target.component),
+            },
             status.next_run_at.unwrap_or_else(|| next.into()),
             status.runs.first().map_or_else(|| "-".into(), ago),
             status.state,

@@ -12,7 +12,7 @@ pub struct Spec {
     /// Such as `orders-1`, `catalog`, `redis` or `gateway` [default: the next shard of orders]
     #[arg(long, visible_alias = "shard", value_name = "PART")]
     pub on: Option<String>,
-    /// Of the recovery time [default: 10s]
+    /// Of the recovery time [default: 10s; for restore 30m]
     #[arg(long, value_parser = duration)]
     bound: Option<SignedDuration>,
     /// How long the fault lasts [default: 10s longer than the bound]
@@ -31,6 +31,14 @@ impl Spec {
     pub fn has_settings(&self) -> bool {
         let on = self.on.clone();
         *self != Self { on, ..Self::default() }
+    }
+
+    pub fn has_only_a_bound(&self) -> bool {
+        *self
+            == Self {
+                bound: self.bound,
+                ..Self::default()
+            }
     }
 
     /// The same action on the same part is the same drill, so that its runs can be compared.
@@ -66,7 +74,14 @@ impl Spec {
         if let Some(percent) = self.error_budget {
             spec["guards"]["errorBudgetLeft"] = json!(percent);
         }
-        let name = format!("{shop}-{}-{part}", action.to_string().to_lowercase());
+        let mut name = format!("{shop}-{}-{part}", action.to_string().to_lowercase());
+        if action == Action::Restore {
+            name = format!("{shop}-{action}");
+            spec = json!({"shop": shop, "target": {"action": action}});
+            if self.bound.is_some() {
+                spec["hypothesis"]["restoreTime"] = text(bound).into();
+            }
+        }
         json!({"apiVersion": "shop-operator.io/v1alpha1", "kind": "FailoverDrill", "metadata": {"name": name}, "spec": spec})
     }
 }

@@ -14,11 +14,20 @@ use std::time::{Duration, Instant};
 
 /// With the time in which the lock of a runner that has died expires.
 pub const TAKEN_UP_WITHIN: Duration = Duration::from_secs(60);
-/// No run takes as long.
-pub const ENDS_WITHIN: Duration = Duration::from_secs(15 * 60);
+/// No run with a fault takes as long.
+const ENDS_WITHIN: Duration = Duration::from_secs(15 * 60);
+const RESTORE_ENDS_WITHIN: Duration = Duration::from_secs(25 * 3600);
 /// A scheduled run waits for its guards for half an hour.
 const BEGINS_WITHIN: Duration = Duration::from_secs(32 * 60);
 const LOOK_EVERY: Duration = Duration::from_millis(500);
+
+pub fn ends_within(run: &Run) -> Duration {
+    if run.is_restore() {
+        RESTORE_ENDS_WITHIN
+    } else {
+        ENDS_WITHIN
+    }
+}
 
 /// For its guards, or for the runner to take up a request.
 pub fn waits(drill: &FailoverDrill) -> bool {
@@ -112,13 +121,14 @@ pub async fn begin(shop: &Shop, name: &str) -> Result<Run> {
 
 /// Until it has a verdict.
 pub async fn follow(shop: &Shop, name: &str, number: u32, tell: impl Fn(&Moment)) -> Result<Run> {
-    let (begun, mut told) = (Instant::now(), Vec::new());
-    while begun.elapsed() < ENDS_WITHIN {
+    let (begun, mut told, mut limit) = (Instant::now(), Vec::new(), ENDS_WITHIN);
+    while begun.elapsed() < limit {
         if let Ok(drill) = read(shop, name).await {
             let run = drill
                 .as_ref()
                 .and_then(|drill| runs(drill).iter().find(|run| run.number == number));
             let run = run.ok_or_else(|| refuse(format!("drill {name} was deleted, which takes its fault back")))?;
+            limit = ends_within(run);
             let mut news = Vec::from_iter(run.timeline.iter().filter(|moment| !told.contains(*moment)));
             news.sort_by_key(|moment| moment.milliseconds);
             news.into_iter().for_each(&tell);

@@ -6,7 +6,7 @@ use crate::shop::Shop;
 use crate::terminal::Screen;
 use console::Color;
 use jiff::Timestamp;
-use shop_api::condition::{PROGRAMMED, RECONCILING};
+use shop_api::condition::{PROGRAMMED, RECONCILING, RECOVERABLE};
 use shop_api::status::{ComponentState, ComponentStatus, ShopDeploymentStatus};
 use std::collections::BTreeMap;
 
@@ -61,6 +61,8 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
             .map(|(name, left)| format!("{name} {left} left"));
         screen.entry("error budget", &Vec::from_iter(each).join(", "));
     }
+    let recoverable = status.condition(RECOVERABLE).filter(|it| it.status != "False");
+    list(screen, None, "backups", recoverable.map(|it| it.message.clone()));
     let results = status.drills.iter().filter_map(|drill| {
         let run = drill.last_run.as_ref()?;
         let (verdict, age) = (run.verdict?, age(run.started_at.parse().ok()?, now));

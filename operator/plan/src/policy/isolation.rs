@@ -76,6 +76,10 @@ fn peers(shop: &ValidatedShop, own: &str, caller: &Caller) -> Vec<Value> {
         }
         Caller::Operator => vec![installed(names::OPERATOR)],
         Caller::Drills => vec![installed(names::DRILL_RUNNER)],
+        Caller::Rehearsals => {
+            let labels = json!({"shop-operator.io/rehearsals-of": shop.installation.split('/').next()});
+            vec![json!({"namespaceSelector": {"matchLabels": labels}})]
+        }
         Caller::Gateway => vec![pods(gateway::NAME, gateway::NAME)],
         Caller::Collector => vec![pods(observability::NAME, COLLECTOR)],
         Caller::Databases => {

@@ -6,6 +6,7 @@
 //! `Reconciling` and `Stalled` follow kstatus, which Flux, Argo CD and Helm wait on.
 //! See docs/decisions/ready-condition.md.
 
+mod backup;
 mod capacity;
 mod components;
 mod conditions;
@@ -19,7 +20,6 @@ mod reconciling;
 mod redundant;
 mod summary;
 
-use crate::component::postgres::backup;
 use crate::component::{gateway, only_watches};
 use crate::decide::Refused;
 use crate::object::Plan;
@@ -86,14 +86,7 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
             status.message = describe(&facts, &mut conditions);
             components::fill(&mut status, running, seen);
             capacity::fill(&mut status, running);
-            status.backup = backup::status(running.shop, seen, status.backup.take());
-            match running.shop.spec.backup.as_ref().zip(status.backup.as_ref()) {
-                Some((wanted, found)) => {
-                    let (holds, reason, message) = backup::verdict(running.shop, wanted, found, seen);
-                    conditions.set(RECOVERABLE, holds, reason, &message);
-                }
-                None => conditions.remove(RECOVERABLE),
-            }
+            backup::fill(&mut status, &mut conditions, shop, running, seen);
             status.degradations = gateway::degradations(running.shop, seen);
         }
         (None, Some(refused)) if informed => {

@@ -107,6 +107,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         rotate: template::annotation(&shop.metadata, names::ROTATE_ANNOTATION)
             .unwrap_or_default()
             .to_owned(),
+        restore: shop.status.as_ref().and_then(|status| status.restore.clone()),
         password_step: Default::default(),
         awaiting_their_turn: Default::default(),
         now: inputs.now,

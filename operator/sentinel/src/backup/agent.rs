@@ -2,13 +2,12 @@
 
 use super::point::{POINTS, first_kept};
 use super::repository::{IS_TAKEN, Repository, explain};
-use super::{Backup, DATA, ORIGIN, backup, chain, output, read_if_there, settings};
+use super::{Backup, DATA, ORIGIN, backup, beside, chain, in_place, output, read_if_there, restore, settings, space};
 use crate::Once;
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Result, anyhow, ensure};
 use jiff::Timestamp;
 use serde::Serialize;
 use std::fs;
-use std::process::Command;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -22,6 +21,8 @@ const AWAY: &str = "/tmp/backup-away";
 const PUSH_FAILED: &str = "/tmp/backup-push-failed";
 /// The label of a backup that no longer leads to the present.
 const WANTED: &str = "/tmp/backup-wanted";
+/// The label of a full backup after which a person wants another.
+const FULL_WANTED: &str = "/tmp/backup-full-wanted";
 const WAKE: &str = "/tmp/backup-wake";
 
 const LOOK: Duration = Duration::from_secs(120);
@@ -39,6 +40,7 @@ struct Report {
     last_backup: Option<String>,
     oldest_point: Option<String>,
     newest_point: Option<String>,
+    restore: Option<in_place::Report>,
 }
 
 #[derive(Default)]
@@ -47,6 +49,7 @@ struct Agent {
     /// Of the last backup: why, when, and the pause since.
     failure: Option<(anyhow::Error, Instant, Duration)>,
     report: Report,
+    in_place: in_place::Worker,
 }
 
 pub fn wake() -> Result<()> {
@@ -58,14 +61,30 @@ pub fn ask_for_backup(after: &str) -> Result<()> {
     wake()
 }
 
+fn last_full(backups: &[chain::Backup]) -> Option<&chain::Backup> {
+    backups.iter().rfind(|it| it.kind == "full")
+}
+
+pub fn ask_for_full_backup(repository: &Repository) -> Result<()> {
+    let (_, backups) = repository.info()?.unwrap_or_default();
+    fs::write(FULL_WANTED, last_full(&backups).map_or("", |it| &it.label))?;
+    wake()
+}
+
 pub fn run() -> Result<()> {
     let (mut agent, mut next, mut once) = (Agent::default(), Instant::now(), Once::default());
+    // After a load that has ended with its container.
+    if let (true, Ok(_lock)) = (fs::exists(format!("{DATA}/PG_VERSION"))?, beside::lock()) {
+        restore::clean_up()?;
+    }
     loop {
         std::thread::sleep(Duration::from_secs(1));
         let has = |file| fs::exists(format!("{DATA}/{file}"));
         let pid_file = read_if_there(&format!("{DATA}/postmaster.pid"))?;
         if has("standby.signal")? || !pid_file.is_some_and(|it| it.contains("\nready")) {
-            let _ = fs::remove_file(REPORT);
+            if fs::remove_file(REPORT).is_ok() {
+                in_place::take("")?;
+            }
             (next, agent.failure) = (Instant::now(), None);
             continue;
         }
@@ -78,17 +97,20 @@ pub fn run() -> Result<()> {
             agent.failure = None;
             next = Instant::now();
         }
-        let has_ended = agent.running.as_ref().is_some_and(JoinHandle::is_finished);
+        let has_ended = agent.running.as_ref().is_some_and(JoinHandle::is_finished) || agent.in_place.has_ended();
         if fs::remove_file(WAKE).is_err() && !has_ended && Instant::now() < next {
             continue;
         }
+        // Not before the operator has created the database.
+        agent.report.restore = agent.in_place.look(&backup.repository).ok();
         let problem = agent.look(&backup).err().map(|error| explain(&error));
         agent.report.problem = problem.or_else(|| Some(explain(&agent.failure.as_ref()?.0)));
         match &agent.report.problem {
             Some((_, words)) => once.warn(format!("backups: {words}")),
             None => once.clear(),
         }
-        next = Instant::now() + agent.report.problem.as_ref().map_or(LOOK, |_| LOOK_IN_TROUBLE);
+        let is_well = agent.report.problem.is_none() && agent.report.restore.is_some() && !agent.in_place.has_failed();
+        next = Instant::now() + if is_well { LOOK } else { LOOK_IN_TROUBLE };
         fs::write(format!("{REPORT}.new"), serde_json::to_vec(&agent.report)?)?;
         fs::rename(format!("{REPORT}.new"), REPORT)?;
     }
@@ -128,7 +150,11 @@ impl Agent {
         let wanted = read_if_there(WANTED)?;
         self.report.is_continuous = backups.last().is_some_and(|it| Some(&it.label) != wanted.as_ref());
         let may_try = self.failure.as_ref().is_none_or(|(_, at, pause)| at.elapsed() > *pause);
-        match due(backup, &backups, wanted, Timestamp::now())? {
+        let is_asked = read_if_there(FULL_WANTED)?.as_ref() == last_full(&backups).map(|it| &it.label);
+        match is_asked
+            .then_some("full")
+            .or(due(backup, &backups, wanted, Timestamp::now())?)
+        {
             Some(kind) if may_try && self.running.is_none() => {
                 log!("INFO", "taking a backup of type {kind}");
                 let days = format!("--repo1-retention-full={}", backup.retention_days);
@@ -174,7 +200,7 @@ fn due(
         let next = cronexpr::parse_crontab(schedule)?.find_next(Timestamp::from_second(last.timestamp.stop)?)?;
         Ok(next.timestamp() <= now)
     };
-    if has_come(&settings.full, backups.iter().rfind(|it| it.kind == "full"))? {
+    if has_come(&settings.full, last_full(backups))? {
         return Ok(Some("full"));
     }
     let is_wanted = wanted.as_ref() == backups.last().map(|it| &it.label);
@@ -199,14 +225,9 @@ pub fn push(file: &str) -> Result<()> {
     let Some(Backup { repository, .. }) = settings()?.backup else {
         return Ok(());
     };
-    let told = output(
-        Command::new("stat").args(["--file-system", "--format=%b %a %S", DATA]),
-        "",
-    )?;
-    let numbers = Vec::from_iter(told.split_whitespace().filter_map(|it| it.parse::<u64>().ok()));
-    let [blocks, free, bytes] = *numbers.first_chunk().context("the size of the volume is unknown")?;
+    let (size, free) = space()?;
     let is_away = fs::exists(AWAY)? || read_if_there(CLAIMED)?.as_ref() != Some(&repository.place);
-    if must_drop(waiting()?, blocks * bytes, free * bytes, is_away) {
+    if must_drop(waiting()?, size, free, is_away) {
         log!("WARNING", "{file} is not archived: too much WAL waits for the store");
         return Ok(());
     }

@@ -14,6 +14,14 @@ pub struct Backup {
     /// Files of WAL.
     archive: Span<String>,
     lsn: Span<String>,
+    #[serde(default)]
+    pub info: Info,
+}
+
+#[derive(Default, Deserialize)]
+pub struct Info {
+    /// Bytes of the database.
+    pub size: u64,
 }
 
 #[derive(Deserialize)]

@@ -2,17 +2,20 @@
 //! See docs/decisions/backups.md.
 
 mod agent;
+mod beside;
 mod chain;
+mod in_place;
 mod point;
 mod repository;
 mod restore;
+mod rows;
 
 use anyhow::{Context, Result, bail, ensure};
 use repository::Repository;
 use serde::Deserialize;
 use std::io::Write;
 use std::os::unix::process::CommandExt;
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, Stdio};
 
 const SETTINGS: &str = "/etc/patroni/backup.json";
 const DATA: &str = "/data/postgres";
@@ -50,8 +53,16 @@ fn backup() -> Result<Backup> {
 pub fn main() -> ! {
     let arguments = Vec::from_iter(std::env::args().skip(2));
     let outcome = run(&Vec::from_iter(arguments.iter().map(String::as_str)));
-    let told = outcome.inspect_err(|error| eprintln!("{}", repository::explain(error).1));
-    std::process::exit(told.is_err().into())
+    if let Err(error) = &outcome {
+        let (reason, words) = repository::explain(error);
+        match arguments.first().map(String::as_str) {
+            Some("restore") => eprintln!("not restored: {reason}: {words}"),
+            // Whoever has started it explains.
+            Some("load") => eprintln!("{error:#}"),
+            _ => eprintln!("{words}"),
+        }
+    }
+    std::process::exit(outcome.is_err().into())
 }
 
 fn run(arguments: &[&str]) -> Result<()> {
@@ -62,6 +73,13 @@ fn run(arguments: &[&str]) -> Result<()> {
         ["confirm", file] => point::confirm(&backup()?.repository, file),
         ["announce", name] => point::announce(&backup()?, name),
         ["restore"] => restore::run(&settings()?.restore.context("this pod has nothing to restore")?),
+        ["full"] => agent::ask_for_full_backup(&backup()?.repository),
+        ["points"] => point::print_all(&backup()?),
+        ["order", order @ ..] => in_place::take(&order.join(" ")),
+        ["load", point, selection] => beside::work(&backup()?.repository, point, selection),
+        ["rows", step, point, selection, overwrite] => {
+            rows::run(&backup()?.repository, step, point, selection, overwrite)
+        }
         ["pgbackrest", rest @ ..] => Err(backup()?.repository.command(0, rest)?.exec().into()),
         _ => bail!("usage: shop-sentinel backup pgbackrest ARGUMENT…"),
     }
@@ -72,6 +90,35 @@ fn read_if_there(path: &str) -> Result<Option<String>> {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
         read => read.map(Some).with_context(|| format!("cannot read {path}")),
     }
+}
+
+/// Bytes of the volume: all, and those that are free.
+fn space() -> Result<(u64, u64)> {
+    let told = output(
+        Command::new("stat").args(["--file-system", "--format=%b %a %S", "/data"]),
+        "",
+    )?;
+    let numbers = Vec::from_iter(told.split_whitespace().filter_map(|it| it.parse::<u64>().ok()));
+    let [blocks, free, bytes] = *numbers.first_chunk().context("the size of the volume is unknown")?;
+    Ok((blocks * bytes, free * bytes))
+}
+
+/// Runs a script with these variables. An error quotes no row.
+fn sql(database: &str, variables: &[(&str, &str)], script: &str) -> Result<String> {
+    let mut psql = Command::new("psql");
+    psql.args([
+        "-XqAt",
+        "--set=ON_ERROR_STOP=1",
+        "--set=VERBOSITY=terse",
+        "--dbname",
+        database,
+    ])
+    .args(variables.iter().map(|(name, value)| format!("--set={name}={value}")))
+    .env(
+        "PGOPTIONS",
+        "-c statement_timeout=0 -c transaction_timeout=0 -c lock_timeout=10s -c default_transaction_read_only=off",
+    );
+    output(&mut psql, script)
 }
 
 /// What it prints; the error is its complaint, in one line.
@@ -86,6 +133,12 @@ fn output(command: &mut Command, input: &str) -> Result<String> {
         .take()
         .context("it takes input")?
         .write_all(input.as_bytes());
+    let printed = outcome(child)?;
+    given?;
+    Ok(printed)
+}
+
+fn outcome(child: Child) -> Result<String> {
     let ended = child.wait_with_output()?;
     // As `timeout` ends.
     ensure!(ended.status.code() != Some(124), "the store gives no answer in time");
@@ -97,6 +150,5 @@ fn output(command: &mut Command, input: &str) -> Result<String> {
         Vec::from_iter(complaint.split_whitespace()).join(" "),
         ended.status
     );
-    given?;
     Ok(String::from_utf8_lossy(&ended.stdout).into())
 }

@@ -94,6 +94,12 @@ pub fn announce(backup: &Backup, name: &str) -> Result<()> {
     Ok(())
 }
 
+pub fn print_all(backup: &Backup) -> Result<()> {
+    let points = backup.repository.list(POINTS)?;
+    points.range(first_kept(backup)..).for_each(|it| println!("{it}"));
+    Ok(())
+}
+
 /// Names are times, and sort as these do.
 pub fn first_kept(backup: &Backup) -> String {
     let since = Timestamp::now() - SignedDuration::from_hours(24 * i64::from(backup.retention_days));

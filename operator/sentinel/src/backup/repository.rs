@@ -26,9 +26,15 @@ pub struct Repository {
 }
 
 impl Repository {
+    pub fn database(&self) -> &str {
+        self.stanza.rsplit_once('-').map_or("", |(name, _)| name)
+    }
+
     /// It ends after so many `seconds`, unless they are 0.
     pub fn command(&self, seconds: u32, arguments: &[&str]) -> Result<Command> {
         let mut command = Command::new("timeout");
+        // So that it ends with the group of our processes.
+        command.args((seconds == 0).then_some("--foreground"));
         command.args([&seconds.to_string(), "pgbackrest"]).args(arguments);
         let mut set = |name: &str, value: &str| {
             command.env(format!("PGBACKREST_{}", name.replace('-', "_").to_uppercase()), value);
@@ -103,12 +109,18 @@ impl Repository {
 }
 
 const IS_MISSING: &str = "is missing or empty";
+pub const HAS_EXPIRED: &str = "has expired or never was";
+pub const IS_DAMAGED: &str = "is damaged";
+pub const HAS_NO_ROOM: &str = "the volume is too small";
 pub const IS_TAKEN: &str = "the backups of another database are there: choose another path";
 
-/// The reason for the condition `Recoverable`, and a message that stays the same while the cause does.
+/// The reason for the condition `Recoverable` or `Restored`, and a message that stays the same while the cause does.
 pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
     let text = format!("{error:#}");
-    let known: [(&[&str], _, _); 8] = [
+    let known: [(&[&str], _, _); 11] = [
+        (&[HAS_NO_ROOM], "VolumeTooSmall", None),
+        (&[IS_DAMAGED], "BackupDamaged", None),
+        (&[HAS_EXPIRED, "no restore point at"], "PointExpired", None),
         (&[IS_MISSING], "SecretMissing", None),
         (&["NoSuchBucket"], "BucketMissing", Some("the store has no such bucket")),
         (

@@ -2,25 +2,28 @@
 //! data last: whatever interrupts it, it begins again. It never writes to the store.
 
 use super::point::{POINTS, Part};
-use super::repository::Repository;
-use super::{DATA, ORIGIN, output, read_if_there};
-use anyhow::{Context, Result, bail, ensure};
+use super::repository::{HAS_EXPIRED, HAS_NO_ROOM, IS_DAMAGED, Repository, explain};
+use super::{DATA, ORIGIN, output, read_if_there, space, sql};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::process::Command;
+use std::process::{Child, Command, Stdio};
 
 const WORK: &str = "/data/postgres.restoring";
 /// For the socket and the settings of the server that replays WAL.
 const PRIVATE: &str = "/tmp/restore";
 
+pub const EVENTS: &str = include_str!("sql/events.sql");
+
 #[derive(Deserialize)]
 pub struct Restore {
     repository: Repository,
     point: String,
-    database: String,
     /// Of the whole shop.
     stanzas: BTreeSet<String>,
+    #[serde(default)]
+    is_rehearsal: bool,
 }
 
 pub fn run(wanted: &Restore) -> Result<()> {
@@ -33,30 +36,22 @@ pub fn run(wanted: &Restore) -> Result<()> {
         );
         return Ok(());
     }
-    let Part { backup, timeline, .. } = part(wanted)?;
-    log!("INFO", "restoring {point} from the backup {backup}");
-    for folder in [WORK, PRIVATE] {
-        if fs::exists(folder)? {
-            fs::remove_dir_all(folder)?;
-        }
-    }
-    let arguments = [
-        "restore",
-        "--pg1-path",
-        WORK,
-        "--set",
-        &backup,
-        "--process-max=2",
-        "--type=name",
-        "--target",
-        point,
-        "--target-timeline",
-        &timeline,
-        "--target-action=promote",
-    ];
-    let mut restore = repository.command(0, &arguments)?;
-    output(&mut restore, "")?;
-    replay(wanted, &restore)?;
+    let parts = parts(repository, point)?;
+    let shards = parts.keys().filter(|it| it.starts_with("orders-")).count();
+    ensure!(
+        parts.keys().eq(&wanted.stanzas),
+        "the point needs spec.postgres.orders.shards: {shards}"
+    );
+    let settings = format!("shared_buffers = {}", crate::variable("SHARED_BUFFERS")?);
+    let server = start(repository, point, 0, &settings)?;
+    let script = [include_str!("sql/new_shop.sql"), EVENTS].concat();
+    let prepared = sql(
+        &login(repository),
+        &[("is_rehearsal", &wanted.is_rehearsal.to_string())],
+        &script,
+    );
+    stop(server)?;
+    prepared?;
     // The settings of the source, and those of the restore.
     let _ = fs::remove_file(format!("{WORK}/patroni.dynamic.json"));
     fs::write(format!("{WORK}/postgresql.auto.conf"), "")?;
@@ -70,70 +65,99 @@ pub fn run(wanted: &Restore) -> Result<()> {
     sync().map(drop)
 }
 
-fn part(
-    Restore {
-        repository,
-        point,
-        stanzas,
-        ..
-    }: &Restore,
-) -> Result<Part> {
+fn parts(repository: &Repository, point: &str) -> Result<BTreeMap<String, Part>> {
     let points = repository.list(POINTS)?;
     if !points.contains(point) {
         let newest = points.last().context("there is no restore point at this path")?;
-        bail!(
-            "the point {point} has expired or never was: create the shop anew, without its volumes; the newest is {newest}"
-        );
+        bail!("the point {point} {HAS_EXPIRED}; the newest is {newest}");
     }
-    let mut parts: BTreeMap<String, Part> = serde_json::from_str(&repository.get(&format!("{POINTS}/{point}"))?)?;
-    let shards = parts.keys().filter(|it| it.starts_with("orders-")).count();
-    ensure!(
-        parts.keys().eq(stanzas),
-        "the point needs spec.postgres.orders.shards: {shards}"
-    );
-    let part = parts
-        .remove(&repository.stanza)
-        .context("the point lacks this database")?;
-    let (_, backups) = repository.info()?.unwrap_or_default();
-    ensure!(
-        backups.iter().any(|it| it.label == part.backup),
-        "the point {point} has expired: its backup is gone"
-    );
-    Ok(part)
+    Ok(serde_json::from_str(&repository.get(&format!("{POINTS}/{point}"))?)?)
 }
 
-/// Up to the point; a server that runs out of WAL before ends with an error. It fetches them with the settings of `restore`.
-fn replay(wanted: &Restore, restore: &Command) -> Result<()> {
+/// To the server that [`start`] gives.
+pub fn login(repository: &Repository) -> String {
+    format!("host={PRIVATE} dbname={}", repository.database())
+}
+
+pub fn clean_up() -> Result<()> {
+    for folder in [WORK, PRIVATE] {
+        if fs::exists(folder)? {
+            fs::remove_dir_all(folder)?;
+        }
+    }
+    Ok(())
+}
+
+/// A server with the data of the point, if there is room for them and so many bytes `more`. Nobody else can reach it.
+pub fn start(repository: &Repository, point: &str, more: u64, settings: &str) -> Result<Child> {
+    let part = parts(repository, point)?.remove(&repository.stanza);
+    let Part { backup, timeline, .. } = part.context("the point lacks this database")?;
+    let (_, backups) = repository.info()?.unwrap_or_default();
+    let found = backups.iter().find(|it| it.label == backup);
+    let found = found.with_context(|| format!("the backup of the point {point} {HAS_EXPIRED}"))?;
+    clean_up()?;
+    let (needed, (size, free)) = (found.info.size + more, space()?);
+    let spare = if fs::exists(DATA)? { size / 5 } else { 0 };
+    ensure!(
+        free > needed + spare,
+        "{HAS_NO_ROOM}: {} MiB have to be free",
+        (needed + spare) >> 20
+    );
+    println!("restoring {point} from the backup {backup}");
+    let arguments = format!(
+        "restore --pg1-path={WORK} --set={backup} --process-max=2 --type=name --target={point} \
+         --target-timeline={timeline} --target-action=promote"
+    );
+    let mut restore = repository.command(0, &Vec::from_iter(arguments.split(' ')))?;
+    if let Err(error) = output(&mut restore, "") {
+        // A file that cannot be decrypted looks like a wrong key, but this one has opened the list of backups.
+        let is_damage =
+            ["BackupFailed", "WrongKey"].contains(&explain(&error).0) && !error.to_string().contains("signal");
+        let damage = if is_damage {
+            format!("the backup {backup} {IS_DAMAGED}: ")
+        } else {
+            String::new()
+        };
+        return Err(cause(repository, format!("{damage}{error}")));
+    }
     fs::create_dir(PRIVATE)?;
     fs::write(format!("{PRIVATE}/access"), "local all postgres peer")?;
     let settings = format!(
         "listen_addresses = ''\nunix_socket_directories = '{PRIVATE}'\nhba_file = '{PRIVATE}/access'\nhot_standby = off\n\
-         wal_level = logical\nwal_log_hints = on\nmax_connections = 10\nshared_buffers = {}\nmax_wal_size = 128MB\nlog_min_error_statement = panic\n",
-        crate::variable("SHARED_BUFFERS")?
+         wal_level = logical\nwal_log_hints = on\nmax_connections = 10\nmax_wal_size = 128MB\nautovacuum = off\n\
+         max_locks_per_transaction = 1024\nlog_min_error_statement = panic\n{settings}\n"
     );
     fs::write(format!("{PRIVATE}/settings"), settings)?;
+    // It fetches WAL with the settings of `restore`, and ends if that runs out before the point.
     let mut server = Command::new("postgres")
         .args(["-D", WORK, &format!("--config-file={PRIVATE}/settings")])
         .envs(restore.get_envs().filter_map(|(name, value)| Some((name, value?))))
+        .stderr(Stdio::from(std::io::stdout()))
         .spawn()?;
     while !read_if_there(&format!("{WORK}/postmaster.pid"))?.is_some_and(|it| it.contains("\nready")) {
-        ensure!(
-            server.try_wait()?.is_none(),
-            "the archive is damaged or away: WAL up to {} cannot be replayed",
-            wanted.point
-        );
+        if let Some(end) = server.try_wait()? {
+            ensure!(end.code().is_some(), "the server that replays WAL has ended with {end}");
+            return Err(cause(
+                repository,
+                format!("the archive {IS_DAMAGED}: WAL up to {point} cannot be replayed"),
+            ));
+        }
         std::thread::sleep(std::time::Duration::from_millis(200));
     }
-    let mut psql = Command::new("psql");
-    psql.args([
-        "--no-psqlrc",
-        "--set=ON_ERROR_STOP=1",
-        "--host",
-        PRIVATE,
-        &wanted.database,
-    ]);
-    let prepared = output(&mut psql, include_str!("restored.sql"));
+    Ok(server)
+}
+
+/// It is the `damage` only while there is room and the store answers.
+fn cause(repository: &Repository, damage: String) -> anyhow::Error {
+    match (space(), repository.info()) {
+        (Ok((size, free)), _) if free < size / 20 => anyhow!(HAS_NO_ROOM),
+        (Err(error), _) | (_, Err(error)) => error,
+        _ => anyhow!(damage),
+    }
+}
+
+pub fn stop(mut server: Child) -> Result<()> {
     output(Command::new("pg_ctl").args(["stop", "--no-wait", "--pgdata", WORK]), "")?;
     ensure!(server.wait()?.success(), "the restored server did not shut down");
-    prepared.map(drop)
+    Ok(())
 }

@@ -100,15 +100,13 @@ impl Check<'_> {
             );
             self.add(Invariant::PaidOnce, detail);
         }
-        // It was lost and refunded, and its shard has it again.
-        if order.status == OrderStatus::Confirmed
-            && refunded > 0
-            && ledger.net_minor() == 0
-            && self.facts.claimed.is_empty()
-        {
+        // It was cancelled, or lost and refunded, and a restore has brought it back.
+        let is_returned = refunded > 0 && ledger.net_minor() == 0 && self.facts.claimed.is_empty();
+        let is_cancelled = self.facts.payment.as_ref().is_some_and(|it| it.cancelled);
+        if order.status == OrderStatus::Confirmed && (is_returned || is_cancelled) {
             self.add(
                 Invariant::PaidOnce,
-                "confirmed, but its money and its stock were returned: cancel it".into(),
+                "confirmed, but its money was returned: cancel it".into(),
             );
         }
         if let Some(payment) = &self.facts.payment

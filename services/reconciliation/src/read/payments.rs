@@ -19,7 +19,7 @@ pub(super) struct Payments {
 pub(super) async fn read(pool: &Pool, orders: &[Uuid]) -> Result<Payments, StoreError> {
     let now = sqlx::query("select extract(epoch from clock_timestamp())::bigint");
     let rows = sqlx::query(
-        "select id, order_id, user_id, state, amount_minor, currency, refunded_minor, reason, lines, synthetic, \
+        "select id, order_id, user_id, state, amount_minor, currency, refunded_minor, reason, lines, synthetic, cancelled, \
          state = 'refunding' or exists (select from payment_refunds as refund where refund.payment_id = payments.id \
          and refund.state = 'pending') as refunding from payments where order_id = any($1)",
     );
@@ -55,6 +55,7 @@ fn payment(row: &PgRow) -> sqlx::Result<(Uuid, PaymentRow)> {
         currency: row.try_get("currency")?,
         refunded_minor: row.try_get("refunded_minor")?,
         refunding: row.try_get("refunding")?,
+        cancelled: row.try_get("cancelled")?,
         reason: row.try_get("reason")?,
         lines: serde_json::from_str(row.try_get("lines")?).unwrap_or_default(),
         synthetic: row.try_get("synthetic")?,

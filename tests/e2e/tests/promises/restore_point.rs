@@ -1,97 +1,84 @@
-//! A restore point that is made while customers buy, after a failover and an outage of the store, gives a shop that has every
-//! order from before it and none from after. `SHOP_E2E_RESTORES=10` restores so many. Prints how long each took.
+//! A restore point that is made while customers buy in two shards gives a shop that has every order from before it and none from
+//! after: also after an outage of the store, and after failovers and backups that a seed chooses. `SHOP_E2E_RESTORES=10` restores
+//! so many. Prints how long each took.
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
+use futures::future::join_all;
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::core::v1::Secret;
-use kube::api::{Patch, PatchParams};
+use rand::seq::IndexedRandom;
 use serde_json::{Value, json};
 use shop_contract::database::ORDERS;
+use shop_e2e::backup::{self, KEY, SECRET, next_point, put_secret};
 use shop_e2e::fixture::minutes;
-use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault, pod, postgres, seed};
+use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, fault, pod, postgres, seed};
+use std::collections::BTreeMap;
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
+use tokio::time::sleep;
 use uuid::Uuid;
 
-const KEY: &str = "what a person has put into a vault";
 const COPY: &str = "e2e-restored";
+const SHARDS: u16 = 2;
+/// A name is cut to the second, and making a point may take two.
+const BLUR: SignedDuration = SignedDuration::from_secs(3);
 
+#[derive(Clone)]
 struct Bought {
-    order: Uuid,
+    /// `None`: the request has failed.
+    order: Option<Uuid>,
     sent: Timestamp,
     acknowledged: Timestamp,
 }
 
 fn spec() -> Value {
-    json!({"services": null, "postgres": {"orders": {"replicas": 1}}})
+    json!({"services": null, "postgres": {"orders": {"shards": SHARDS}}})
 }
 
-async fn put_secret(shop: &Shop, data: Value, key: &str) {
-    let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "backup"}, "data": data, "stringData": {"encryption-key": key}});
-    let secrets = shop.cluster.api::<Secret>(shop.namespace());
-    secrets
-        .patch("backup", &PatchParams::apply("e2e").force(), &Patch::Apply(secret))
-        .await
-        .unwrap();
+async fn keep_buying(customer: &Customer, bought: &Mutex<Vec<Bought>>) {
+    loop {
+        let sent = Timestamp::now();
+        let order = customer.buy().await.ok().map(|it| it.id);
+        bought.lock().unwrap().push(Bought {
+            order,
+            sent,
+            acknowledged: Timestamp::now(),
+        });
+        sleep(Duration::from_millis(500)).await;
+    }
 }
 
-/// Its name and its time.
-async fn next_point(shop: &Shop, after: Timestamp) -> (String, Timestamp) {
-    eventually(TIMEOUT, "a new restore point is told", || async {
-        let status = shop.get().await?.status.context("no status")?;
-        let name = status.backup.clone().and_then(|it| it.newest_point).unwrap_or_default();
-        let time = name.parse::<Timestamp>().ok().filter(|time| *time > after);
-        anyhow::Ok((
-            name,
-            time.with_context(|| format!("{:?}", status.condition("Recoverable")))?,
-        ))
+async fn fail_over(shop: &Shop, shard: &str) {
+    let members = format!("app.kubernetes.io/name={shard}");
+    let primary = format!("{members},role=primary");
+    let former = shop.pod_names(&primary).await;
+    fault::kill(&shop.cluster, shop.namespace(), &former).await;
+    eventually(TIMEOUT, "the standby has taken over", || async {
+        let now = shop.ready_pods(&primary).await?;
+        ensure!(now.len() == 1 && now[0].metadata.name.as_ref() != former.first());
+        ensure!(shop.ready_pods(&members).await?.len() == 2);
+        shop.is_settled().await
     })
-    .await
+    .await;
 }
 
-/// Until a point is told that lies among their orders. None may fail.
-async fn buy_across_a_point(shop: &Shop) -> (Vec<Bought>, (String, Timestamp)) {
-    let storefront = shop.storefront().await;
-    let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
-    let (mut bought, mut waits) = (Vec::new(), Vec::new());
-    let (orders, mut unconfirmed) = tokio::sync::mpsc::unbounded_channel();
-    let buying = async {
-        loop {
-            let sent = Timestamp::now();
-            let order = customer.buy().await.expect("no request fails").id;
-            bought.push(Bought {
-                order,
-                sent,
-                acknowledged: Timestamp::now(),
-            });
-            orders.send((order, sent)).unwrap();
-            tokio::time::sleep(Duration::from_millis(200)).await;
-        }
-    };
-    let confirming = async {
-        while let Some((order, sent)) = unconfirmed.recv().await {
-            while customer.sees_confirmed(order).await.is_err() {
-                tokio::time::sleep(Duration::from_millis(100)).await;
-            }
-            waits.push((sent, Timestamp::now().duration_since(sent).as_millis()));
-        }
-    };
-    let waiting = async {
-        let point = next_point(shop, Timestamp::now() + SignedDuration::from_secs(10)).await;
-        tokio::time::sleep(Duration::from_secs(5)).await;
-        point
-    };
-    let point = tokio::select! {
-        point = waiting => point,
-        ((), ()) = async { tokio::join!(buying, confirming) } => unreachable!(),
-    };
-    waits.retain(|(sent, _)| sent.duration_since(point.1).as_secs().abs() < 5);
-    let slowest = waits.iter().map(|it| it.1).max().expect("orders are confirmed");
-    eprintln!(
-        "{} orders; the slowest near the point was confirmed after {slowest} ms",
-        bought.len()
-    );
-    (bought, point)
+/// Of those that it has: the milliseconds until each was confirmed, if it is.
+async fn orders(shop: &Shop, ids: &[Uuid]) -> BTreeMap<Uuid, Option<i32>> {
+    let select = "select id, (select extract(epoch from at - created_at) * 1000 from order_history
+        where order_id = id and status = 'confirmed')::int from orders where id = any($1)";
+    let mut all = BTreeMap::new();
+    for shard in 0..SHARDS {
+        let mut server = eventually(SOON, "its shard answers", || postgres::connect(shop, ORDERS, shard)).await;
+        all.extend(
+            sqlx::query_as::<_, (Uuid, Option<i32>)>(select)
+                .bind(ids)
+                .fetch_all(&mut server)
+                .await
+                .unwrap(),
+        );
+    }
+    all
 }
 
 /// It knows nothing of the source but its store and its key.
@@ -100,8 +87,8 @@ async fn restore(source: &Shop, point: &str, key: &str) -> Shop {
     let secrets = source.cluster.api::<Secret>(namespace);
     let read = async |name: &str, key: &str| secrets.get(name).await.unwrap().data.unwrap().remove(key);
     let mut spec = spec();
-    spec["restoreFrom"] = json!({"point": point, "bucket": "backups", "path": format!("/{namespace}/tiny"), "keySecretRef": {"name": "backup"},
-        "store": {"endpoint": format!("https://tiny-storage.{namespace}.svc:7070"), "secretRef": {"name": "backup"}}});
+    spec["restoreFrom"] = json!({"point": point, "bucket": "backups", "path": format!("/{namespace}/tiny"), "keySecretRef": {"name": SECRET},
+        "store": {"endpoint": format!("https://tiny-storage.{namespace}.svc:7070"), "secretRef": {"name": SECRET}}});
     let copy = Shop::tiny(&source.cluster, COPY, spec);
     let access = json!({"access-key": k8s_openapi::ByteString("backups".into()), "secret-key": read("tiny-storage", "backups.secret-key").await,
         "ca.crt": read("tiny-storage-certificate", "ca.crt").await});
@@ -112,36 +99,21 @@ async fn restore(source: &Shop, point: &str, key: &str) -> Shop {
 }
 
 async fn is_as_it_was(copy: &Shop, bought: &[Bought], point: Timestamp) {
-    // A name is cut to the second, and making a point may take two.
-    let before = Vec::from_iter(bought.iter().filter(|it| it.acknowledged < point).map(|it| it.order));
-    let after = Vec::from_iter(
-        bought
-            .iter()
-            .filter(|it| it.sent > point + SignedDuration::from_secs(3))
-            .map(|it| it.order),
-    );
-    assert!(!before.is_empty() && !after.is_empty());
-    assert_eq!(
-        postgres::orders_missing(copy, 0, &before).await.unwrap(),
-        Vec::<Uuid>::new()
-    );
-    assert_eq!(
-        postgres::orders_missing(copy, 0, &after).await.unwrap().len(),
-        after.len()
-    );
-    eventually(SOON, "the orders that were under way are confirmed", || async {
-        let open =
-            sqlx::query_scalar::<_, i64>("select count(*) from orders where id = any($1) and status <> 'confirmed'");
-        let open = open
-            .bind(Vec::from_iter(bought.iter().map(|it| it.order)))
-            .fetch_one(&mut postgres::connect(copy, ORDERS, 0).await?)
-            .await?;
-        ensure!(open == 0, "{open} are not");
-        Ok(())
+    let ids = Vec::from_iter(bought.iter().filter_map(|it| it.order));
+    let there = eventually(SOON, "the orders that were under way are confirmed", || async {
+        let there = orders(copy, &ids).await;
+        ensure!(there.values().all(Option::is_some));
+        Ok(there)
     })
     .await;
-    let ids = Vec::from_iter(bought.iter().map(|it| it.order));
-    let there = ids.len() - postgres::orders_missing(copy, 0, &ids).await.unwrap().len();
+    for (it, order) in bought.iter().filter_map(|it| Some((it, it.order?))) {
+        match there.contains_key(&order) {
+            true => assert!(it.sent < point + BLUR, "{order} is of {}", it.sent),
+            false => assert!(it.acknowledged > point, "{order} of {} is lost", it.acknowledged),
+        }
+    }
+    let there = there.len();
+    assert!(0 < there && there < ids.len());
     for (database, rows) in [
         ("payments", "select count(*) from payments where order_id = any($1)"),
         (
@@ -161,6 +133,47 @@ async fn is_as_it_was(copy: &Shop, bought: &[Bought], point: Timestamp) {
             .unwrap();
         assert_eq!(found as usize, there, "{rows}");
     }
+}
+
+/// Returns the last point.
+async fn restore_each(shop: &Shop, restores: u64, bought: &Mutex<Vec<Bought>>) -> String {
+    let (mut random, mut last) = (seed::generator("restore_point"), String::new());
+    let mut disturb = async || {
+        let what = *["orders-0", "orders-1", "backup"].choose(&mut random).unwrap();
+        match what {
+            "backup" => drop(shop.plugin(&["backup", "now"]).await.unwrap()),
+            shard => fail_over(shop, shard).await,
+        }
+        (what, Timestamp::now() + 2 * BLUR)
+    };
+    let mut disturbed = disturb().await;
+    for _ in 0..restores {
+        let (what, (point, time)) = (disturbed.0, next_point(shop, disturbed.1).await);
+        let copy = restore(shop, &point, KEY).await;
+        let starting = async {
+            let begun = Instant::now();
+            copy.settles().await;
+            begun.elapsed().as_secs()
+        };
+        let seconds;
+        (seconds, disturbed) = tokio::join!(starting, async {
+            sleep(Duration::from_secs(10)).await;
+            disturb().await
+        });
+        let bought = bought.lock().unwrap().clone();
+        is_as_it_was(&copy, &bought, time).await;
+        let near = bought
+            .iter()
+            .filter(|it| it.sent < time + BLUR && it.acknowledged > time - BLUR);
+        let near = Vec::from_iter(near.map(|it| it.order.expect("a point fails no request")));
+        let slowest = orders(shop, &near).await.into_values().flatten().max().unwrap();
+        eprintln!(
+            "{point}, after {what}: sells after {seconds} s; {} orders near it were confirmed within {slowest} ms",
+            near.len()
+        );
+        last = point;
+    }
+    last
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -191,42 +204,29 @@ async fn a_new_shop_begins_at_a_restore_point() {
         })
         .await;
         outage.end().await;
-        next_point(&shop, Timestamp::now()).await;
 
-        let primary = "app.kubernetes.io/name=orders-0,role=primary";
-        let former = shop.pod_names(primary).await;
-        fault::kill(cluster, namespace, &former).await;
-        eventually(TIMEOUT, "the standby has taken over", || async {
-            let now = shop.ready_pods(primary).await?;
-            ensure!(now.len() == 1 && now[0].metadata.name.as_ref() != former.first());
-            ensure!(shop.ready_pods("app.kubernetes.io/name=orders-0").await?.len() == 2);
-            shop.is_settled().await
-        })
-        .await;
-
-        let mut last = String::new();
-        for _ in 0..restores {
-            let (bought, (point, time)) = buy_across_a_point(&shop).await;
-            let copy = restore(&shop, &point, KEY).await;
-            let begun = Instant::now();
-            copy.settles().await;
-            eprintln!("{point} sells after {} s", begun.elapsed().as_secs());
-            is_as_it_was(&copy, &bought, time).await;
-            last = point;
+        let (storefront, mut customers) = (shop.storefront().await, BTreeMap::new());
+        while customers.len() < SHARDS.into() {
+            let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
+            customers.insert(eventually(SOON, "it buys", || customer.buy()).await.shard, customer);
         }
-        for (point, key, words) in [
-            (&*last, "another", "encryption key"),
-            ("20200101T000000Z", KEY, "has expired"),
+        let bought = Mutex::default();
+        let last = tokio::select! {
+            last = restore_each(&shop, restores, &bought) => last,
+            _ = join_all(customers.values().map(|it| keep_buying(it, &bought))) => unreachable!(),
+        };
+        for (point, key, reason) in [
+            (&*last, "another", "WrongKey"),
+            ("20200101T000000Z", KEY, "PointExpired"),
         ] {
             restore(&shop, point, key)
                 .await
-                .until_condition("Stalled", "True", &[words])
+                .until_condition("Restored", "False", &[reason])
                 .await;
         }
         cluster.begin_to_delete_namespace(COPY).await;
     };
-    let mut spec = spec();
-    spec["storage"] = json!({"buckets": ["backups"]});
-    spec["backup"] = json!({"bucket": "backups", "keySecretRef": {"name": "backup"}});
+    let mut spec = backup::spec();
+    spec["postgres"] = json!({"orders": {"shards": SHARDS, "replicas": 1}});
     minutes(20 + 5 * restores).with_tiny_shop("backed-up", spec, test).await;
 }

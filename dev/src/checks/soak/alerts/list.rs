@@ -80,6 +80,7 @@ pub const GROUPS: &[&[Rehearsal]] = &[
     // It keeps the shop from settling for longer than another would wait.
     &[loaded("ShopReconciliationViolation").about("invariant", "order_settled")],
     &[idle("ShopManagedElsewhere")],
+    &[idle("ShopNotRecoverable")],
     &[
         idle("ShopDrillFailed").about("drill", "strict"),
         idle("ShopDrillOverdue").about("drill", "hopeless"),

@@ -55,6 +55,12 @@ pub enum Task {
         superuser_password: SecretRef,
         standby: Patroni,
     },
+    /// Gives the agent beside the primary its order.
+    Restore {
+        host: String,
+        superuser_password: SecretRef,
+        order: String,
+    },
     /// In all databases of the shop.
     MakeRestorePoint {
         primaries: Vec<super::backup::Primary>,
@@ -82,6 +88,14 @@ impl Task {
             Task::MakeRestorePoint { superuser_password, .. } => Summary {
                 secrets: vec![superuser_password.clone()],
                 ..Summary::new("make_restore_point", "")
+            },
+            Task::Restore {
+                host,
+                superuser_password,
+                ..
+            } => Summary {
+                secrets: vec![superuser_password.clone()],
+                ..Summary::new("restore", host)
             },
             Task::EnsureConfig { scope, members, .. } => Summary {
                 secrets: password_of(members),

@@ -26,6 +26,7 @@ use shop_contract::port::{
 };
 use shop_contract::service::Uses;
 pub use tasks::Task;
+pub(crate) use tasks::purge;
 pub use view::{Backlog, Broker, View};
 
 pub const NAME: &str = "rabbitmq";

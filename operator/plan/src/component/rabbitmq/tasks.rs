@@ -14,15 +14,22 @@ use serde::{Deserialize, Serialize};
 pub enum Task {
     /// Virtual host, users, permissions, policies, exchanges, queues and bindings.
     EnsureTopology(Broker),
+    /// Empties all queues, for the restore that is named.
+    Purge(Broker, String),
 }
 
 impl Task {
     pub fn summary(&self) -> Summary {
-        let Task::EnsureTopology(broker) = self;
-        Summary {
-            secrets: vec![broker.admin_password.clone(), broker.user_password.clone()],
-            sets_passwords: true,
-            ..Summary::new("ensure_rabbitmq", &broker.host)
+        match self {
+            Task::EnsureTopology(broker) => Summary {
+                secrets: vec![broker.admin_password.clone(), broker.user_password.clone()],
+                sets_passwords: true,
+                ..Summary::new("ensure_rabbitmq", &broker.host)
+            },
+            Task::Purge(broker, _) => Summary {
+                secrets: vec![broker.admin_password.clone()],
+                ..Summary::new("purge_rabbitmq", &broker.host)
+            },
         }
     }
 }
@@ -47,14 +54,16 @@ pub fn majority(shop: &ValidatedShop) -> u32 {
 }
 
 pub fn task(shop: &ValidatedShop) -> crate::Task {
+    Task::EnsureTopology(of(shop)).into()
+}
+
+pub fn purge(shop: &ValidatedShop, restore: &str) -> crate::Task {
+    Task::Purge(of(shop), restore.into()).into()
+}
+
+fn of(shop: &ValidatedShop) -> Broker {
     let host = names::host(&shop.namespace, &object_name(&shop.name));
-    Task::EnsureTopology(broker(
-        &shop.name,
-        host,
-        shop.datastores.rabbitmq.nodes,
-        shop.password_step,
-    ))
-    .into()
+    broker(&shop.name, host, shop.datastores.rabbitmq.nodes, shop.password_step)
 }
 
 pub fn broker(shop: &str, host: String, nodes: u16, step: Step) -> Broker {

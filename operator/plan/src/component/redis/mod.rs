@@ -28,6 +28,7 @@ pub use settings::Settings;
 use shop_contract::port::{FREE_SPACE, REDIS, REDIS_BUS};
 use shop_contract::service::Uses;
 pub use tasks::Task;
+pub(crate) use tasks::flush;
 pub use view::{Cluster, Member, SLOTS, Server, Shape, View};
 
 pub const NAME: &str = "redis";

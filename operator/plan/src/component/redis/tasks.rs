@@ -22,6 +22,12 @@ pub enum Task {
         password: SecretRef,
         step: Step,
     },
+    /// Deletes all keys, for the restore that is named.
+    Flush {
+        servers: Vec<Server>,
+        password: SecretRef,
+        restore: String,
+    },
     /// Makes a replica the primary of another's slots, before the pod of the present one is restarted or removed.
     Failover {
         stateful_set: String,
@@ -42,6 +48,10 @@ impl Task {
                 secrets: vec![password.clone()],
                 sets_passwords: true,
                 ..Summary::new("set_redis_passwords", "")
+            },
+            Task::Flush { password, .. } => Summary {
+                secrets: vec![password.clone()],
+                ..Summary::new("flush_redis", "")
             },
             Task::Failover {
                 stateful_set,
@@ -95,11 +105,23 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, servers: u32) -> Result<Optio
     }))
 }
 
-pub fn set_passwords(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
+fn ready_servers(shop: &ValidatedShop, seen: &Observed) -> Vec<Server> {
     let pods = pod::of_stateful_set(seen, &super::object_name(&shop.name)).into_iter();
-    let ready = pods.filter(|pod| pod::is_ready(pod) && !pod::is_terminating(pod));
+    pods.filter(|pod| pod::is_ready(pod)).filter_map(server).collect()
+}
+
+pub fn flush(shop: &ValidatedShop, seen: &Observed, restore: &str) -> crate::Task {
+    Task::Flush {
+        servers: ready_servers(shop, seen),
+        password: password(&shop.name),
+        restore: restore.into(),
+    }
+    .into()
+}
+
+pub fn set_passwords(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
     let task = Task::SetPasswords {
-        servers: ready.filter_map(server).collect(),
+        servers: ready_servers(shop, seen),
         password: password(&shop.name),
         step: shop.password_step,
     };

@@ -29,7 +29,7 @@ pub const NAME: &str = "storage";
 pub struct Storage(pub Settings);
 
 /// Its StatefulSet, Service, account and Secret.
-pub(super) fn object_name(shop: &str) -> String {
+pub fn object_name(shop: &str) -> String {
     format!("{shop}-storage")
 }
 
@@ -65,12 +65,15 @@ impl Component for Storage {
     }
 
     fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
-        let backups = super::postgres::backup::settings::uses_own_store(shop).then_some(Caller::Databases);
+        let backups =
+            super::postgres::backup::settings::uses_own_store(shop).then_some([Caller::Databases, Caller::Rehearsals]);
         vec![
             Listener::new(
                 NAME,
                 STORAGE,
-                [Caller::Operator, Caller::CustomServices].into_iter().chain(backups),
+                [Caller::Operator, Caller::CustomServices]
+                    .into_iter()
+                    .chain(backups.into_iter().flatten()),
             ),
             Listener::new(NAME, FREE_SPACE, [Caller::Collector]),
         ]

@@ -2,26 +2,28 @@
 //! made, and whether the shop can be recovered.
 //! See docs/decisions/backups.md.
 
+pub(crate) mod in_place;
 pub(crate) mod settings;
 #[cfg(test)]
 mod tests;
 
 use super::{Postgres, Shard, Task, credentials};
-use crate::names;
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
+use crate::{names, pod};
 use jiff::SignedDuration;
 use jiff::civil::DateTime;
 use serde::{Deserialize, Serialize};
-use shop_api::backup::{Backup, BackupStatus};
-use shop_api::condition::SUSPENDED;
+use shop_api::backup::{Backup, BackupStatus, Phase};
+use shop_api::condition::{RESTORING, SUSPENDED};
+use shop_api::drill::DrillSummary;
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 
 /// The name of a point, for `strftime`.
 pub const POINT_NAME: &str = "%Y%m%dT%H%M%SZ";
 const EVERY_SECONDS: i64 = 120;
-const TOO_OLD: SignedDuration = SignedDuration::from_mins(5);
+pub const TOO_OLD: SignedDuration = SignedDuration::from_mins(5);
 
 /// Of `shop-sentinel backup agent`. Only that of `catalog` names points.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +36,7 @@ pub struct Report {
     pub last_backup: Option<String>,
     pub oldest_point: Option<String>,
     pub newest_point: Option<String>,
+    pub restore: Option<in_place::Report>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,14 +78,21 @@ fn task(shop: &ValidatedShop) -> crate::Task {
     Task::MakeRestorePoint {
         primaries: shards(shop).iter().map(primary).collect(),
         superuser_password: SecretRef::of(&shop.name, credentials::SUPERUSER),
-        // Not all shops at once.
-        turn: (shop.now.as_second() + shop.uid.bytes().map(i64::from).sum::<i64>()) / EVERY_SECONDS,
+        turn: match &shop.restore {
+            Some(it) if it.phase == Phase::Stopping => -it.generation,
+            // Not all shops at once.
+            _ => (shop.now.as_second() + shop.uid.bytes().map(i64::from).sum::<i64>()) / EVERY_SECONDS,
+        },
     }
     .into()
 }
 
-/// Not while the store is away or a volume nearly full: each try ends a file of WAL.
 pub fn restore_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
+    due_point(shop, seen).filter(|_| !in_place::is_closed(shop))
+}
+
+/// Not while the store is away or a volume nearly full: each try ends a file of WAL.
+fn due_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
     shop.spec.backup.as_ref().filter(|_| !shop.suspend && shop.has_sold)?;
     // Also at the former place, while the new one waits for a maintenance window.
     let place = |shard: &Shard<'_>| {
@@ -95,9 +105,17 @@ pub fn restore_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Tas
 }
 
 /// What nobody tells now stays as it was told `before`.
-pub fn status(shop: &ValidatedShop, seen: &Observed, before: Option<BackupStatus>) -> Option<BackupStatus> {
+pub fn status(
+    shop: &ValidatedShop,
+    seen: &Observed,
+    before: Option<BackupStatus>,
+    drills: &[DrillSummary],
+) -> Option<BackupStatus> {
     let url = settings::place(shop, &shop.spec.backup.as_ref()?.repository);
     let mut status = before.filter(|it| it.url == url).unwrap_or_default();
+    let rehearsals = drills.iter().filter_map(|it| it.last_run.as_ref()?.rehearsal.clone());
+    let rehearsals = rehearsals.filter(|it| it.url == url).chain(status.last_rehearsal);
+    status.last_rehearsal = rehearsals.max_by_key(|it| it.time.clone());
     status.url = url;
     let knows = |it: &&Report| it.problem.is_none() || it.last_backup.is_some();
     let reports = Vec::from_iter(shards(shop).iter().map(|it| report(it, seen).filter(knows)));
@@ -128,6 +146,12 @@ pub fn verdict<'a>(
         .map_or("there is no restore point".into(), |it| {
             format!("the newest restore point is {it}")
         });
+    let rehearsal = status.last_rehearsal.as_ref();
+    let reach = match rehearsal.filter(|it| it.failure.is_none()) {
+        Some(it) => format!("{reach}; proven by a rehearsal at {}", it.time),
+        None if status.newest_point.is_some() => format!("{reach}; not proven by a rehearsal"),
+        None => reach,
+    };
     let no = |reason, why: &str| ("False", reason, format!("{why}; {reach}"));
     if shop.suspend {
         return ("Unknown", SUSPENDED, reach);
@@ -155,6 +179,9 @@ pub fn verdict<'a>(
             .unwrap_or("points are made while the shop sells");
         return no(if made.is_some() { "PointTooOld" } else { "NoPointYet" }, why);
     }
+    if let Some((point, why)) = rehearsal.and_then(|it| Some((&it.point, it.failure.as_ref()?))) {
+        return no("RehearsalFailed", &format!("{point} could not be restored: {why}"));
+    }
     if is_inside(&settings::endpoint(shop, &backup.repository)) {
         return no(
             "StoreInCluster",
@@ -169,6 +196,42 @@ pub fn verdict<'a>(
         );
     }
     ("True", "PointArchived", reach)
+}
+
+/// What a restore still waits for: reason and message of `Restored`.
+pub type Pending = (String, String);
+
+fn has_primary(shard: &Shard<'_>, seen: &Observed) -> bool {
+    shard.view(seen).known().is_some_and(|it| it.primary().is_some())
+}
+
+/// Of `spec.restoreFrom`. A first failure may be an accident.
+pub fn pending_in_new_shop(shop: &ValidatedShop, seen: &Observed) -> Option<Pending> {
+    let mut shards = shards(shop);
+    shards.retain(|it| !has_primary(it, seen));
+    let failure = shards.iter().find_map(|shard| {
+        let first = *pod::of_stateful_set(seen, &shard.scope()).first()?;
+        let mut containers = first.status.as_ref()?.container_statuses.iter().flatten();
+        let end = containers
+            .find(|it| it.restart_count > 1)?
+            .last_state
+            .as_ref()?
+            .terminated
+            .as_ref()?;
+        let (reason, why) = end
+            .message
+            .as_ref()?
+            .rsplit_once("not restored: ")?
+            .1
+            .split_once(": ")?;
+        Some((reason.into(), format!("{}: {}", shard.words(), why.lines().next()?)))
+    });
+    failure.or_else(|| {
+        Some((
+            RESTORING.into(),
+            format!("{} is being restored", shards.first()?.words()),
+        ))
+    })
 }
 
 /// By its name alone.

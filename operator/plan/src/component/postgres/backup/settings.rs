@@ -11,7 +11,7 @@ use crate::validate::Problems;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::ResourceExt;
 use serde_json::{Value, json};
-use shop_api::backup::Repository;
+use shop_api::backup::{Phase, Repository};
 use shop_api::spec::ExternalStorage;
 use shop_contract::database::CATALOG;
 
@@ -97,7 +97,21 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
             problems.add(format!("{field}.store"), endpoint(shop, it), "must speak HTTPS");
         }
     }
-    let Some(backup) = &shop.spec.backup else { return };
+    if shop.spec.email.is_some() && shop.spec.restore_from.as_ref().is_some_and(|it| it.rehearsal) {
+        problems.add("spec.restoreFrom.rehearsal", true, "cannot be together with spec.email");
+    }
+    let Some(backup) = &shop.spec.backup else {
+        if let Some(it) = &shop.restore
+            && it.phase != Phase::Done
+        {
+            problems.add(
+                "spec.backup",
+                "nothing",
+                "has to stay during a restore: first remove restoreTo alone",
+            );
+        }
+        return;
+    };
     if shop
         .spec
         .restore_from
@@ -146,7 +160,7 @@ pub fn check_edit(shop: &ValidatedShop, seen: &Observed, problems: &mut Problems
         }
         return;
     };
-    let runs = |shard: &Shard<'_>| shard.view(seen).known().is_some_and(|it| it.primary().is_some());
+    let runs = |shard: &Shard<'_>| super::has_primary(shard, seen);
     match [&accepted.spec, &shop.spec].map(|spec| spec.restore_from.as_ref().map(|it| &it.point)) {
         [before, Some(now)] if before != Some(now) => {
             problems.add(
@@ -240,7 +254,7 @@ pub(in crate::component::postgres) fn file(shard: &Shard<'_>) -> Option<String> 
         json!({
             "repository": described(shard, RESTORE, &it.repository),
             "point": it.point,
-            "database": shard.id.database,
+            "is_rehearsal": it.rehearsal,
             "stanzas": Vec::from_iter(all.map(|id| names::label(&id))),
         })
     });

@@ -31,9 +31,9 @@ fn told(spec: &str, change: fn(&mut Report)) -> (String, bool) {
         view.backup = Some(report.into());
         datastores(&mut seen).insert(shard.scope(), Seen::Known(component::View::Postgres(view)));
     }
-    let status = status(&shop, &seen, None).unwrap();
+    let status = status(&shop, &seen, None, &[]).unwrap();
     assert_eq!(
-        super::status(&shop, &empty_world(), Some(status.clone())).unwrap(),
+        super::status(&shop, &empty_world(), Some(status.clone()), &[]).unwrap(),
         status,
         "unknown is not absent"
     );
@@ -116,4 +116,21 @@ fn a_restore_does_not_begin_beside_the_queues_of_an_earlier_shop() {
         };
         assert_eq!(decide::validated(&shop, &inputs(), &seen).is_ok(), is_valid);
     }
+}
+
+#[test]
+fn what_a_rehearsal_has_found_outlasts_its_drill_but_not_the_path() {
+    let spec = format!("backup: {{{PLACE}, {STORE}, keyIsKeptElsewhere: true}}");
+    let (shop, seen) = (shop_of(&spec), empty_world());
+    let mut before = status(&shop, &seen, None, &[]).unwrap();
+    before.newest_point = Some(shop.now.strftime(POINT_NAME).to_string());
+    let drill = serde_json::json!({"lastRun": {"rehearsal": {"url": before.url, "failure": "damaged"}}});
+    let drills = [serde_json::from_value(drill).unwrap()];
+    let found = status(&shop, &seen, status(&shop, &seen, Some(before), &drills), &[]).unwrap();
+    assert_eq!(
+        verdict(&shop, shop.spec.backup.as_ref().unwrap(), &found, &seen).1,
+        "RehearsalFailed"
+    );
+    let moved = status(&shop_of(&spec.replace("copies", "others")), &seen, Some(found), &drills);
+    assert_eq!(moved.unwrap().last_rehearsal, None);
 }

@@ -1,12 +1,3 @@
--- Makes a restored database one of this shop. The operator gives all other roles their passwords.
-\getenv superuser PATRONI_SUPERUSER_PASSWORD
-\getenv replication PATRONI_REPLICATION_PASSWORD
-\getenv rewind PATRONI_REWIND_PASSWORD
-set statement_timeout = 0;
-alter role postgres password :'superuser';
-alter role replicator password :'replication';
-alter role rewind password :'rewind';
-
 -- What RabbitMQ had is published again. However old the point is, neither these events nor the notes that they were
 -- handled may be purged first.
 select format('update %I set published_at = null where published_at is not null', table_name)

@@ -1,0 +1,156 @@
+//! What a copy is made of: the shop's databases as large as they are, but without standbys, and the least of all else.
+
+use super::copy::NAME;
+use crate::world::World;
+use crate::{Context, ask};
+use anyhow::{Context as _, Result};
+use k8s_openapi::ByteString;
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
+use kube::api::ListParams;
+use kube::{Api, ResourceExt};
+use serde_json::{Value, json};
+use shop_contract::database::{self, ORDERS};
+use shop_plan::component::storage::{self, ACCESS_KEY, AUTHORITY, SECRET_KEY};
+use shop_plan::policy::certificates::CLIENT;
+use shop_plan::{names, quantity};
+use std::collections::BTreeMap;
+
+const ENCRYPTION_KEY: &str = "encryption-key";
+
+pub struct Source {
+    pub url: String,
+    pub point: String,
+    /// Of the copy.
+    pub spec: Value,
+    /// Of its Secret.
+    pub keys: BTreeMap<String, ByteString>,
+}
+
+impl Source {
+    /// An error is the reason for a refusal.
+    pub async fn read(context: &Context, world: &World) -> Result<Self> {
+        let namespace = context
+            .settings
+            .rehearsal_namespace
+            .as_ref()
+            .context("the runner has no namespace for it")?;
+        let status = world
+            .status
+            .backup
+            .clone()
+            .with_context(|| format!("{} has no spec.backup", world.name))?;
+        let point = status
+            .newest_point
+            .with_context(|| format!("{} has no restore point yet", world.name))?;
+        let ["https:", "", host, bucket, path] = Vec::from_iter(status.url.splitn(5, '/'))[..] else {
+            anyhow::bail!("status.backup.url is unreadable");
+        };
+        anyhow::ensure!(
+            host.contains(['.', '[']),
+            "no other namespace finds the store as {host}: add .NAMESPACE.svc to its name"
+        );
+        let stores = [&world.spec["backup"]["store"], &world.spec["storage"]["external"]];
+        let store = stores.into_iter().find(|it| it.is_object());
+        let own = ListParams::default().labels(&format!("{}={}", names::INSTANCE, world.name));
+        let claims = ask(Api::namespaced(context.kube.clone(), &world.namespace).list(&own)).await?;
+        let mut spec = json!({
+            "audience": {"dailyActiveUsers": "10k"},
+            "deletionProtection": false,
+            "managedBy": world.status.managed_by,
+            "overcommit": world.spec["overcommit"],
+            "pods": pods(&world.spec),
+            "networkPolicy": {"gatewayNamespaces": [namespace], "monitoringNamespaces": []},
+            "postgres": databases(world, &claims.items)?,
+            "restoreFrom": {
+                "store": {"endpoint": format!("https://{host}"), "region": store.map(|it| &it["region"]), "secretRef": {"name": NAME}},
+                "bucket": bucket, "path": format!("/{path}"), "keySecretRef": {"name": NAME}, "point": point, "rehearsal": true,
+            },
+        });
+        for part in ["redis", "rabbitmq"] {
+            spec[part] = json!({"image": world.spec[part]["image"], "storage": {"className": world.spec[part]["storage"]["className"]}});
+        }
+        let keys = keys(context, world, store, bucket).await?;
+        Ok(Self {
+            url: status.url,
+            point,
+            spec,
+            keys,
+        })
+    }
+}
+
+/// Where they may run. A copy must not preempt the shop.
+fn pods(section: &Value) -> Value {
+    let mut pods = section["pods"].clone();
+    if let Some(fields) = pods.as_object_mut() {
+        fields.remove("priorityClassName");
+    }
+    pods
+}
+
+fn databases(world: &World, claims: &[PersistentVolumeClaim]) -> Result<Value> {
+    let written = &world.spec["postgres"];
+    let mut all = json!({"image": written["image"], "pods": pods(written)});
+    for name in database::ALL {
+        let is_its =
+            |claim: &&PersistentVolumeClaim| claim.labels().get(names::NAME).is_some_and(|it| it.starts_with(name));
+        let volumes = claims.iter().filter(is_its).filter_map(|it| {
+            let size = &it.status.as_ref()?.capacity.as_ref()?.get("storage")?.0;
+            Some((quantity::bytes(size).ok()?, size))
+        });
+        let (_, size) = volumes.max().with_context(|| format!("{name} has no volume"))?;
+        let first = format!("{name}-0");
+        let resources = json!(
+            world
+                .part(&first)
+                .find_map(|it| it.spec.as_ref()?.containers.first()?.resources.as_ref())
+        );
+        let [requests, limits] =
+            ["requests", "limits"].map(|it| json!({"cpu": resources[it]["cpu"], "memory": resources[it]["memory"]}));
+        all[name] = json!({
+            "replicas": 0,
+            "pods": pods(&written[name]),
+            "storage": {"size": size, "className": written[name]["storage"]["className"]},
+            "resources": {"requests": requests, "limits": limits},
+        });
+    }
+    all[ORDERS]["shards"] = world.shards.iter().filter(|it| it.database == ORDERS).count().into();
+    Ok(all)
+}
+
+/// Without a `store` the backups are in the shop's own.
+async fn keys(
+    context: &Context,
+    world: &World,
+    store: Option<&Value>,
+    bucket: &str,
+) -> Result<BTreeMap<String, ByteString>> {
+    let secrets = Api::<Secret>::namespaced(context.kube.clone(), &world.namespace);
+    let named = |reference: &Value| reference["name"].as_str().unwrap_or_default().to_owned();
+    let own = storage::secret_key(&storage::object_name(&world.name), bucket);
+    let mut wanted = vec![(
+        ENCRYPTION_KEY,
+        named(&world.spec["backup"]["keySecretRef"]),
+        ENCRYPTION_KEY,
+    )];
+    match store {
+        Some(store) => {
+            wanted.extend([ACCESS_KEY, SECRET_KEY, AUTHORITY].map(|key| (key, named(&store["secretRef"]), key)))
+        }
+        None => wanted.extend([
+            (SECRET_KEY, own.secret, &*own.key),
+            (AUTHORITY, names::certificate(&world.name, CLIENT), AUTHORITY),
+        ]),
+    }
+    let mut keys = BTreeMap::from([(ACCESS_KEY.to_owned(), ByteString(bucket.into()))]);
+    for (name, secret, key) in wanted {
+        let found = ask(secrets.get(&secret)).await;
+        let found = found.with_context(|| {
+            format!("Secret {secret} has to exist, and be among drills.backupSecrets of the operator's chart")
+        })?;
+        let value = found.data.unwrap_or_default().remove(key);
+        anyhow::ensure!(value.is_some() || key == AUTHORITY, "Secret {secret} lacks {key}");
+        keys.extend(value.map(|it| (name.to_owned(), it)));
+    }
+    Ok(keys)
+}

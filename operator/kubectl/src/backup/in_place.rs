@@ -1,0 +1,141 @@
+//! The whole shop: writes `spec.backup.restoreTo`, and after a question the confirmation. The operator does the work.
+
+use super::Restore;
+use crate::cluster::refuse;
+use crate::request::{needs_operator, patch, wait};
+use crate::shop::Shop;
+use crate::terminal::confirm;
+use anyhow::{Context as _, Result, ensure};
+use jiff::SignedDuration;
+use kube::ResourceExt;
+use serde_json::json;
+use shop_api::backup::{CONFIRM_ANNOTATION, Phase, RestoreStatus};
+use shop_api::condition::{READY, RECONCILING, RESTORED, RESTORING};
+
+const UNDECIDED: &str = "the shop has not gone back; repeat this to go on, or kubectl shop restore --cancel";
+
+fn phase(shop: &Shop) -> Option<Phase> {
+    shop.status.restore.as_ref().map(|it| it.phase)
+}
+
+fn is_accepted(shop: &Shop) -> Result<()> {
+    shop.refusal().map_or(Ok(()), |why| {
+        Err(refuse(format!("no edit takes effect while the spec is refused: {why}")))
+    })
+}
+
+async fn withdraw(shop: &Shop) -> Result<()> {
+    let change =
+        json!({"metadata": {"annotations": {CONFIRM_ANNOTATION: null}}, "spec": {"backup": {"restoreTo": null}}});
+    patch(shop, change, false).await?;
+    wait(SignedDuration::from_mins(1), async || {
+        let now = shop.again().await?;
+        is_accepted(&now)?;
+        ensure!(
+            phase(&now) != Some(Phase::Switching),
+            refuse("it is too late: the databases are switching")
+        );
+        Ok(phase(&now).map(|_| "waiting for the operator".into()))
+    })
+    .await
+}
+
+pub async fn cancel(shop: &Shop) -> Result<String> {
+    match phase(shop) {
+        Some(Phase::Switching | Phase::Done) => Err(refuse(
+            "it is too late; a later point undoes it: kubectl shop backup list",
+        )),
+        _ if shop.spec()["backup"]["restoreTo"].is_null() => Ok("no restore is under way\n".into()),
+        _ => withdraw(shop)
+            .await
+            .map(|()| "called off: the shop keeps its data\n".into()),
+    }
+}
+
+pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<String> {
+    is_accepted(shop)?;
+    needs_operator(shop).await?;
+    match &shop.status.restore {
+        Some(it) if it.point == point && it.phase == Phase::Done => {
+            let done = shop.status.condition(RESTORED).context("its status is incomplete")?;
+            withdraw(shop).await?;
+            let (time, summary) = (&done.last_transition_time, &done.message);
+            return Err(refuse(format!(
+                "nothing was restored now: at {time} {summary}. Repeat this only to go back once more"
+            )));
+        }
+        // An earlier command has not seen its end.
+        Some(it) if it.point == point => {}
+        Some(it) if it.phase != Phase::Done => {
+            return Err(refuse(format!(
+                "it is going back to {}; --cancel calls that off",
+                it.point
+            )));
+        }
+        _ => patch(shop, json!({"spec": {"backup": {"restoreTo": point}}}), false).await?,
+    }
+    let loaded = until(shop, point, wanted, |it| {
+        it.confirmation.is_some() || it.phase != Phase::Loading
+    })
+    .await;
+    if let Some(code) = loaded.context(UNDECIDED)?.status.restore.and_then(|it| it.confirmation) {
+        if !wanted.yes {
+            let (namespace, name) = (&shop.cluster.namespace, &shop.name);
+            let consequence = format!(
+                "{namespace}/{name} closes for some minutes, and gives up all orders, accounts and edits since {point}"
+            );
+            confirm(&consequence, name).context(UNDECIDED)?;
+        }
+        needs_operator(shop).await?;
+        patch(
+            shop,
+            json!({"metadata": {"annotations": {CONFIRM_ANNOTATION: code}}}),
+            false,
+        )
+        .await?;
+    }
+    let done = until(shop, point, wanted, |it| it.phase == Phase::Done).await?;
+    let summary = done.status.condition(RESTORED).map_or("", |it| &it.message);
+    crate::terminal::say(&format!("{summary}\n"));
+    // The edit makes a generation, which is settled only by a new synthetic order.
+    withdraw(shop).await?;
+    wait(wanted.timeout, async || {
+        let status = shop.again().await?.status;
+        let holding = |kind| status.condition(kind).filter(|it| it.status == "True");
+        let starts =
+            holding(RECONCILING).is_some_and(|it| !it.message.contains(shop_plan::policy::rollout::IN_THE_WINDOW));
+        Ok((starts || holding(READY).is_none()).then(|| "the shop is starting; kubectl shop status tells more".into()))
+    })
+    .await?;
+    let runbook = shop.runbook("ShopReconciliationViolation");
+    Ok(format!(
+        "it sells. Whoever has paid since {point} waits for your decision: {runbook}#paid-orders-are-lost\n"
+    ))
+}
+
+async fn until(shop: &Shop, point: &str, wanted: &Restore, is_there: fn(&RestoreStatus) -> bool) -> Result<Shop> {
+    wait(wanted.timeout, async || {
+        let now = shop.again().await?;
+        let found = now.status.restore.as_ref().filter(|it| it.point == point);
+        if found.is_none_or(|it| it.phase == Phase::Loading) {
+            is_accepted(&now)?;
+            ensure!(
+                now.spec()["backup"]["restoreTo"] == point,
+                refuse("somebody has changed spec.backup.restoreTo, perhaps GitOps")
+            );
+        }
+        let Some((found, told)) = found.zip(now.status.condition(RESTORED)) else {
+            return Ok(Some("waiting for the operator".into()));
+        };
+        match found.confirmation {
+            _ if is_there(found) => Ok(None),
+            Some(_) => Ok(Some("waiting for the operator".into())),
+            None if told.reason == RESTORING || now.object.annotations().contains_key(CONFIRM_ANNOTATION) => {
+                Ok(Some(told.message.clone()))
+            }
+            None => Err(refuse(&told.message)),
+        }
+    })
+    .await?;
+    shop.again().await
+}

@@ -1,0 +1,91 @@
+//! One table or one customer: loaded beside the data, counted, and after a question brought back while the shop sells.
+
+use super::{Restore, agent};
+use crate::shards;
+use crate::shop::Shop;
+use crate::terminal::{confirm, note};
+use anyhow::Result;
+use shop_contract::database;
+
+/// By the ends of their names: rows that are deleted on purpose, and balances that would be out of date.
+const HARMFUL: &str =
+    "outbox inbox idempotency migrations sessions _mails _deliveries _to_release .payments .stock_slots _reservations";
+
+pub fn table(text: &str) -> Result<(String, String), String> {
+    let is_name =
+        |name: &str| !name.is_empty() && name.bytes().all(|it| matches!(it, b'a'..=b'z' | b'0'..=b'9' | b'_'));
+    match text.split_once('.') {
+        _ if HARMFUL.split(' ').any(|end| text.ends_with(end)) => {
+            Err("its former rows would do harm: only the whole shop can go back".into())
+        }
+        Some((database, name)) if database::ALL.contains(&database) && is_name(name) => {
+            Ok((database.into(), name.into()))
+        }
+        _ => Err(format!(
+            "not DATABASE.TABLE; the databases are {}",
+            database::ALL.join(", ")
+        )),
+    }
+}
+
+pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<String> {
+    let (place, selection) = match (&wanted.table, wanted.customer.unwrap_or_default()) {
+        (Some((database, name)), _) => (database.clone(), format!("table:{name}")),
+        (None, id) => (shards::of_customer(shop, id).await?, format!("customer:{id}")),
+    };
+    let mut shards = shards::all(shop).await?;
+    shards.retain(|it| it.database == place || it.name == place);
+    let (overwrite, limit) = (wanted.overwrite.join(","), wanted.timeout.unsigned_abs());
+    // It waits for all shards, also when one fails.
+    let step = async |step: &str| {
+        let arguments = ["rows", step, point, &selection, &overwrite];
+        let each = shards
+            .iter()
+            .map(async |it| Ok(changes(&it.name, &agent(shop, it, &arguments, limit).await?)));
+        futures::future::join_all(each)
+            .await
+            .into_iter()
+            .collect::<Result<String>>()
+    };
+    note(format!("reading {point} beside the data of {place}"));
+    let restored = async {
+        step("load").await?;
+        let found = step("count").await?;
+        if found.is_empty() {
+            let hint = if wanted.table.is_some() && overwrite.is_empty() {
+                "; --overwrite takes changes back"
+            } else {
+                ""
+            };
+            return Ok(format!("nothing of {point} is missing{hint}\n"));
+        }
+        if !wanted.yes {
+            note(found);
+            confirm(
+                "these rows come back, also if they were deleted or changed on purpose",
+                &shop.name,
+            )?;
+        }
+        let applied = step("apply").await;
+        Ok(
+            applied.map_err(|error| error.context("not all shards are done; this can be repeated safely"))?
+                + "they are back\n",
+        )
+    };
+    let restored = restored.await;
+    if let (Err(error), Ok(_)) = (step("discard").await, &restored) {
+        note(format!("warning: the schema shop_rows is left: {error:#}"));
+    }
+    restored
+}
+
+/// Of lines such as `products|3|0`.
+fn changes(shard: &str, counts: &str) -> String {
+    let told = |line: &str| match Vec::from_iter(line.split('|'))[..] {
+        [table, added, changed] if [added, changed] != ["0"; 2] => {
+            Some(format!("{shard} {table}: {added} missing, {changed} changed\n"))
+        }
+        _ => None,
+    };
+    counts.lines().filter_map(told).collect()
+}

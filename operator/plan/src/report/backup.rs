@@ -1,0 +1,54 @@
+//! `status.backup` and `status.restore`, with the conditions `Recoverable` and `Restored`.
+
+use super::Running;
+use super::conditions::Conditions;
+use crate::component::postgres::backup::{self, in_place};
+use crate::observed::Observed;
+use crate::policy::template::annotation;
+use shop_api::backup::CONFIRM_ANNOTATION;
+use shop_api::condition::{RECOVERABLE, RESTORED};
+use shop_api::{ShopDeployment, ShopDeploymentStatus};
+
+pub fn fill(
+    status: &mut ShopDeploymentStatus,
+    conditions: &mut Conditions,
+    object: &ShopDeployment,
+    Running { shop, plan, .. }: Running,
+    seen: &Observed,
+) {
+    status.backup = backup::status(shop, seen, status.backup.take(), &status.drills);
+    match shop.spec.backup.as_ref().zip(status.backup.as_ref()) {
+        Some((wanted, found)) => {
+            let (holds, reason, message) = backup::verdict(shop, wanted, found, seen);
+            conditions.set(RECOVERABLE, holds, reason, &message);
+        }
+        None => conditions.remove(RECOVERABLE),
+    }
+    // A refused edit may be the one that calls it off.
+    let confirmed = annotation(&object.metadata, CONFIRM_ANNOTATION).filter(|_| object.spec == shop.spec);
+    let next = in_place::advance(shop, confirmed, plan, seen);
+    status.restore = next.as_ref().map(|(it, _)| it.clone());
+    let done = conditions.before(RESTORED).filter(|it| it.status == "True");
+    let (pending, summary) = match (next, &shop.spec.restore_from) {
+        (Some((it, pending)), _) => (pending, in_place::summary(shop, &it, seen)),
+        (None, Some(from)) => (
+            backup::pending_in_new_shop(shop, seen).filter(|_| done.is_none()),
+            format!("it has begun at {}", from.point),
+        ),
+        (None, None) => return conditions.remove(RESTORED),
+    };
+    match pending {
+        Some((reason, message)) => {
+            conditions.set(RESTORED, "False", &reason, &message);
+            if in_place::is_closed(shop) {
+                status.message = format!("closed for a restore: {message}");
+            }
+        }
+        None => conditions.set(
+            RESTORED,
+            "True",
+            "PointRestored",
+            done.map_or(&summary, |it| &it.message),
+        ),
+    }
+}

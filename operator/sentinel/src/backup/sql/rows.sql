@@ -1,0 +1,33 @@
+-- Brings back what `shop_rows` has, and prints for each table: name, rows added, rows changed.
+select from pg_temp.ensure(obj_description(to_regnamespace('shop_rows'), 'pg_namespace') = :'id', 'other rows were loaded meanwhile');
+
+\if :{?customer}
+    \set table users
+    select exists (select from shop_rows.users where deleted_at is null) as was_there,
+        exists (select from user_emails join shop_rows.users using (email) where user_id <> id) as is_taken,
+        case when exists (select from users where id = :'customer' and deleted_at is not null)
+            then 'email,name,password_hash,role,deleted_at' else :'overwrite' end as overwrite \gset
+    select from pg_temp.ensure(:'was_there', 'this customer had no account at that point');
+    select from pg_temp.ensure(not :'is_taken', 'another account has the mail address of this customer by now');
+    delete from user_emails_to_release where user_id = :'customer';
+\else
+    select to_regclass(quote_ident(:'table')) is null as is_dropped \gset
+    \if :is_dropped
+        \include :definition
+        reset search_path;
+    \endif
+    -- Its sequence may have begun anew.
+    select format('select setval(%1$L, max(%2$I)) from shop_rows.%3$I having max(%2$I) > nextval(%1$L)',
+        pg_get_serial_sequence(:'table', attname), attname, :'table')
+    from pg_attribute where attrelid = :'table'::regclass and attidentity <> '' \gexec
+\endif
+
+-- The orders of a month that was detached since are not missing.
+select format('delete from shop_rows.%1$I where %2$I in (select %2$I from %3$I)', parent, key, relname)
+from (values ('orders', 'id'), ('order_lines', 'order_id'), ('order_history', 'order_id')) as parts (parent, key)
+join pg_class on relname ~ ('^' || parent || '_\d{4}_\d\d$') and relnamespace = 'public'::regnamespace and not relispartition
+where to_regclass('shop_rows.' || parent) is not null \gexec
+
+select :'table', * from pg_temp.bring('shop_rows', :'table', overwrite => string_to_array(:'overwrite', ','));
+select format('select %1$L, * from pg_temp.bring(''shop_rows'', %1$L)', tablename)
+from pg_tables where schemaname = 'shop_rows' and tablename <> :'table' order by tablename \gexec

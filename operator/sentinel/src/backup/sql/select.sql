@@ -1,0 +1,23 @@
+-- In a private copy of a point: puts what is wanted into the schema that is dumped.
+drop schema if exists shop_restored, shop_rows cascade;
+\if :{?all}
+    comment on schema public is null;
+    alter schema public rename to shop_restored;
+    \quit
+\endif
+
+create schema shop_rows;
+\if :{?customer}
+    create table shop_rows.users as select * from users where id = :'customer';
+    select format('create table shop_rows.%1$I as select * from %1$I where user_id = %2$L', name, :'customer')
+    from unnest(array['user_emails', 'user_addresses', 'user_notifications', 'user_webhooks', 'orders']) as name \gexec
+\else
+    -- The operator's orders have been removed since, on purpose.
+    select format('delete from %I where synthetic', name)
+    from unnest(array['orders', 'payments', 'provider_ledger']) as name where to_regclass(name) is not null \gexec
+    create table shop_rows.:"table" as table :"table";
+\endif
+
+-- What is deleted with an order.
+select format('create table shop_rows.%1$I as select * from %1$I where order_id in (select id from shop_rows.orders)', name)
+from unnest(array['order_lines', 'order_history']) as name where to_regclass('shop_rows.orders') is not null \gexec

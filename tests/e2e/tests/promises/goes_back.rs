@@ -1,0 +1,79 @@
+//! After a mistake, one customer, one table or the whole shop come back from a point, and nothing does without a confirmation.
+#![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
+
+use jiff::Timestamp;
+use serde_json::json;
+use shop_e2e::backup::{self, KEY, next_point, put_secret};
+use shop_e2e::fixture::minutes;
+use shop_e2e::{Customer, SOON, Shop, eventually};
+use uuid::Uuid;
+
+async fn buy(customer: &Customer) -> Uuid {
+    let order = eventually(SOON, "it buys", || customer.buy()).await.id;
+    eventually(SOON, "the order is confirmed", || customer.sees_confirmed(order)).await;
+    order
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn a_mistake_is_taken_back() {
+    let test = async |shop: Shop| {
+        put_secret(&shop, json!({}), KEY).await;
+        shop.comes_up().await;
+        let storefront = shop.storefront().await;
+        let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
+        let (before, id, bought) = (buy(&customer).await, customer.id.to_string(), Timestamp::now());
+
+        shop.edit(json!({"backup": {"restoreTo": "20200101T000000Z"}})).await;
+        shop.until_condition("Restored", "False", &["PointExpired"]).await;
+        shop.plugin(&["restore", "--cancel"]).await.unwrap();
+
+        let (point, _) = next_point(&shop, bought).await;
+        let after = buy(&customer).await;
+        let restore = async |flags: &[&str]| shop.plugin(&[&["restore", &*point], flags].concat()).await;
+
+        let mistake = format!(
+            "delete from orders where id = '{before}'; update users set name = 'deleted', deleted_at = now() where id = '{id}'"
+        );
+        shop.sql("orders", &mistake).await;
+        restore(&["--customer", &id, "--yes"]).await.unwrap();
+        let own = format!("select name, count(*) from users join orders on user_id = users.id join order_lines on order_id = orders.id
+            where orders.id in ('{before}', '{after}') and deleted_at is null group by name");
+        assert_eq!(shop.sql("orders", &own).await, "A customer|2");
+
+        let (prices, mistake) = (
+            "select max(price_minor) from products",
+            "update products set price_minor = 4711",
+        );
+        shop.sql("catalog", mistake).await;
+        restore(&["--table", "catalog.products", "--overwrite", "price_minor", "--yes"])
+            .await
+            .unwrap();
+        assert_eq!(shop.sql("catalog", prices).await, "1250");
+
+        shop.sql("catalog", mistake).await;
+        let unasked = restore(&[]).await.unwrap_err().to_string();
+        assert!(unasked.contains("--yes"), "{unasked}");
+        shop.until_condition("Restored", "False", &["AwaitingConfirmation"])
+            .await;
+        customer.sees_confirmed(after).await.expect("the shop is as it was");
+        // With a later version, so that only an emptied cache forgets it.
+        let cached = eventually(SOON, "it is looked up", || storefront.look_up_product()).await;
+        assert!(json!(cached).to_string().contains("4711"), "{cached:?}");
+
+        restore(&["--yes"]).await.unwrap();
+        assert_eq!(shop.sql("orders", &own).await, "A customer|1");
+        let paid = format!(
+            "select state from payments join reconciliation_lost_orders using (order_id) where order_id = '{after}'"
+        );
+        assert_eq!(shop.sql("payments", &paid).await, "captured", "money does not go back");
+        let storefront = eventually(SOON, "a gateway is ready", || shop.gateway()).await;
+        let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
+        let total = format!(
+            "select price_minor from order_lines where order_id = '{}'",
+            buy(&customer).await
+        );
+        assert_eq!(shop.sql("orders", &total).await, "1250");
+    };
+    minutes(20).with_tiny_shop("goes-back", backup::spec(), test).await;
+}
