@@ -13,6 +13,7 @@ use kube::api::{ListParams, PostParams};
 use kube::{Api, ResourceExt};
 use serde::Serialize;
 use serde_json::json;
+use shop_api::backup::Phase;
 use shop_api::condition::{
     CAPACITY_SUFFICIENT, DEGRADED, ENCRYPTED, READY, RECOVERABLE, REDUNDANT, RESTORED, ROLLING_OUT, STALLED, VALID,
 };
@@ -133,6 +134,11 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         Check::passed(name, passed).unless(found.status != wanted, outcome, &found.message, hint)
     };
     let is_new = shop.status.condition(READY).is_none();
+    let is_closed = shop
+        .status
+        .restore
+        .as_ref()
+        .is_some_and(|it| matches!(it.phase, Phase::Stopping | Phase::Switching));
     let resume = format!("kubectl shop resume {} -n {}", shop.name, shop.cluster.namespace);
     let mut checks = vec![
         operator,
@@ -150,9 +156,10 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
             "ShopNotReady",
         )
         .unless(is_new, Failed, "no synthetic order was placed yet", "")
-        .unless(shop.is_suspended(), Failed, "the shop is suspended", resume),
+        .unless(shop.is_suspended(), Failed, "the shop is suspended", resume)
+        .unless(is_closed, Failed, &shop.status.message, ""),
     ];
-    if shop.is_suspended() {
+    if shop.is_suspended() || is_closed {
         return checks;
     }
     let budgets = &shop.status.error_budget_left;

@@ -4,7 +4,7 @@ use super::Restore;
 use crate::cluster::refuse;
 use crate::request::{needs_operator, patch, wait};
 use crate::shop::Shop;
-use crate::terminal::confirm;
+use crate::terminal::{confirm, note, say};
 use anyhow::{Context as _, Result, ensure};
 use jiff::SignedDuration;
 use kube::ResourceExt;
@@ -55,6 +55,10 @@ pub async fn cancel(shop: &Shop) -> Result<String> {
 pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<String> {
     is_accepted(shop)?;
     needs_operator(shop).await?;
+    let asked = shop.spec()["backup"]["restoreTo"].as_str();
+    if let Some(other) = asked.filter(|it| *it != point && phase(shop) != Some(Phase::Done)) {
+        return Err(refuse(format!("it is going back to {other}; --cancel calls that off")));
+    }
     match &shop.status.restore {
         Some(it) if it.point == point && it.phase == Phase::Done => {
             let done = shop.status.condition(RESTORED).context("its status is incomplete")?;
@@ -66,14 +70,9 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
         }
         // An earlier command has not seen its end.
         Some(it) if it.point == point => {}
-        Some(it) if it.phase != Phase::Done => {
-            return Err(refuse(format!(
-                "it is going back to {}; --cancel calls that off",
-                it.point
-            )));
-        }
         _ => patch(shop, json!({"spec": {"backup": {"restoreTo": point}}}), false).await?,
     }
+    note("requested; it stays so without this command, until kubectl shop restore --cancel");
     let loaded = until(shop, point, wanted, |it| {
         it.confirmation.is_some() || it.phase != Phase::Loading
     })
@@ -96,7 +95,7 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
     }
     let done = until(shop, point, wanted, |it| it.phase == Phase::Done).await?;
     let summary = done.status.condition(RESTORED).map_or("", |it| &it.message);
-    crate::terminal::say(&format!("{summary}\n"));
+    say(&format!("{summary}\n"));
     // The edit makes a generation, which is settled only by a new synthetic order.
     withdraw(shop).await?;
     wait(wanted.timeout, async || {

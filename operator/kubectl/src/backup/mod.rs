@@ -41,6 +41,7 @@ pub struct Restore {
     overwrite: Vec<String>,
     /// Only what this customer has lost: account, addresses, notifications, webhook and orders
     #[arg(long, value_name = "ID", conflicts_with = "table")]
+    #[arg(value_parser = |text: &str| text.parse::<Uuid>().map_err(|_| "not the ID of an account: kubectl shop order tells it"))]
     customer: Option<Uuid>,
     /// Call off going back, and discard what was loaded
     #[arg(long, conflicts_with_all = ["point", "table", "customer"])]
@@ -114,7 +115,7 @@ async fn agent(shop: &Shop, shard: &Shard, arguments: &[&str], limit: Duration) 
         told=$(shop-sentinel backup "$@" 2>&1); code=$?; kill $!; echo "$code $told""#;
     ensure!(
         shop.status.backup.is_some(),
-        refuse(format!("{} has no spec.backup", shop.name))
+        refuse(format!("{} has no spec.backup in force", shop.name))
     );
     ensure!(!shop.is_suspended(), refuse(format!("shop {} is suspended", shop.name)));
     let primary = shard

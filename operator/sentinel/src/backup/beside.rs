@@ -94,7 +94,11 @@ pub fn work(repository: &Repository, point: &str, selection: &str) -> Result<()>
 
 fn copy(from: &str, to: &str, selection: &str) -> Result<()> {
     let (kind, name) = selection.split_once(':').unwrap_or((selection, ""));
-    sql(from, &[(kind, name)], include_str!("sql/select.sql"))?;
+    sql(
+        from,
+        &[(kind, name)],
+        &[super::rows::BRING, include_str!("sql/select.sql")].concat(),
+    )?;
     if kind == "table" {
         let table = format!("--table-and-children=public.{name}");
         fs::write(

@@ -48,6 +48,8 @@ impl Repository {
             ("repo1-cipher-type", "aes-256-cbc"),
             ("repo1-bundle", "y"),
             ("repo1-block", "y"),
+            // Each file in blocks costs a restore requests of its own, and a database has hundreds of small ones.
+            ("repo1-block-size-map", "2MiB=32KiB:128MiB=64KiB"),
             ("compress-type", "zst"),
             ("io-timeout", if seconds == 0 { "60" } else { "10" }),
             ("log-level-file", "off"),

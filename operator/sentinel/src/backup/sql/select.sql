@@ -12,6 +12,9 @@ create schema shop_rows;
     select format('create table shop_rows.%1$I as select * from %1$I where user_id = %2$L', name, :'customer')
     from unnest(array['user_emails', 'user_addresses', 'user_notifications', 'user_webhooks', 'orders']) as name \gexec
 \else
+    select from pg_temp.ensure(to_regclass(quote_ident(:'table')) is not null, 'the point has no such table, but ' || (
+        select string_agg(relname, ', ' order by left(relname, 3) <> left(:'table', 3), relname) from pg_class
+        where relnamespace = 'public'::regnamespace and relkind in ('r', 'p') and not relispartition));
     -- The operator's orders have been removed since, on purpose.
     select format('delete from %I where synthetic', name)
     from unnest(array['orders', 'payments', 'provider_ledger']) as name where to_regclass(name) is not null \gexec

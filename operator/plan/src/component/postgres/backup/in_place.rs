@@ -201,7 +201,10 @@ pub fn advance(
 fn waiting_for(shards: &[Shard<'_>], id: &str, doing: &str, seen: &Observed) -> Option<Pending> {
     let problem = shards.iter().find_map(|shard| {
         let (reason, why) = match report(shard, seen) {
-            None => (RESTORING, "it has no primary that runs this release with spec.backup"),
+            None => (
+                RESTORING,
+                "its primary does not answer in time, or has yet to restart with spec.backup or this release",
+            ),
             Some(it) if !it.order.ends_with(id) => (RESTORING, seen.failure_of(&task(shard, ""))?),
             Some(it) => it.problem.as_ref().map(|(reason, why)| (&**reason, &**why))?,
         };

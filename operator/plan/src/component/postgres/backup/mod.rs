@@ -169,14 +169,21 @@ pub fn verdict<'a>(
         .and_then(|it| DateTime::strptime(POINT_NAME, it).ok());
     if made.is_none_or(|made| jiff::tz::Offset::UTC.to_datetime(shop.now).duration_since(made) > TOO_OLD) {
         let lacking = shards.iter().find_map(|it| match report(it, seen) {
-            None => Some(format!("{} has no primary that runs with this spec.backup", it.words())),
+            None => Some(format!(
+                "the primary of {} does not answer in time, or does not have this spec.backup yet",
+                it.words()
+            )),
             Some(_) if is_full(it, seen) => Some(format!("the volume of {} is nearly full", it.words())),
             Some(told) => (!told.is_continuous).then(|| format!("a backup of {} is being taken", it.words())),
         });
         let why = lacking
             .as_deref()
             .or(seen.failure_of(&task(shop)))
-            .unwrap_or("points are made while the shop sells");
+            .unwrap_or(if shop.has_sold {
+                "the next point is being made"
+            } else {
+                "points are made once the shop sells"
+            });
         return no(if made.is_some() { "PointTooOld" } else { "NoPointYet" }, why);
     }
     if let Some((point, why)) = rehearsal.and_then(|it| Some((&it.point, it.failure.as_ref()?))) {
