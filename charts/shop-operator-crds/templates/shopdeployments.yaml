@@ -6730,6 +6730,9 @@ spec:
                     default: ""
                     type: string
                 type: object
+              restoredAt:
+                description: "When it last went back to a point; RFC 3339. Earlier access tokens are refused: their accounts and roles may be gone."
+                type: string
               services:
                 default: ""
                 type: string

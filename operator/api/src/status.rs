@@ -58,6 +58,9 @@ pub struct ShopDeploymentStatus {
     /// How far `spec.backup.restoreTo` has come.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restore: Option<RestoreStatus>,
+    /// When it last went back to a point; RFC 3339. Earlier access tokens are refused: their accounts and roles may be gone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restored_at: Option<String>,
     /// Where the gateway answers inside the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,

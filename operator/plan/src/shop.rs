@@ -48,6 +48,8 @@ pub struct ValidatedShop {
     /// As the status last told it: only what is written there is acted on.
     #[serde(skip)]
     pub restore: Option<shop_api::backup::RestoreStatus>,
+    #[serde(skip)]
+    pub restored_at: Option<jiff::Timestamp>,
     /// See [`crate::policy::passwords::Step`].
     pub password_step: Step,
     /// Deployments that stay at an earlier step for now.

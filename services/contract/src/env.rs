@@ -63,6 +63,8 @@ pub const TOKEN_SEED: &str = "SHOP_TOKEN_SEED";
 /// Ed25519: the public keys (base64) that check them, comma-separated: a new key is added to every verifier before it
 /// signs, and an old one stays until its last token has ended.
 pub const TOKEN_PUBLIC_KEY: &str = "SHOP_TOKEN_PUBLIC_KEY";
+/// Tokens that were issued earlier have ended; seconds since 1970, default 0.
+pub const TOKENS_SINCE: &str = "SHOP_TOKENS_SINCE";
 /// The value of [`crate::probe::SYNTHETIC_HEADER`] that proves a request comes from the operator. One in each line.
 pub const SYNTHETIC_KEY: &str = "SHOP_SYNTHETIC_KEY";
 /// Connections one process may hold to each shard and to the catalogue.

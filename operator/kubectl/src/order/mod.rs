@@ -18,8 +18,8 @@ use shop_plan::component::postgres::{CONTAINER, READ_ONLY};
 use uuid::Uuid;
 
 const CLOCK_SKEW_MILLISECONDS: u128 = 10_000;
-const UNSEEN_ORDERS: &str =
-    "synthetic orders, also of drills, are removed after ten minutes, and months that were detached are not searched";
+const UNSEEN_ORDERS: &str = "synthetic orders, also of drills, are removed after ten minutes; months that were detached are not searched, \
+    nor the schemas shop_former_… that a restore leaves";
 
 #[derive(clap::Args)]
 pub struct Arguments {

@@ -63,6 +63,15 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
     }
     let recoverable = status.condition(RECOVERABLE).filter(|it| it.status != "False");
     list(screen, None, "backups", recoverable.map(|it| it.message.clone()));
+    let restored = status.restored_at.as_ref().and_then(|it| it.parse().ok());
+    let restored = restored.filter(|it| now.duration_since(*it).as_hours() < 72).map(|it| {
+        format!(
+            "{} ago; payments may wait for you: {}",
+            age(it, now),
+            shop.runbook("ShopReconciliationViolation")
+        )
+    });
+    list(screen, Some(Color::Yellow), "restored", restored);
     let results = status.drills.iter().filter_map(|drill| {
         let run = drill.last_run.as_ref()?;
         let (verdict, age) = (run.verdict?, age(run.started_at.parse().ok()?, now));

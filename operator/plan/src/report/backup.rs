@@ -5,7 +5,7 @@ use super::conditions::Conditions;
 use crate::component::postgres::backup::{self, in_place};
 use crate::observed::Observed;
 use crate::policy::template::annotation;
-use shop_api::backup::CONFIRM_ANNOTATION;
+use shop_api::backup::{CONFIRM_ANNOTATION, Phase};
 use shop_api::condition::{RECOVERABLE, RESTORED};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 
@@ -28,6 +28,11 @@ pub fn fill(
     let confirmed = annotation(&object.metadata, CONFIRM_ANNOTATION).filter(|_| object.spec == shop.spec);
     let next = in_place::advance(shop, confirmed, plan, seen);
     status.restore = next.as_ref().map(|(it, _)| it.clone());
+    if [&shop.restore, &status.restore].map(|it| Some(it.as_ref()?.phase))
+        == [Phase::Stopping, Phase::Switching].map(Some)
+    {
+        status.restored_at = Some(format!("{:.0}", shop.now));
+    }
     let done = conditions.before(RESTORED).filter(|it| it.status == "True");
     let (pending, summary) = match (next, &shop.spec.restore_from) {
         (Some((it, pending)), _) => (pending, in_place::summary(shop, &it, seen)),

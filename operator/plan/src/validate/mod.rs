@@ -108,6 +108,10 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
             .unwrap_or_default()
             .to_owned(),
         restore: shop.status.as_ref().and_then(|status| status.restore.clone()),
+        restored_at: shop
+            .status
+            .as_ref()
+            .and_then(|status| status.restored_at.as_ref()?.parse().ok()),
         password_step: Default::default(),
         awaiting_their_turn: Default::default(),
         now: inputs.now,

@@ -32,6 +32,8 @@ pub enum TokenError {
 #[derive(Clone, Debug)]
 pub struct Verifier {
     keys: Arc<[Key]>,
+    /// See [`env::TOKENS_SINCE`].
+    since: u64,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -52,17 +54,22 @@ impl Verifier {
         Ok(Self::of(keys))
     }
 
-    /// From the variable the operator sets.
+    /// From the variables the operator sets.
     pub fn read(env: &Env) -> Option<Self> {
         let keys = env.text(env::TOKEN_PUBLIC_KEY)?;
+        let since = env.parsed_or(env::TOKENS_SINCE, 0)?;
         Self::from_public_key(&keys)
+            .map(|it| Self { since, ..it })
             .map_err(|error| env.problem(env::TOKEN_PUBLIC_KEY, error))
             .ok()
     }
 
     pub(crate) fn of(keys: impl IntoIterator<Item = VerifyingKey>) -> Self {
         let keys = keys.into_iter().map(|key| Key { kid: key_id(&key), key });
-        Self { keys: keys.collect() }
+        Self {
+            keys: keys.collect(),
+            since: 0,
+        }
     }
 
     /// One that knows the keys of both.
@@ -70,6 +77,7 @@ impl Verifier {
         let new = other.keys.iter().filter(|key| !self.keys.contains(key));
         Self {
             keys: self.keys.iter().chain(new).cloned().collect(),
+            since: self.since.max(other.since),
         }
     }
 
@@ -94,6 +102,9 @@ impl Verifier {
             .map_err(|_| TokenError::Signature)?;
         let claims: Claims = read(claims)?;
         claims.check(now)?;
+        if claims.iat < self.since {
+            return Err(TokenError::Expired);
+        }
         Ok(claims)
     }
 

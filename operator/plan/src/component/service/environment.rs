@@ -31,6 +31,10 @@ pub fn environment(program: &Program<'_>) -> Vec<EnvVar> {
     always
         .into_iter()
         .chain(built_in.uses.iter().flat_map(|uses| of(*uses, shop)))
+        .chain(
+            shop.restored_at
+                .map(|it| plain(env::TOKENS_SINCE, it.as_second().to_string())),
+        )
         .chain(user)
         .collect()
 }

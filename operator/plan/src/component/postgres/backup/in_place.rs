@@ -224,7 +224,8 @@ pub fn summary(shop: &ValidatedShop, it: &RestoreStatus, seen: &Observed) -> Str
         });
     let warnings = shards.iter().filter_map(|shard| report(shard, seen)?.warning.as_ref());
     format!(
-        "it has gone back to {}, and {undo}; each database keeps what it had in the schema shop_former_{}{}",
+        "it has gone back to {}, and {undo}; each database keeps what it had in the schema shop_former_{}{}. \
+         Ship nothing until you have decided about what was paid or refunded since: runbooks/ShopReconciliationViolation.md",
         it.point,
         id(shop, it),
         String::from_iter(warnings.map(|it| format!("; {it}")))
