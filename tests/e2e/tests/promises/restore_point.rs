@@ -1,6 +1,6 @@
 //! A restore point that is made while customers buy in two shards gives a shop that has every order from before it and none from
 //! after: also after an outage of the store, and after failovers and backups that a seed chooses. `SHOP_E2E_RESTORES=10` restores
-//! so many. Prints how long each took.
+//! so many. Prints how long each took. At last the shop itself goes back.
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 use anyhow::ensure;
@@ -98,7 +98,8 @@ async fn restore(source: &Shop, point: &str, key: &str) -> Shop {
     copy
 }
 
-async fn is_as_it_was(copy: &Shop, bought: &[Bought], point: Timestamp) {
+/// Returns how many those are.
+async fn has_the_orders_until(copy: &Shop, bought: &[Bought], point: Timestamp) -> usize {
     let ids = Vec::from_iter(bought.iter().filter_map(|it| it.order));
     let there = eventually(SOON, "the orders that were under way are confirmed", || async {
         let there = orders(copy, &ids).await;
@@ -114,6 +115,12 @@ async fn is_as_it_was(copy: &Shop, bought: &[Bought], point: Timestamp) {
     }
     let there = there.len();
     assert!(0 < there && there < ids.len());
+    there
+}
+
+async fn is_as_it_was(copy: &Shop, bought: &[Bought], point: Timestamp) {
+    let there = has_the_orders_until(copy, bought, point).await;
+    let ids = Vec::from_iter(bought.iter().filter_map(|it| it.order));
     for (database, rows) in [
         ("payments", "select count(*) from payments where order_id = any($1)"),
         (
@@ -162,14 +169,18 @@ async fn restore_each(shop: &Shop, restores: u64, bought: &Mutex<Vec<Bought>>) -
         });
         let bought = bought.lock().unwrap().clone();
         is_as_it_was(&copy, &bought, time).await;
-        let near = bought
-            .iter()
-            .filter(|it| it.sent < time + BLUR && it.acknowledged > time - BLUR);
-        let near = Vec::from_iter(near.map(|it| it.order.expect("a point fails no request")));
-        let slowest = orders(shop, &near).await.into_values().flatten().max().unwrap();
+        let near = |time: Timestamp| {
+            let is_near = move |it: &&Bought| it.sent < time + BLUR && it.acknowledged > time - BLUR;
+            bought.iter().filter(is_near).map(|it| it.order)
+        };
+        assert!(near(time).all(|it| it.is_some()), "a point fails no request");
+        let slowest = async |time| {
+            let confirmed = orders(shop, &Vec::from_iter(near(time).flatten())).await;
+            confirmed.into_values().flatten().max().unwrap_or_default()
+        };
+        let (with, without) = (slowest(time).await, slowest(time - 3 * BLUR).await);
         eprintln!(
-            "{point}, after {what}: sells after {seconds} s; {} orders near it were confirmed within {slowest} ms",
-            near.len()
+            "{point}, after {what}: sells after {seconds} s; slowest confirmation {with} ms, before it {without} ms"
         );
         last = point;
     }
@@ -225,6 +236,8 @@ async fn a_new_shop_begins_at_a_restore_point() {
                 .await;
         }
         cluster.begin_to_delete_namespace(COPY).await;
+        shop.plugin(&["restore", &last, "--yes"]).await.unwrap();
+        has_the_orders_until(&shop, &bought.into_inner().unwrap(), last.parse().unwrap()).await;
     };
     let mut spec = backup::spec();
     spec["postgres"] = json!({"orders": {"shards": SHARDS, "replicas": 1}});
