@@ -1,7 +1,7 @@
 """What Schemathesis is told about this shop. Loaded by `./shop fuzz`.
 
 Random ids name nothing and random words break rules that a document has only in words, so that all would end at the first
-check: half of the requests get values that may pass. Categories, which cannot be removed, are kept to three; products that
+check: half of the requests get values that may pass. Categories and vouchers are kept to three, markets to Antarctica; products that
 were made are written down for the verb to remove. Every choice follows from what was generated, never from an earlier
 answer: a seed has to give the same requests again.
 """
@@ -27,6 +27,9 @@ PASSING = {
     "quantity": lambda n: 1 + n % 9,
     "amount_minor": lambda n: 1 + n % 99,
     "price_minor": lambda n: n % 100_000,
+    "language": lambda n: "en",
+    "tax_rate_ppm": lambda n: 190_000,
+    "percent_off": lambda n: 1 + n % 100,
     "content_type": lambda n: "image/png",
     "bytes": lambda n: 1 + n % 100_000,
     "url": lambda n: f"https://example.com/{n}",
@@ -72,6 +75,11 @@ def before_call(context, case, kwargs):
         slug = values.get("slug")
         if isinstance(slug, str) and SLUG.fullmatch(slug):
             values["slug"] = f"fuzz-{number(slug) % 3}"
+        if isinstance(values.get("code"), str) and SLUG.fullmatch(values["code"].strip().lower()):
+            values["code"] = f"fuzz-{number(values['code']) % 3}"
+        country = values.get("country")
+        if isinstance(country, str) and (len(country) == 2 or country == "other" or number(country) % 2):
+            values["country"] = "AQ"
     n = number(body)
     if isinstance(body, (dict, list)) and n % 2:
         case.body = passing(body, n)

@@ -52,7 +52,7 @@ sub begin {
   }
   if (req.http.x-edge-service != "product") {
     set req.backend_hint = others;
-  } elsif (req.url !~ "^/api/v1/products\?") {
+  } elsif (req.url !~ "^/api/v1/(products(/all|/suggestions|/[^/]+/history)?|vouchers)\?") {
     # Only lists read their query.
     set req.url = regsub(req.url, "\?.*", "");
   }

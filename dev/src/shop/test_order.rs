@@ -25,7 +25,8 @@ pub fn place(kube: &Kube, gateway: &str) -> Result<String> {
     let (order, took) = patiently("the order", || {
         // Chosen anew each time: others may buy the last piece meanwhile.
         let product = in_stock(gateway)?;
-        let body = json!({"lines": [{"product_id": product, "quantity": 1}], "payment_token": "tok_ok"});
+        let body = json!({"lines": [{"product_id": product, "quantity": 1}], "payment_token": "tok_ok", "expected_total_minor": null,
+            "ship_to": {"recipient": "Me", "line1": "Street 1", "city": "Berlin", "postal_code": "10115", "country": "DE"}});
         let headers = [token.clone(), format!("idempotency-key: {}", account::random_id()?)];
         let begun = Instant::now();
         let order = http::post(&format!("{gateway}/api/v1/orders"), &headers, &body)?.ok("place an order")?;

@@ -9,7 +9,7 @@ mod order;
 pub mod synthetic;
 
 pub use error::Error;
-pub use order::one_piece;
+pub use order::{at_any_price, one_piece};
 pub use reqwest::StatusCode;
 
 use reqwest::{Method, RequestBuilder, Response};
@@ -94,6 +94,16 @@ impl Client {
     /// Any document below the address, with its query.
     pub async fn get<T: DeserializeOwned>(&self, path: impl Into<Cow<'static, str>>) -> Result<T, Error> {
         self.request(Method::GET, path).read().await
+    }
+
+    /// Any call with a body.
+    pub async fn send<T: DeserializeOwned>(
+        &self,
+        method: Method,
+        path: String,
+        body: &impl Serialize,
+    ) -> Result<T, Error> {
+        self.request(method, path).body(body).read().await
     }
 
     fn request(&self, method: Method, path: impl Into<Cow<'static, str>>) -> Request {

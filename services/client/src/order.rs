@@ -2,9 +2,11 @@
 
 use crate::{Client, Error};
 use reqwest::Method;
+use shop_contract::api::address::PostalAddress;
 use shop_contract::api::order::{Cart, PutCartLine};
 use shop_contract::api::payment::Payment;
 use shop_contract::api::{CART, ORDERS, Order, OrderLine, OrderStatus, PAYMENTS, Page, PlaceOrder};
+use shop_contract::probe::SYNTHETIC_PRODUCT;
 use std::time::Duration;
 use tokio::time::Instant;
 use uuid::Uuid;
@@ -86,8 +88,28 @@ pub fn one_piece(product: Uuid, payment_token: &str) -> PlaceOrder {
         quantity: 1,
     };
     PlaceOrder {
-        lines: Some(vec![line]),
+        // Left out by the operator, because a shop that waits for its upgrade may not know the field.
+        expected_total_minor: (product != SYNTHETIC_PRODUCT).then_some(None),
+        ..at_any_price(Some(vec![line]), payment_token)
+    }
+}
+
+/// Of the lines or the cart, to an invented address in Germany.
+pub fn at_any_price(lines: Option<Vec<OrderLine>>, payment_token: &str) -> PlaceOrder {
+    let address = PostalAddress {
+        recipient: "A customer".into(),
+        line1: "Teststraße 1".into(),
+        line2: None,
+        city: "Berlin".into(),
+        region: None,
+        postal_code: Some("10115".into()),
+        country: "DE".into(),
+    };
+    PlaceOrder {
+        lines,
         payment_token: payment_token.to_owned(),
-        ship_to: None,
+        ship_to: Some(address),
+        expected_total_minor: Some(None),
+        ..PlaceOrder::default()
     }
 }

@@ -1,10 +1,17 @@
 //! Amounts as people read them. The shop counts minor units, of which a currency has none, 100 or more to its unit.
 
+/// ISO 4217, without funds and metals.
+const ALL: &str = "\
+    AED AFN ALL AMD AOA ARS AUD AWG AZN BAM BBD BDT BHD BIF BMD BND BOB BRL BSD BTN BWP BYN BZD CAD CDF CHF CLP CNY \
+    COP CRC CUP CVE CZK DJF DKK DOP DZD EGP ERN ETB EUR FJD FKP GBP GEL GHS GIP GMD GNF GTQ GYD HKD HNL HTG HUF IDR \
+    ILS INR IQD IRR ISK JMD JOD JPY KES KGS KHR KMF KPW KRW KWD KYD KZT LAK LBP LKR LRD LSL LYD MAD MDL MGA MKD MMK \
+    MNT MOP MRU MUR MVR MWK MXN MYR MZN NAD NGN NIO NOK NPR NZD OMR PAB PEN PGK PHP PKR PLN PYG QAR RON RSD RUB RWF \
+    SAR SBD SCR SDG SEK SGD SHP SLE SOS SRD SSP STN SVC SYP SZL THB TJS TMT TND TOP TRY TTD TWD TZS UAH UGX USD UYU \
+    UZS VED VES VND VUV WST XAF XCD XCG XOF XPF YER ZAR ZMW ZWG";
 /// ISO 4217: currencies whose minor unit is not a hundredth, with the number of decimals.
-const DECIMALS: [(&str, usize); 25] = [
+const DECIMALS: [(&str, usize); 23] = [
     ("BHD", 3),
     ("BIF", 0),
-    ("CLF", 4),
     ("CLP", 0),
     ("DJF", 0),
     ("GNF", 0),
@@ -21,15 +28,20 @@ const DECIMALS: [(&str, usize); 25] = [
     ("RWF", 0),
     ("TND", 3),
     ("UGX", 0),
-    ("UYI", 0),
-    ("UYW", 4),
     ("VND", 0),
     ("VUV", 0),
     ("XAF", 0),
     ("XOF", 0),
+    ("XPF", 0),
 ];
 /// Of all others.
 const USUAL_DECIMALS: usize = 2;
+
+pub const RULE: &str = "must be a currency's three capital letters (ISO 4217), such as EUR";
+
+pub fn exists(code: &str) -> bool {
+    code.len() == 3 && !code.contains(' ') && ALL.contains(code)
+}
 
 /// For example `12.90 EUR` or `500 JPY`.
 pub fn format(minor: i64, currency: &str) -> String {

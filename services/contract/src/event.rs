@@ -6,6 +6,7 @@
 //! inventory releases. Each service has its own state machine and accepts its events in any order and more than once.
 //! See docs/decisions/order-saga.md.
 
+use crate::api::order::{Charges, SoldLine};
 use crate::api::{CancelReason, PricedLine};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -157,6 +158,9 @@ pub struct OrderEvent {
     pub total_minor: i64,
     pub currency: String,
     pub lines: Vec<PricedLine>,
+    /// Of `order.confirmed`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub receipt: Option<Receipt>,
     /// Of `order.placed`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub payment_token: Option<String>,
@@ -170,6 +174,12 @@ pub struct OrderEvent {
     pub placed_at: String,
     /// When this happened, RFC 3339.
     pub at: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Receipt {
+    pub lines: Vec<SoldLine>,
+    pub charges: Charges,
 }
 
 /// `payment.authorized`, `payment.declined`, `payment.captured`, `payment.refunded`.

@@ -4,6 +4,7 @@
 pub mod api;
 pub mod bucket;
 pub mod card;
+pub mod country;
 pub mod currency;
 pub mod database;
 pub mod degradation;
@@ -11,6 +12,7 @@ pub mod edge;
 pub mod env;
 pub mod event;
 pub mod gateway;
+pub mod order_number;
 pub mod policy;
 pub mod port;
 pub mod probe;

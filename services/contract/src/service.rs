@@ -46,7 +46,12 @@ pub const USER: BuiltIn = BuiltIn {
 };
 pub const PRODUCT: BuiltIn = BuiltIn {
     name: "product",
-    routes: &["/api/v1/products", "/api/v1/categories"],
+    routes: &[
+        "/api/v1/products",
+        "/api/v1/categories",
+        "/api/v1/markets",
+        "/api/v1/vouchers",
+    ],
     uses: &[Uses::Catalog, Uses::Redis, Uses::RabbitMq, Uses::TokenPublicKey],
     workers: &["work"],
 };
@@ -98,6 +103,9 @@ pub const ALL: &[BuiltIn] = &[USER, PRODUCT, ORDER, INVENTORY, PAYMENT, RECOMMEN
 pub fn of_path(path: &str) -> Option<&'static str> {
     if path.starts_with(crate::api::RESERVATIONS) {
         return Some(INVENTORY.name);
+    }
+    if path == crate::api::OFFERS {
+        return Some(PRODUCT.name);
     }
     let answers = |service: &&BuiltIn| service.routes.iter().any(|route| path.starts_with(route));
     ALL.iter().find(answers).map(|service| service.name)

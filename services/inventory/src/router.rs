@@ -37,6 +37,7 @@ pub fn openapi() -> Document {
 
 fn described() -> (Router<AppState>, Document) {
     let (router, api) = OpenApiRouter::new()
+        .routes(routes!(stock::list))
         .routes(routes!(stock::show))
         .routes(routes!(stock::movements))
         .routes(routes!(change::restock))

@@ -4,16 +4,20 @@
 //! time and place one order. See docs/decisions/checkout.md.
 
 use crate::SERVICE;
-use crate::lines::{self, PricedLines};
+use crate::lines;
+use crate::quote::{Choices, Quote, quote};
 use crate::router::AppState;
 use crate::stock::OUT_OF_STOCK;
 use crate::store::place::{NewOrder, Outcome, PlaceError, place};
 use crate::store::{IDEMPOTENCY, cart, order};
 use crate::unpaid_limit::UnpaidLimit;
+use crate::voucher_limit::VoucherLimit;
 use axum::http::StatusCode;
 use axum::response::Response;
+use shop_contract::api::pricing::Market;
 use shop_contract::api::{ORDERS, Order, OrderLine, OrderStatus, PlaceOrder};
 use shop_contract::event::{ORDER_PLACED, OrderEvent};
+use shop_contract::{currency, order_number};
 use shop_kit_events::Outgoing;
 use shop_kit_http::{ApiError, RequestId};
 use shop_kit_idempotency::{Ticket, answer, fingerprint, once};
@@ -44,6 +48,7 @@ pub struct Checkout {
     pub unpaid_limit: Option<UnpaidLimit>,
     /// Validated, except for what needs the cart or the prices.
     pub body: PlaceOrder,
+    pub choices: Choices,
 }
 
 impl Checkout {
@@ -66,19 +71,16 @@ impl Checkout {
             None => Some(self.cart(shard).await?),
         };
         let lines = self.body.lines.as_deref().or(cart.as_deref()).unwrap_or_default();
-        let ids: Vec<Uuid> = lines.iter().map(|line| line.product_id).collect();
-        let prices = self.state.prices.find(&ids, &self.request).await?;
-        let priced = lines::price(lines, &prices)?;
+        let (priced, voucher) = self.price(lines).await?;
         // Requests with one key use the same id, so that a checkout that was cut off is repeated with the stock it had
         // reserved.
         let shared = ticket.as_ref().map(|ticket| ticket.id()).filter(|id| is_recent(*id));
+        if let Some(voucher) = &voucher {
+            voucher.check(shared).await?;
+        }
         for id in shared.into_iter().chain([Uuid::now_v7()]) {
             Scope::current().set_order(id);
-            let reserved = match self.synthetic {
-                true => Ok(true),
-                false => self.state.stock.reserve(id, lines, &self.request).await,
-            };
-            let failure = match reserved {
+            let failure = match self.reserve(id, lines, voucher.as_ref()).await {
                 Ok(false) => continue,
                 Ok(true) if ticket.is_none() && begun.elapsed() > WRITE_DEADLINE => Failure::certain(too_late()),
                 Ok(true) => {
@@ -91,12 +93,51 @@ impl Checkout {
                 Err(error) => Failure::certain(error),
             };
             if !self.synthetic && failure.error.kind != OUT_OF_STOCK {
-                self.release_unless_placed(shard, id, ticket, failure.certain);
+                self.release_unless_placed(shard, id, ticket, voucher, failure.certain);
             }
             return Err(failure.error);
         }
         let detail = "the reservation ended at once";
         Err(ApiError::unavailable("service/inventory", detail))
+    }
+
+    async fn price(&self, lines: &[OrderLine]) -> Result<(Quote, Option<VoucherLimit>), ApiError> {
+        let mut offers = self.state.prices.find(lines, &self.choices, &self.request).await?;
+        // No merchant's setting keeps the shop from being ready.
+        if self.synthetic {
+            offers.market = Some(Market::default());
+            offers.items.iter_mut().for_each(|offer| offer.weight_grams = None);
+        }
+        let quote = quote(lines, &self.choices, &offers, Time::now().0).map_err(ApiError::invalid)?;
+        if quote.charges.shipping.is_some() && self.body.ship_to.is_none() {
+            return Err(ApiError::invalid_field("/ship_to", "is needed: something is shipped"));
+        }
+        if self
+            .body
+            .expected_total_minor
+            .flatten()
+            .is_some_and(|seen| seen != quote.total_minor)
+        {
+            return Err(total_changed(&quote));
+        }
+        Ok((
+            quote,
+            VoucherLimit::of(&self.state.shards, offers.voucher.as_ref(), self.user),
+        ))
+    }
+
+    /// False if the order needs a new id.
+    async fn reserve(
+        &self,
+        order: Uuid,
+        lines: &[OrderLine],
+        voucher: Option<&VoucherLimit>,
+    ) -> Result<bool, ApiError> {
+        let reserved = self.synthetic || self.state.stock.reserve(order, lines, &self.request).await?;
+        if let (true, Some(voucher)) = (reserved, voucher) {
+            voucher.redeem(order).await?;
+        }
+        Ok(reserved)
     }
 
     async fn cart(&self, shard: &Shard) -> Result<Vec<OrderLine>, ApiError> {
@@ -108,9 +149,10 @@ impl Checkout {
         Ok(lines)
     }
 
-    fn order(&self, id: Uuid, shard: &Shard, priced: PricedLines) -> Order {
+    fn order(&self, id: Uuid, shard: &Shard, priced: Quote) -> Order {
         Order {
             id,
+            number: order_number::of(id),
             user_id: self.user,
             status: OrderStatus::Placed,
             held: false,
@@ -118,6 +160,7 @@ impl Checkout {
             currency: priced.currency,
             shard: shard.index,
             lines: priced.lines,
+            charges: priced.charges,
             cancel_reason: None,
             ship_to: self.body.ship_to.clone(),
             // The id's own time, so that both lie in the same month.
@@ -163,17 +206,31 @@ impl Checkout {
 
     /// In the background, after a failure. Other requests with the same key may be about to place the order, or this one
     /// has, unless it is `certain`. The shard knows, once it answers.
-    fn release_unless_placed(&self, shard: &Shard, order: Uuid, ticket: Option<Arc<Ticket>>, certain: bool) {
+    fn release_unless_placed(
+        &self,
+        shard: &Shard,
+        order: Uuid,
+        ticket: Option<Arc<Ticket>>,
+        voucher: Option<VoucherLimit>,
+        certain: bool,
+    ) {
         let (shard, stock, request) = (shard.clone(), self.state.stock.clone(), self.request.clone());
         tokio::spawn(Scope::current().run(async move {
-            if certain && ticket.is_none() && stock.release(order, &request).await {
+            let release = || async {
+                let is_released = stock.release(order, &request).await;
+                match &voucher {
+                    Some(voucher) => voucher.give_back(order).await.is_ok() && is_released,
+                    None => is_released,
+                }
+            };
+            if certain && ticket.is_none() && release().await {
                 return;
             }
             for look in 0..MAX_CHECKS {
                 tokio::time::sleep(FIRST_CHECK_DELAY * 2_u32.pow(look)).await;
                 match is_placed(&shard, order, ticket.as_deref()).await {
                     Ok(Some(true)) => return,
-                    Ok(Some(false)) if stock.release(order, &request).await => return,
+                    Ok(Some(false)) if release().await => return,
                     Ok(_) => {}
                     Err(error) => tracing::debug!("not known whether it was placed: {error}"),
                 }
@@ -189,7 +246,8 @@ impl Checkout {
             user_id: order.user_id,
             total_minor: order.total_minor,
             currency: order.currency.clone(),
-            lines: order.lines.clone(),
+            lines: order.lines.iter().map(Into::into).collect(),
+            receipt: None,
             payment_token: Some(self.body.payment_token.clone()),
             cancel_reason: None,
             synthetic: self.synthetic,
@@ -235,6 +293,17 @@ fn outcome_unknown(error: StoreError, advice: &str) -> ApiError {
 
 fn too_late() -> ApiError {
     ApiError::unavailable(SERVICE, "the shop is busy and nothing was ordered: try again")
+}
+
+fn total_changed(quote: &Quote) -> ApiError {
+    let detail = format!(
+        "nothing was ordered: the total is {} now",
+        currency::format(quote.total_minor, &quote.currency)
+    );
+    ApiError {
+        total_minor: Some(quote.total_minor),
+        ..ApiError::new(StatusCode::CONFLICT, "total-changed", detail)
+    }
 }
 
 fn cart_changed() -> ApiError {

@@ -14,6 +14,7 @@ pub mod outbox_limit;
 pub mod payment_token;
 pub mod prices;
 pub mod progress;
+pub mod quote;
 pub mod router;
 pub mod service_client;
 pub mod start;
@@ -21,6 +22,7 @@ pub mod state;
 pub mod stock;
 pub mod store;
 mod unpaid_limit;
+mod voucher_limit;
 
 use sqlx::migrate::Migrator;
 

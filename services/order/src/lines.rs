@@ -1,23 +1,14 @@
-//! The lines of an order. In: what the customer sent and the prices of the products. Out: every invalid field, or what the
-//! order costs. Pure.
+//! The rules of an order's lines that need no catalogue. Pure.
 
-use crate::prices::ProductPrice;
-use shop_contract::api::{OrderLine, PricedLine};
+use shop_contract::api::OrderLine;
 use shop_contract::probe::SYNTHETIC_PRODUCT;
 use shop_contract::problem::FieldError;
-use shop_kit_http::ApiError;
 use std::collections::HashSet;
 use uuid::Uuid;
 
 /// Of an order, and of a cart.
 pub const MAX_LINES: usize = 50;
 const MAX_QUANTITY: u32 = 99;
-
-pub struct PricedLines {
-    pub lines: Vec<PricedLine>,
-    pub total_minor: i64,
-    pub currency: String,
-}
 
 /// Every invalid field.
 pub fn validate(lines: &[OrderLine], synthetic: bool) -> Vec<FieldError> {
@@ -49,40 +40,7 @@ pub fn no_product(id: Uuid) -> String {
     format!("there is no product {id}")
 }
 
-/// `prices` are those of the lines' products, in the same order; `None` is a product the catalogue does not have.
-pub fn price(lines: &[OrderLine], prices: &[Option<ProductPrice>]) -> Result<PricedLines, ApiError> {
-    let currency = prices.iter().flatten().next().map(|first| first.currency.clone());
-    let currency = currency.unwrap_or_default();
-    let (mut priced, mut errors) = (Vec::new(), Vec::new());
-    for (index, (line, price)) in lines.iter().zip(prices).enumerate() {
-        let detail = match price {
-            None => no_product(line.product_id),
-            Some(price) if price.currency != currency => {
-                let other = &price.currency;
-                format!("is sold in {other}, another line in {currency}: order them separately")
-            }
-            Some(price) => {
-                priced.push(PricedLine {
-                    product_id: line.product_id,
-                    quantity: line.quantity,
-                    price_minor: price.price_minor,
-                });
-                continue;
-            }
-        };
-        errors.push(FieldError::new(format!("/lines/{index}/product_id"), detail));
-    }
-    ApiError::reject_if_any(errors)?;
-    let total_minor = total(&priced).ok_or_else(|| ApiError::invalid_field("/lines", "the total is too large"))?;
-    Ok(PricedLines {
-        lines: priced,
-        total_minor,
-        currency,
-    })
-}
-
-fn total(lines: &[PricedLine]) -> Option<i64> {
-    lines.iter().try_fold(0_i64, |sum, line| {
-        sum.checked_add(line.price_minor.checked_mul(i64::from(line.quantity))?)
-    })
+/// For the parameter `ids`.
+pub fn ids(lines: &[OrderLine]) -> String {
+    Vec::from_iter(lines.iter().map(|line| line.product_id.to_string())).join(",")
 }

@@ -1,39 +1,32 @@
-//! Prices of products, from the product service. Each is cached for one second from when it was requested, so an order is
+//! Offers, markets and vouchers, from the product service. Each is cached for one second from when it was requested, so an order is
 //! charged a price the catalogue had at most a second before. Products the catalogue does not have are not cached.
 
+use crate::quote::Choices;
 use crate::service_client::ServiceClient;
 use prometheus::{IntCounterVec, Opts, Registry};
 use reqwest::StatusCode;
-use serde::Deserialize;
-use shop_contract::api::PRODUCTS;
+use shop_contract::api::pricing::{Market, OTHER_COUNTRIES, Offer, Offers, Voucher, voucher_code};
+use shop_contract::api::{OFFERS, OrderLine};
 use shop_kit_http::{ApiError, RequestId};
 use std::collections::HashMap;
+use std::hash::Hash;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 const TIME_TO_LIVE: Duration = Duration::from_secs(1);
-/// Cached prices, about a hundred bytes each.
-const CAPACITY: usize = 10_000;
+/// Entries of a cache, of about a kilobyte each.
+const CAPACITY: usize = 2_000;
 
-/// What an order needs to know of a product.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct ProductPrice {
-    pub id: Uuid,
-    pub price_minor: i64,
-    pub currency: String,
-}
-
-#[derive(Deserialize)]
-struct ProductList {
-    items: Vec<ProductPrice>,
-}
+type Terms = (Option<Market>, Option<Voucher>);
 
 /// Clones share the cache.
 #[derive(Clone)]
 pub struct Prices {
     pub product: ServiceClient,
-    cache: Arc<Mutex<HashMap<Uuid, (Instant, ProductPrice)>>>,
+    offers: Arc<Cache<Uuid, Offer>>,
+    /// By the query that asks for them.
+    terms: Arc<Cache<String, Terms>>,
     lookups: IntCounterVec,
 }
 
@@ -44,57 +37,71 @@ impl Prices {
         registry.register(Box::new(lookups.clone()))?;
         Ok(Self {
             product,
-            cache: Arc::default(),
+            offers: Arc::default(),
+            terms: Arc::default(),
             lookups,
         })
     }
 
-    /// One entry per id, in the same order; `None` for a product the catalogue does not have.
-    pub async fn find(&self, ids: &[Uuid], request: &RequestId) -> Result<Vec<Option<ProductPrice>>, ApiError> {
-        let requested = Instant::now();
-        let mut found = self.cached(ids, requested);
-        self.lookups.with_label_values(&["memory"]).inc_by(found.len() as u64);
-        let missing = ids.iter().filter(|id| !found.contains_key(*id));
-        let missing: Vec<String> = missing.map(Uuid::to_string).collect();
-        if !missing.is_empty() {
-            self.lookups
-                .with_label_values(&["product"])
-                .inc_by(missing.len() as u64);
-            let fetched = self.fetch(&missing, request).await?;
-            self.store(&fetched, requested);
-            found.extend(fetched.into_iter().map(|price| (price.id, price)));
+    /// With one call at most. There is a line, and the choices are valid.
+    pub async fn find(&self, lines: &[OrderLine], choices: &Choices, request: &RequestId) -> Result<Offers, ApiError> {
+        let mut terms = format!("&country={}", choices.country.as_deref().unwrap_or(OTHER_COUNTRIES));
+        if let Some(code) = choices.voucher.as_deref().and_then(voucher_code) {
+            terms += &format!("&voucher={code}");
         }
-        Ok(ids.iter().map(|id| found.get(id).cloned()).collect())
+        let count = |from| self.lookups.with_label_values(&[from]).inc_by(lines.len() as u64);
+        let items = lines.iter().map(|line| self.offers.get(&line.product_id)).collect();
+        let known = match (items, self.terms.get(&terms)) {
+            (Some(items), Some((market, voucher))) => {
+                count("memory");
+                return Ok(Offers { items, market, voucher });
+            }
+            (_, known) => known,
+        };
+        count("product");
+        let requested = Instant::now();
+        let mut offers = self
+            .fetch(lines, if known.is_some() { "" } else { &terms }, request)
+            .await?;
+        match known {
+            Some(known) => (offers.market, offers.voucher) = known,
+            None => self
+                .terms
+                .put(terms, (offers.market.clone(), offers.voucher.clone()), requested),
+        }
+        for offer in &offers.items {
+            self.offers.put(offer.id, offer.clone(), requested);
+        }
+        Ok(offers)
     }
 
-    async fn fetch(&self, ids: &[String], request: &RequestId) -> Result<Vec<ProductPrice>, ApiError> {
-        let path = format!("{PRODUCTS}?ids={}", ids.join(","));
-        let response = self.product.get(&path, request).await?;
+    async fn fetch(&self, lines: &[OrderLine], terms: &str, request: &RequestId) -> Result<Offers, ApiError> {
+        let response = self
+            .product
+            .get(&format!("{OFFERS}?ids={}{terms}", crate::lines::ids(lines)), request)
+            .await?;
         if response.status != StatusCode::OK {
             return Err(self.product.unexpected_status(&response));
         }
-        let list: ProductList =
-            serde_json::from_slice(&response.body).map_err(|error| self.product.unreadable(&error))?;
-        Ok(list.items)
+        serde_json::from_slice(&response.body).map_err(|error| self.product.unreadable(&error))
+    }
+}
+
+#[derive(Default)]
+struct Cache<K, V>(Mutex<HashMap<K, (Instant, V)>>);
+
+impl<K: Hash + Eq, V: Clone> Cache<K, V> {
+    fn get(&self, key: &K) -> Option<V> {
+        let entries = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let (requested, value) = entries.get(key)?;
+        (requested.elapsed() < TIME_TO_LIVE).then(|| value.clone())
     }
 
-    fn cached(&self, ids: &[Uuid], now: Instant) -> HashMap<Uuid, ProductPrice> {
-        let cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
-        let fresh = |id: &Uuid| {
-            let (requested, price) = cache.get(id)?;
-            (now.duration_since(*requested) < TIME_TO_LIVE).then(|| (*id, price.clone()))
-        };
-        ids.iter().filter_map(fresh).collect()
-    }
-
-    fn store(&self, prices: &[ProductPrice], requested: Instant) {
-        let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
-        if cache.len() + prices.len() > CAPACITY {
-            cache.retain(|_, (before, _)| requested.duration_since(*before) < TIME_TO_LIVE);
+    fn put(&self, key: K, value: V, requested: Instant) {
+        let mut entries = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if entries.len() >= CAPACITY {
+            entries.clear();
         }
-        if cache.len() + prices.len() > CAPACITY {
-            cache.clear();
-        }
-        cache.extend(prices.iter().map(|price| (price.id, (requested, price.clone()))));
+        entries.insert(key, (requested, value));
     }
 }

@@ -3,12 +3,15 @@
 
 use crate::service_client::ServiceClient;
 use reqwest::StatusCode;
-use shop_contract::api::{OrderLine, RESERVATIONS, ReserveStock};
+use shop_contract::api::{OrderLine, Page, RESERVATIONS, ReserveStock, STOCK, inventory};
 use shop_contract::problem::Problem;
 use shop_kit_http::{ApiError, RequestId};
+use std::time::Duration;
 use uuid::Uuid;
 
 pub const OUT_OF_STOCK: &str = "out-of-stock";
+/// A cart is shown without them rather than late.
+const LEVELS_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Clone)]
 pub struct Stock {
@@ -39,6 +42,16 @@ impl Stock {
         } else {
             Err(self.inventory.unexpected_status(&response))
         }
+    }
+
+    /// `None` if inventory does not tell.
+    pub async fn levels(&self, lines: &[OrderLine], request: &RequestId) -> Option<Vec<inventory::Stock>> {
+        let path = format!("{STOCK}?ids={}", crate::lines::ids(lines));
+        let response = tokio::time::timeout(LEVELS_TIMEOUT, self.inventory.get(&path, request))
+            .await
+            .ok()?
+            .ok()?;
+        Some(serde_json::from_slice::<Page<_>>(&response.body).ok()?.items)
     }
 
     /// False when inventory could not do it. An order that was placed all the same is sold what is free when it is paid.

@@ -21,7 +21,7 @@ impl UnpaidLimit {
             return Ok(());
         }
         let detail = format!(
-            "nothing was ordered: of your orders in the last {} minutes, {count} wait for their payment or were cancelled before it",
+            "nothing was ordered: of your orders in the last {} minutes, {count} wait for their payment or were declined or cancelled before it",
             RESERVATION_TTL.as_secs() / 60
         );
         // No payment makes room while the cancelled ones alone reach the limit.

@@ -3,6 +3,7 @@
 
 pub mod cache;
 pub mod config;
+pub mod edit;
 pub mod http;
 pub mod images;
 pub mod job;

@@ -1,13 +1,13 @@
 //! The routes of this service and what their handlers share.
 
 use crate::cache::Cache;
-use crate::http::{category, changes, image, list, merchant, product};
+use crate::http::{category, changes, image, list, merchant, offers, pricing, product};
 use crate::images::Images;
 use crate::search::Search;
 use axum::Router;
 use axum::extract::FromRef;
 use axum::routing::get;
-use shop_contract::api::PRODUCTS;
+use shop_contract::api::{OFFERS, PRODUCTS};
 use shop_contract::edge::PRODUCT_CHANGES;
 use shop_kit_http::openapi::{Document, document};
 use shop_kit_postgres::{Pool, Reads};
@@ -35,7 +35,9 @@ pub struct AppState {
 
 pub fn router(state: AppState) -> Router {
     let (routes, document) = described();
-    let routes = routes.route(PRODUCT_CHANGES, get(changes::follow));
+    let routes = routes
+        .route(PRODUCT_CHANGES, get(changes::follow))
+        .route(OFFERS, get(offers::show));
     routes.merge(document.routes(PRODUCTS)).with_state(state)
 }
 
@@ -51,7 +53,14 @@ fn described() -> (Router<AppState>, Document) {
         .routes(routes!(merchant::set_price))
         .routes(routes!(image::upload))
         .routes(routes!(category::list))
-        .routes(routes!(category::put))
+        .routes(routes!(category::put, category::remove))
+        .routes(routes!(list::suggest))
+        .routes(routes!(merchant::list))
+        .routes(routes!(merchant::revisions))
+        .routes(routes!(pricing::markets))
+        .routes(routes!(pricing::put_market, pricing::remove_market))
+        .routes(routes!(pricing::vouchers))
+        .routes(routes!(pricing::put_voucher, pricing::remove_voucher))
         .split_for_parts();
     (routes, document("product", api))
 }

@@ -24,10 +24,17 @@ pub struct PurchaseCounts {
 impl PurchaseCounts {
     pub fn add(&mut self, order: &OrderEvent, placed_at: Timestamp) {
         let day = placed_at.strftime("%Y-%m-%d").to_string();
+        // All variants count for their product.
+        let product = |id| {
+            let mut sold = order.receipt.iter().flat_map(|it| &it.lines);
+            sold.find(|it| it.product_id == id)
+                .and_then(|it| it.variant_of)
+                .unwrap_or(id)
+        };
         for line in &order.lines {
-            *self.sales.entry((day.clone(), line.product_id)).or_default() += i64::from(line.quantity);
+            *self.sales.entry((day.clone(), product(line.product_id))).or_default() += i64::from(line.quantity);
         }
-        let products: BTreeSet<Uuid> = order.lines.iter().map(|line| line.product_id).collect();
+        let products: BTreeSet<Uuid> = order.lines.iter().map(|line| product(line.product_id)).collect();
         for product in &products {
             *self.products.entry(*product).or_default() += 1;
             let last = self.recent.entry((order.user_id, *product)).or_insert(placed_at);
@@ -62,6 +69,7 @@ mod tests {
             currency: "EUR".to_owned(),
             lines: products.iter().map(line).collect(),
             payment_token: None,
+            receipt: None,
             cancel_reason: None,
             synthetic: false,
             placed_at: String::new(),

@@ -14,6 +14,8 @@ use tokio::sync::Semaphore;
 const COST: (u32, u32, u32) = (19 * 1024, 2, 1);
 /// Hashes at a time at most, whatever the number of cores: each holds 19 MiB.
 const MAX_CONCURRENT: usize = 4;
+/// Of guests and deleted accounts. No password has it.
+pub const NO_HASH: &str = "-";
 const TIER: &str = "service/user";
 
 /// Cloning shares the limit.
@@ -46,6 +48,7 @@ impl Passwords {
 
     /// Whether the password belongs to the hash. `None` is an unknown customer: never true, and as slow.
     pub async fn verify(&self, password: String, hash: Option<String>) -> Result<bool, ApiError> {
+        let hash = hash.filter(|hash| hash != NO_HASH);
         let known = hash.is_some();
         let hash = hash.unwrap_or_else(dummy_hash);
         let matches = self

@@ -65,6 +65,7 @@ fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(staff::set_role))
         .routes(routes!(login::log_in, session::list, session::end_all))
         .routes(routes!(login::refresh))
+        .routes(routes!(login::as_guest))
         .routes(routes!(session::end_current))
         .routes(routes!(session::end))
         .routes(routes!(keys::show))

@@ -17,8 +17,9 @@ const SERVER: &str = "/usr/bin/shop-server";
 /// Puts a product into the catalogue, once, and sets its stock.
 pub async fn add_product(shop: &Shop, product: Uuid, quantity: u32) -> Result<()> {
     let mut connection = postgres::connect(shop, CATALOG, 0).await?;
-    let statement = "insert into products (id, name, description, price_minor, currency, published) \
-                     values ($1, 'A tested thing', 'Ordered by end-to-end tests', 1250, 'EUR', false) on conflict do nothing";
+    let statement = "insert into products (id, name, description, price_minor, currency, status) \
+                     values ($1, 'A tested thing', 'Ordered by end-to-end tests', 1250, 'EUR', 'unlisted') \
+                     on conflict (id) do update set status = 'unlisted'";
     sqlx::query(statement).bind(product).execute(&mut connection).await?;
     connection.close().await?;
     let (product, quantity) = (product.to_string(), quantity.to_string());

@@ -9,6 +9,7 @@ pub use check::{Violation, check};
 
 use crate::order_log::{Hot, Line};
 use serde::{Deserialize, Serialize};
+use shop_contract::api::order::SoldLine;
 use shop_contract::api::{OrderLine, OrderStatus, PricedLine};
 use shop_contract::text_enum;
 use std::collections::{BTreeMap, BTreeSet};
@@ -131,7 +132,7 @@ impl Promises {
             Line::Intent { key, user, .. } | Line::Unknown { key, user } => ended(key, user, End::Open),
             Line::Refused { key, user, .. } => ended(key, user, End::Refused),
             Line::Acknowledged { key, user, order } => {
-                let line = |line: &PricedLine| OrderLine {
+                let line = |line: &SoldLine| OrderLine {
                     product_id: line.product_id,
                     quantity: line.quantity,
                 };

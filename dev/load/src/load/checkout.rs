@@ -7,7 +7,7 @@ use crate::order_log::{Line, OrderLog};
 use anyhow::{Context, bail};
 use shop_client::payment_token::PAYS;
 use shop_client::{Client, Error};
-use shop_contract::api::{Order, OrderLine, PlaceOrder};
+use shop_contract::api::{Order, OrderLine};
 use std::time::Duration;
 use tokio::time::Instant;
 use uuid::Uuid;
@@ -84,11 +84,7 @@ pub async fn checkout(
         token: token.to_owned(),
     })
     .await?;
-    let order = PlaceOrder {
-        lines,
-        payment_token: token.to_owned(),
-        ship_to: None,
-    };
+    let order = shop_client::at_any_price(lines, token);
     recorder.pauses.wanted(key, since);
     let mut pause = PAUSE.0;
     for attempt in 0..ATTEMPTS {

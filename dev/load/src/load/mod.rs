@@ -95,13 +95,13 @@ async fn begin(dir: &std::path::Path, seed: u64, hot: Option<Hot>, customers: &[
     Ok(log)
 }
 
-/// The first products of the catalogue; their order is their popularity.
+/// The first products without variants; their order is their popularity.
 pub async fn products(shop: &Client) -> anyhow::Result<Vec<CatalogProduct>> {
     let (mut products, mut cursor) = (Vec::new(), None::<String>);
     loop {
         let page = with_retries(async || shop.products(PAGE, cursor.as_deref()).await).await;
         let page = page.context("listing products")?;
-        products.extend(page.items);
+        products.extend(page.items.into_iter().filter(|it| it.variants.is_empty()));
         cursor = page.next_cursor.filter(|_| products.len() < PRODUCTS_KNOWN);
         if cursor.is_none() {
             break;

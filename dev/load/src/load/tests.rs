@@ -10,6 +10,8 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use clap::Parser;
 use serde_json::{Value, json};
+use shop_contract::api::order::{Charges, SoldLine};
+use shop_contract::api::product::CatalogProduct;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use tempfile::TempDir;
@@ -36,9 +38,12 @@ async fn order(State(stub): Shared, headers: HeaderMap) -> (StatusCode, Json<Val
             let problem = json!({"type": "urn:shop:problem:out-of-stock", "title": "Conflict", "status": 409});
             return (StatusCode::CONFLICT, Json(problem));
         }
-        let lines = json!([{"product_id": Uuid::nil(), "quantity": 1, "price_minor": 5}]);
+        let lines = [SoldLine {
+            quantity: 1,
+            ..SoldLine::default()
+        }];
         let order = json!({"id": Uuid::now_v7(), "user_id": Uuid::nil(), "status": "placed", "total_minor": 5,
-            "currency": "EUR", "shard": 0, "lines": lines, "created_at": "2026-01-01T00:00:00Z"});
+            "currency": "EUR", "shard": 0, "lines": lines, "number": "", "charges": Charges::default(), "created_at": "2026-01-01T00:00:00Z"});
         stub.orders.insert(key.clone(), order);
     }
     let times = stub.asked.entry(key.clone()).or_default();
@@ -50,10 +55,7 @@ async fn order(State(stub): Shared, headers: HeaderMap) -> (StatusCode, Json<Val
 }
 
 async fn products() -> Json<Value> {
-    Json(
-        json!({"items": [{"id": Uuid::nil(), "name": "Lamp", "description": "", "attributes": {}, "price_minor": 5,
-        "currency": "EUR", "published": true, "version": 1}]}),
-    )
+    Json(json!({"items": [CatalogProduct::default()]}))
 }
 
 /// What there is, and what a restock answers.

@@ -1,5 +1,6 @@
 //! Addresses and their rules, which are the same for one that is kept and for one that an order is sent to.
 
+use crate::country;
 use crate::problem::{FieldError, text};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -28,8 +29,10 @@ pub struct PostalAddress {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100))]
     pub region: Option<String>,
+    /// Needed where the country has them.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 20))]
-    pub postal_code: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub postal_code: Option<String>,
     /// ISO 3166-1 alpha-2, such as `DE`.
     #[cfg_attr(feature = "openapi", schema(min_length = 2, max_length = 2))]
     pub country: String,
@@ -47,7 +50,8 @@ pub struct Address {
     pub city: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub region: Option<String>,
-    pub postal_code: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub postal_code: Option<String>,
     pub country: String,
 }
 
@@ -66,13 +70,20 @@ impl PostalAddress {
                 .region
                 .as_deref()
                 .map(|given| line("region", given, MAX_PLACE_LENGTH)),
-            postal_code: line("postal_code", &self.postal_code, MAX_POSTAL_CODE_LENGTH),
+            postal_code: self
+                .postal_code
+                .as_deref()
+                .map(|given| line("postal_code", given, MAX_POSTAL_CODE_LENGTH)),
             country: self.country.trim().to_ascii_uppercase(),
         };
-        let letters = checked.country.bytes().all(|byte| byte.is_ascii_uppercase());
-        if !letters || checked.country.len() != 2 {
-            let rule = "must be a country's two letters (ISO 3166-1)";
-            errors.push(FieldError::new(format!("{at}/country"), rule));
+        if !country::exists(&checked.country) {
+            errors.push(FieldError::new(format!("{at}/country"), country::RULE));
+        }
+        if checked.postal_code.is_none() && country::needs_postal_code(&checked.country) {
+            errors.push(FieldError::new(
+                format!("{at}/postal_code"),
+                "is needed in this country",
+            ));
         }
         if errors.is_empty() { Ok(checked) } else { Err(errors) }
     }
@@ -85,7 +96,7 @@ impl PostalAddress {
             ("line2", self.line2.as_ref()),
             ("city", Some(&self.city)),
             ("region", self.region.as_ref()),
-            ("postal_code", Some(&self.postal_code)),
+            ("postal_code", self.postal_code.as_ref()),
             ("country", Some(&self.country)),
         ];
         fields

@@ -5,16 +5,19 @@ pub mod inventory;
 pub mod notification;
 pub mod order;
 pub mod payment;
+pub mod pricing;
 pub mod product;
 pub mod recommendation;
 pub mod reconciliation;
 pub mod user;
 
 use address::PostalAddress;
-use serde::{Deserialize, Serialize};
+use order::{Charges, SoldLine};
+use serde::{Deserialize, Deserializer, Serialize};
 use uuid::Uuid;
 
 pub const USERS: &str = "/api/v1/users";
+pub const GUESTS: &str = "/api/v1/users/guests";
 pub const SESSIONS: &str = "/api/v1/sessions";
 pub const PRODUCTS: &str = "/api/v1/products";
 pub const ORDERS: &str = "/api/v1/orders";
@@ -37,6 +40,7 @@ pub const INTERNAL: &str = "/internal";
 pub const MAX_BODY_BYTES: usize = 64 << 10;
 /// Below [`INTERNAL`].
 pub const RESERVATIONS: &str = "/internal/v1/reservations";
+pub const OFFERS: &str = "/internal/v1/offers";
 /// For so long stock is reserved for an order that is not paid.
 pub const RESERVATION_TTL: std::time::Duration = std::time::Duration::from_secs(15 * 60);
 
@@ -107,7 +111,7 @@ pub struct Page<T> {
 }
 
 /// A checkout. Without `lines` it takes the customer's cart and empties it.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PlaceOrder {
@@ -115,23 +119,54 @@ pub struct PlaceOrder {
     pub lines: Option<Vec<OrderLine>>,
     /// What the payment provider gave the client for the card; never a card number.
     pub payment_token: String,
-    /// Where it is sent. Kept with the order as it is now; an address the account keeps may change.
+    /// Needed if something is shipped. Kept with the order as it is now; an address the account keeps may change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ship_to: Option<PostalAddress>,
+    /// Whose tax applies; needed without `ship_to`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub country: Option<String>,
+    /// Without it: that of the first product.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub currency: Option<String>,
+    /// Its code. Without it: the cheapest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shipping_method: Option<String>,
+    /// Its code.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub voucher: Option<String>,
+    /// The total that the customer saw: 409 if it is another now. A program that buys at any price sends null.
+    #[cfg_attr(feature = "openapi", schema(required = true))]
+    #[serde(
+        default,
+        deserialize_with = "crate::api::present",
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub expected_total_minor: Option<Option<i64>>,
+}
+
+/// Tells null from a field that is absent.
+fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(from: D) -> Result<Option<T>, D::Error> {
+    T::deserialize(from).map(Some)
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct OrderLine {
+    /// Of a product without variants, or of a variant.
     pub product_id: Uuid,
     pub quantity: u32,
 }
 
+// The operator reads the orders of shops that wait for their upgrade, so a new field here or in a line needs a default.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Order {
     pub id: Uuid,
+    /// For people, such as `1M9QZ-4K8T7-F2DXA`.
+    #[serde(default)]
+    #[cfg_attr(feature = "openapi", schema(required = true))]
+    pub number: String,
     pub user_id: Uuid,
     pub status: OrderStatus,
     /// It has been `placed` for 30 seconds or more: payment is delayed. It goes on by itself and may be cancelled; do not
@@ -142,7 +177,10 @@ pub struct Order {
     pub currency: String,
     /// The shard it lies in.
     pub shard: u16,
-    pub lines: Vec<PricedLine>,
+    pub lines: Vec<SoldLine>,
+    #[serde(default)]
+    #[cfg_attr(feature = "openapi", schema(required = true))]
+    pub charges: Charges,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cancel_reason: Option<CancelReason>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -161,8 +199,8 @@ pub enum CancelReason {
     OutOfStock,
 }
 
+/// A line as events carry it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PricedLine {
     pub product_id: Uuid,
     pub quantity: u32,
@@ -193,4 +231,5 @@ crate::text_enum!(
     payment::PaymentStatus,
     payment::RefundStatus,
     payment::WebhookOutcome,
+    product::ProductStatus,
 );

@@ -1,15 +1,129 @@
 //! Bodies of `/api/v1/cart` and of what may be done with an order after it was placed.
 
 use super::address::PostalAddress;
-use super::{CancelReason, OrderLine, OrderStatus};
+use super::inventory::StockLevel;
+use super::{CancelReason, OrderStatus, PricedLine};
+use crate::problem::FieldError;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// `GET /api/v1/cart`: in the order the products were put in. Prices are the catalogue's, until checkout.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// `GET /api/v1/cart`: in the order the products were put in, at today's prices.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Cart {
-    pub lines: Vec<OrderLine>,
+    pub lines: Vec<CartLine>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub currency: Option<String>,
+    /// The checkout's `expected_total_minor`. Absent while the cart is empty or cannot be priced.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub total_minor: Option<i64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub charges: Option<Charges>,
+    /// Those that take this cart, cheapest first.
+    pub shipping_methods: Vec<ShippingCharge>,
+    /// Why a checkout would be refused.
+    pub problems: Vec<FieldError>,
+}
+
+/// What is not known, because the product was removed or a service does not answer, is absent.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct CartLine {
+    pub product_id: Uuid,
+    pub quantity: u32,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub variant_of: Option<Uuid>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub image_url: Option<String>,
+    /// Of one unit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub price_minor: Option<i64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stock: Option<StockLevel>,
+}
+
+/// A line of an order as it was sold, whatever becomes of the product.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct SoldLine {
+    pub product_id: Uuid,
+    /// The product, if `product_id` is that of a variant.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub variant_of: Option<Uuid>,
+    #[serde(default)]
+    #[cfg_attr(feature = "openapi", schema(required = true))]
+    pub name: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sku: Option<String>,
+    pub quantity: u32,
+    /// Of one unit. The other amounts are of all units.
+    pub price_minor: i64,
+    #[serde(default)]
+    #[cfg_attr(feature = "openapi", schema(required = true))]
+    pub discount_minor: i64,
+    #[serde(default)]
+    #[cfg_attr(feature = "openapi", schema(required = true))]
+    pub tax_rate_ppm: u32,
+    #[serde(default)]
+    #[cfg_attr(feature = "openapi", schema(required = true))]
+    pub tax_minor: i64,
+    /// After the discount and with tax.
+    #[serde(default)]
+    #[cfg_attr(feature = "openapi", schema(required = true))]
+    pub total_minor: i64,
+}
+
+impl From<&SoldLine> for PricedLine {
+    fn from(line: &SoldLine) -> Self {
+        Self {
+            product_id: line.product_id,
+            quantity: line.quantity,
+            price_minor: line.price_minor,
+        }
+    }
+}
+
+/// The sums of an order. Its total is that of its lines and its shipping.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Charges {
+    /// Prices times quantities.
+    pub subtotal_minor: i64,
+    pub discount_minor: i64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub voucher: Option<String>,
+    /// Absent if nothing is shipped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shipping: Option<ShippingCharge>,
+    /// Of the lines and the shipping.
+    pub tax_minor: i64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tax_country: Option<String>,
+    pub prices_include_tax: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ShippingCharge {
+    pub code: String,
+    pub name: String,
+    pub price_minor: i64,
+    pub tax_rate_ppm: u32,
+    pub tax_minor: i64,
+    /// With tax.
+    pub total_minor: i64,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct PackingLine {
+    pub product_id: Uuid,
+    pub name: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sku: Option<String>,
+    pub quantity: u32,
 }
 
 /// `PUT /api/v1/cart/lines/{product_id}`.
@@ -26,8 +140,12 @@ pub struct PutCartLine {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Fulfillment {
     pub id: Uuid,
+    pub number: String,
     pub status: OrderStatus,
-    pub lines: Vec<OrderLine>,
+    pub lines: Vec<PackingLine>,
+    /// Its code; absent if nothing is shipped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shipping_method: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ship_to: Option<PostalAddress>,
     /// RFC 3339.

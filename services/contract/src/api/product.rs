@@ -4,26 +4,118 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// A product as the catalogue shows it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// A product as the catalogue shows it. One without variants is stocked and ordered by its own id; one with variants by theirs,
+/// and it shows the prices of the cheapest.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CatalogProduct {
     pub id: Uuid,
+    pub status: ProductStatus,
     pub name: String,
     pub description: String,
-    /// The category's slug.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub category: Option<String>,
+    /// Of its texts (ISO 639-1).
+    pub language: String,
+    /// Slugs.
+    pub categories: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub brand: Option<String>,
     /// What it can be filtered by, such as `colour`.
     pub attributes: BTreeMap<String, String>,
+    pub image_urls: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tax_class: Option<String>,
+    pub requires_shipping: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sku: Option<String>,
+    pub weight_grams: i32,
     pub price_minor: i64,
     pub currency: String,
-    /// Whether it appears in lists; by its id it can be seen and ordered either way.
-    pub published: bool,
+    /// During a sale: the regular price.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compare_at_minor: Option<i64>,
+    /// During a sale: the lowest price in the 30 days before this one, if it had another.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prior_price_minor: Option<i64>,
+    /// In minor units, by currency.
+    pub other_prices: BTreeMap<String, i64>,
+    pub variants: Vec<Variant>,
     /// Grows with every change of this product.
     pub version: i64,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ProductStatus {
+    /// Only merchants see it.
+    Draft,
+    #[default]
+    Published,
+    /// In no list, but shown and sold by its id.
+    Unlisted,
+    /// Shown by its id, and not sold.
+    Withdrawn,
+}
+
+impl ProductStatus {
+    pub fn is_sold(self) -> bool {
+        matches!(self, Self::Published | Self::Unlisted)
+    }
+}
+
+/// One size or colour of a product, with stock of its own. Prices are as a product's.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Variant {
+    /// Without it: the variant that has these options or this SKU, or else a new one.
+    #[serde(default)]
+    pub id: Uuid,
+    /// 1 to 3, with the same keys in all variants, such as `{"size": "M"}`.
+    pub options: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sku: Option<String>,
+    /// Without it: the product's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub weight_grams: Option<i32>,
+    pub price_minor: i64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compare_at_minor: Option<i64>,
+    /// Set by the shop.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prior_price_minor: Option<i64>,
+    #[serde(default)]
+    pub other_prices: BTreeMap<String, i64>,
+}
+
+/// What made one version of a product.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Revision {
+    pub version: i64,
+    /// The merchant's account.
+    pub by: Uuid,
+    /// RFC 3339.
+    pub at: String,
+    pub changes: Vec<FieldChange>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct FieldChange {
+    /// Such as `name`, `attributes.colour` or `variants.<id>.price_minor`.
+    pub field: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+}
+
+/// Searches that begin with what was typed and find something.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Suggestions {
+    pub items: Vec<String>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -75,53 +167,118 @@ pub struct PriceBand {
 }
 
 /// `POST /api/v1/products`.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewProduct {
+    #[serde(default)]
+    pub status: ProductStatus,
     pub name: String,
     pub description: String,
+    /// ISO 639-1; `en` without it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub category: Option<String>,
+    pub language: Option<String>,
+    #[serde(default)]
+    pub categories: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub brand: Option<String>,
     #[serde(default)]
     pub attributes: BTreeMap<String, String>,
-    pub price_minor: i64,
-    /// Three letters (ISO 4217).
+    #[serde(default)]
+    pub image_urls: Vec<String>,
+    /// A key in the `tax_classes` of markets; without it their standard rate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tax_class: Option<String>,
+    /// True without it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requires_shipping: Option<bool>,
+    /// Unique in the shop.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sku: Option<String>,
+    #[serde(default)]
+    pub weight_grams: i32,
+    /// Needed without variants; with them, all prices are theirs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub price_minor: Option<i64>,
+    /// ISO 4217.
     pub currency: String,
-    #[serde(default = "published")]
-    pub published: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compare_at_minor: Option<i64>,
+    #[serde(default)]
+    pub other_prices: BTreeMap<String, i64>,
+    #[serde(default)]
+    pub variants: Vec<Variant>,
 }
 
-/// `PATCH /api/v1/products/{id}`: what is absent stays as it is. Prices have a route of their own.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+/// `PATCH /api/v1/products/{id}`: what is absent stays. Lists and objects are replaced whole; null empties `brand`, `tax_class` and
+/// `sku`. Prices have a route of their own.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ProductChange {
+    /// The version that was edited: 409 if there is a newer one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<i64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub status: Option<ProductStatus>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub category: Option<String>,
+    pub language: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub brand: Option<String>,
-    /// Replaces all attributes.
+    pub categories: Option<Vec<String>>,
+    #[serde(
+        default,
+        deserialize_with = "crate::api::present",
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub brand: Option<Option<String>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attributes: Option<BTreeMap<String, String>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub published: Option<bool>,
+    pub image_urls: Option<Vec<String>>,
+    #[serde(
+        default,
+        deserialize_with = "crate::api::present",
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub tax_class: Option<Option<String>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requires_shipping: Option<bool>,
+    #[serde(
+        default,
+        deserialize_with = "crate::api::present",
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub sku: Option<Option<String>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub weight_grams: Option<i32>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub variants: Option<Vec<Variant>>,
 }
 
 /// `PUT /api/v1/products/{id}/price`.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewPrice {
+    /// The version that was edited: 409 if there is a newer one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<i64>,
+    /// Needed if the product has variants.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub variant_id: Option<Uuid>,
     pub price_minor: i64,
-    /// Three letters (ISO 4217).
+    /// ISO 4217.
     pub currency: String,
+    /// The regular price, which makes this one a sale.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compare_at_minor: Option<i64>,
+    /// They stay without it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub other_prices: Option<BTreeMap<String, i64>>,
 }
 
 /// A category of the upper level and those below it.
@@ -176,8 +333,4 @@ pub struct ImageUpload {
     pub headers: BTreeMap<String, String>,
     /// RFC 3339.
     pub expires_at: String,
-}
-
-fn published() -> bool {
-    true
 }

@@ -84,3 +84,13 @@ pub struct Session {
     pub refreshed_at: String,
     pub expires_at: String,
 }
+
+/// Somebody who buys without an account.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct NewGuest {
+    /// For mails about the orders.
+    pub email: String,
+    pub name: String,
+}

@@ -9,7 +9,7 @@ use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use shop_contract::api::inventory::{Stock, StockLevel, StockMovement};
 use shop_contract::api::{Page, Role};
-use shop_kit_http::{ApiError, PageQuery, Path, Query, page};
+use shop_kit_http::{ApiError, PageQuery, Path, Query, id_list, page};
 use shop_kit_token::Caller;
 use uuid::Uuid;
 
@@ -29,6 +29,35 @@ impl FromRequestParts<AppState> for OptionalCaller {
             .await
             .map(|caller| Self(Some(caller)))
     }
+}
+
+#[derive(serde::Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct Listing {
+    /// Of up to 100 products or variants, comma-separated.
+    ids: String,
+}
+
+#[utoipa::path(
+    get, path = "/api/v1/stock", operation_id = "listStock", tag = "stock",
+    params(Listing),
+    responses((status = 200, description = "About how many there are of each, in this order", body = Page<Stock>))
+)]
+pub async fn list(
+    State(state): State<AppState>,
+    Query(listing): Query<Listing>,
+) -> Result<Json<Page<Stock>>, ApiError> {
+    let ids = &id_list(&listing.ids)?;
+    let free = state
+        .reads
+        .run(|pool| async move { slot::free(&pool, ids).await })
+        .await?;
+    let items = ids.iter().zip(free).map(|(id, free)| roughly(*id, free)).collect();
+    Ok(Json(Page {
+        items,
+        next_cursor: None,
+    }))
 }
 
 #[utoipa::path(
@@ -54,13 +83,10 @@ pub async fn show(
         }
     };
     let level = level.ok_or_else(|| no_stock(product))?;
-    let free = level.on_hand - level.reserved;
     Ok(Json(Stock {
-        product_id: product,
-        available: free > 0,
-        level: stock_level(free),
         on_hand: exact.then_some(level.on_hand),
         reserved: exact.then_some(level.reserved),
+        ..roughly(product, level.on_hand - level.reserved)
     }))
 }
 
@@ -89,6 +115,16 @@ pub async fn movements(
 
 pub fn no_stock(product: Uuid) -> ApiError {
     ApiError::not_found(format!("there is no stock of a product {product}"))
+}
+
+fn roughly(product_id: Uuid, free: i64) -> Stock {
+    Stock {
+        product_id,
+        available: free > 0,
+        level: stock_level(free),
+        on_hand: None,
+        reserved: None,
+    }
 }
 
 fn stock_level(free: i64) -> StockLevel {

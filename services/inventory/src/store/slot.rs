@@ -87,6 +87,15 @@ pub async fn level(pool: &Pool, product: Uuid) -> Result<Option<Level>, StoreErr
     pool.fetch_optional(query.bind(product), read).await
 }
 
+/// The units that can be ordered, in the order of `products`.
+pub async fn free(pool: &Pool, products: &[Uuid]) -> Result<Vec<i64>, StoreError> {
+    let query = sqlx::query(
+        "select (select coalesce(sum(on_hand - reserved), 0) from stock_slots where product_id = id) \
+         from unnest($1::uuid[]) with ordinality as wanted (id, position) order by position",
+    );
+    pool.fetch_all(query.bind(products), |row| row.try_get(0)).await
+}
+
 /// Gives `quantity`, split over `slots`, to each of these products that has no stock yet, with an entry in the ledger.
 /// Returns how many that were.
 pub async fn seed(pool: &Pool, products: &[Uuid], quantity: i32, slots: i16) -> Result<u64, StoreError> {

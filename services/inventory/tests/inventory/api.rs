@@ -56,7 +56,7 @@ async fn unknown_products_are_not_found() {
         format!("/api/v1/stock/{unknown}"),
         format!("/api/v1/stock/{unknown}/movements"),
         "/api/v1/stock/seven".to_owned(),
-        "/api/v1/stock".to_owned(),
+        "/api/v1/stock/".to_owned(),
     ] {
         let answer = shop.get(&path, Some(Role::Merchant)).await;
         assert_eq!((answer.status, &answer.body["status"]), (404, &json!(404)), "{path}");
@@ -119,5 +119,5 @@ async fn the_description_is_served_and_committed() {
     let shop = Shop::start().await;
     let served = shop.get("/api/v1/stock/openapi.json", None).await;
     let paths: BTreeSet<&String> = served.body["paths"].as_object().unwrap().keys().collect();
-    assert_eq!((served.status, paths.len()), (200, 4), "{paths:?}");
+    assert_eq!((served.status, paths.len()), (200, 5), "{paths:?}");
 }

@@ -4,14 +4,15 @@ use crate::shop::{Shop, bearer};
 use axum::body::Body;
 use axum::http::Request;
 use serde_json::json;
-use shop_contract::api::Role;
 use shop_contract::api::Role::{Admin, Customer, Merchant, Support};
+use shop_contract::api::{Role, STOCK};
 use shop_inventory::router::openapi;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// Method, path, and who is served. Everybody else is forbidden; `anybody` also without a token.
-const ROUTES: [(&str, &str, &[Role], bool); 4] = [
+const ROUTES: [(&str, &str, &[Role], bool); 5] = [
+    ("GET", STOCK, &Role::ALL, true),
     (
         "GET",
         "/api/v1/stock/{product_id}",
@@ -34,9 +35,10 @@ async fn call(shop: &Shop, method: &str, path: &str, product: Uuid, authorizatio
         path if path.ends_with("adjustments") => json!({"quantity": 1, "reason": "counted"}).to_string(),
         _ => String::new(),
     };
+    let query = if path == STOCK { "?ids={product_id}" } else { "" };
     let mut request = Request::builder()
         .method(method)
-        .uri(path.replace("{product_id}", &product.to_string()))
+        .uri(format!("{path}{query}").replace("{product_id}", &product.to_string()))
         .header("content-type", "application/json")
         .header("idempotency-key", Uuid::now_v7().to_string());
     if let Some(authorization) = authorization {
@@ -64,7 +66,11 @@ async fn every_route_serves_its_roles_only() {
         );
         for bad in ["Bearer x", "Basic eDp4", "Bearer eyJhbGciOiJub25lIn0.e30."] {
             let status = call(&shop, method, path, product, Some(bad.to_owned())).await;
-            assert_eq!(status, 401, "{method} {path} with {bad}");
+            assert_eq!(
+                status,
+                if path == STOCK { 200 } else { 401 },
+                "{method} {path} with {bad}"
+            );
         }
     }
 }

@@ -212,6 +212,7 @@ pub fn cancelled(order: Uuid, lines: &[(Uuid, i32)]) -> Message {
         currency: "EUR".to_owned(),
         lines: priced(lines),
         payment_token: None,
+        receipt: None,
         cancel_reason: Some(CancelReason::Customer),
         synthetic: false,
         placed_at: "2026-11-24T12:00:00Z".to_owned(),

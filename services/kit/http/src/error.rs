@@ -16,6 +16,7 @@ pub struct ApiError {
     pub errors: Vec<FieldError>,
     pub retry_after_seconds: Option<u32>,
     pub degradation: Option<Degradation>,
+    pub total_minor: Option<i64>,
 }
 
 impl ApiError {
@@ -28,6 +29,7 @@ impl ApiError {
             errors: Vec::new(),
             retry_after_seconds: None,
             degradation: None,
+            total_minor: None,
         }
     }
 
@@ -116,6 +118,7 @@ impl ApiError {
             tier: self.tier,
             request_id: None,
             errors: self.errors,
+            total_minor: self.total_minor,
         }
     }
 }

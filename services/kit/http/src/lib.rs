@@ -22,7 +22,7 @@ pub use audit::Actor;
 pub use error::ApiError;
 pub use extract::{Json, Path, Query};
 pub use layer::{HttpLayer, RequestId};
-pub use page::{PageQuery, cursor, page, position};
+pub use page::{PageQuery, cursor, id_list, page, position};
 pub use public::Public;
 pub use run_to_completion::run_to_completion;
 pub use serve::{Drain, serve};

@@ -8,6 +8,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use shop_contract::api::Page;
+use uuid::Uuid;
 
 /// Least, default and most.
 const LIMIT: (i64, i64, i64) = (1, 20, 100);
@@ -57,6 +58,24 @@ pub fn position<T: DeserializeOwned>(cursor: &str) -> Result<T, ApiError> {
     bytes
         .and_then(|bytes| serde_json::from_slice(&bytes).ok())
         .ok_or_else(|| wrong("cursor: pass the `next_cursor` of the page before"))
+}
+
+/// The parameter `ids`, each once and as many as a page holds; or 400.
+pub fn id_list(text: &str) -> Result<Vec<Uuid>, ApiError> {
+    let (mut ids, (.., most)) = (Vec::new(), LIMIT);
+    for id in text.split(',') {
+        let id = id
+            .trim()
+            .parse()
+            .map_err(|_| wrong("ids: must be UUIDs, comma-separated"))?;
+        if !ids.contains(&id) {
+            ids.push(id);
+        }
+        if ids.len() as i64 > most {
+            return Err(wrong(format!("ids: must be at most {most}")));
+        }
+    }
+    Ok(ids)
 }
 
 /// A page of the rows a store returned when asked for `limit + 1`.

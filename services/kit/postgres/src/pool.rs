@@ -131,7 +131,8 @@ impl Pool {
     /// For reading; the server ends each of its statements after `limit`. There is nothing to commit.
     pub async fn begin_read_only(&self, limit: Duration) -> Result<Transaction, StoreError> {
         let limit = limit.as_millis();
-        let statement = format!("begin read only; set local statement_timeout to {limit}");
+        // Compiling a statement can take longer than that.
+        let statement = format!("begin read only; set local jit to off; set local statement_timeout to {limit}");
         Transaction::begin(self, AssertSqlSafe(statement).into_sql_str()).await
     }
 

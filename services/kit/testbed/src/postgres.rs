@@ -17,7 +17,7 @@ const SUPERUSER: &str = "postgres";
 const INITIALISE_AND_SERVE: &str = r#"
 data=$1 password=$2; shift 2
 "$PROGRAMS/initdb" --pgdata "$data" --pwfile "$password" --username "$SUPERUSER" --auth scram-sha-256 \
-    --encoding UTF8 --locale C --no-sync --no-instructions &&
+    --encoding UTF8 --locale C.UTF-8 --no-sync --no-instructions &&
 exec "$PROGRAMS/postgres" -D "$data" "$@"
 "#;
 static SHARED: OnceCell<Postgres> = OnceCell::const_new();

@@ -11,8 +11,8 @@ use crate::store::row::StoredOrder;
 use axum::Json;
 use axum::extract::State;
 use serde::Deserialize;
-use shop_contract::api::order::Fulfillment;
-use shop_contract::api::{FULFILLMENTS, OrderLine, Page};
+use shop_contract::api::order::{Fulfillment, PackingLine};
+use shop_contract::api::{FULFILLMENTS, Page};
 use shop_kit_http::{ApiError, PageQuery, Path, Query, page};
 use shop_kit_token::Caller;
 use utoipa::IntoParams;
@@ -90,12 +90,16 @@ fn view(stored: StoredOrder) -> Result<Fulfillment, ApiError> {
         OrderState::Confirmed | OrderState::Shipped | OrderState::Delivered => {}
         OrderState::Placed | OrderState::Cancelled(_) => return Err(not_found(order.id)),
     }
-    let lines = order.lines.into_iter().map(|line| OrderLine {
+    let lines = order.lines.into_iter().map(|line| PackingLine {
+        name: line.name,
+        sku: line.sku,
         product_id: line.product_id,
         quantity: line.quantity,
     });
     Ok(Fulfillment {
         id: order.id,
+        number: order.number,
+        shipping_method: order.charges.shipping.map(|it| it.code),
         status: state.status(),
         lines: lines.collect(),
         ship_to: order.ship_to,

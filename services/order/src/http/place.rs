@@ -3,6 +3,7 @@
 use crate::checkout::Checkout;
 use crate::lines;
 use crate::payment_token;
+use crate::quote::Choices;
 use crate::router::AppState;
 use crate::unpaid_limit::UnpaidLimit;
 use axum::extract::{Extension, FromRequest, Request, State};
@@ -27,7 +28,7 @@ use shop_kit_token::Caller;
     request_body = PlaceOrder,
     responses(
         (status = 201, body = Order, headers(("location" = String), ("idempotency-replayed" = Option<String>))),
-        (status = 409, description = "Out of stock, or the cart changed meanwhile"),
+        (status = 409, description = "`out-of-stock`, `cart-changed`, or `total-changed` with the new `total_minor`"),
         (status = 429, description = "Too many of the customer's orders are not paid yet"),
     ),
 )]
@@ -45,6 +46,17 @@ pub async fn place(
         return Err(ApiError::forbidden(detail));
     }
     ApiError::reject_if_any(validate(&mut body, synthetic))?;
+    let choices = Choices {
+        country: body
+            .ship_to
+            .as_ref()
+            .map(|it| it.country.clone())
+            .or(body.country.clone()),
+        currency: body.currency.clone(),
+        shipping_method: body.shipping_method.clone(),
+        voucher: body.voucher.clone(),
+    };
+    ApiError::reject_if_any(choices.validate())?;
     let checkout = Checkout {
         state,
         user: caller.user,
@@ -54,6 +66,7 @@ pub async fn place(
             .map(|limit| limit.0)
             .filter(|_| caller.role == Role::Customer && !synthetic),
         body,
+        choices,
     };
     checkout.run(key).await
 }
@@ -74,6 +87,22 @@ fn validate(body: &mut PlaceOrder, synthetic: bool) -> Vec<FieldError> {
         }
         let cards = address.fields().filter(|(_, text)| looks_like_card(text));
         errors.extend(cards.map(|(field, _)| FieldError::new(format!("/ship_to/{field}"), payment_token::NO_CARD)));
+    }
+    match (&body.ship_to, &body.country) {
+        (None, None) if !synthetic => errors.push(FieldError::new(
+            "/ship_to",
+            "is needed, or `country` if nothing is shipped",
+        )),
+        (Some(address), Some(country)) if address.country != *country => {
+            errors.push(FieldError::new("/country", "must be that of `ship_to`"))
+        }
+        _ => {}
+    }
+    if body.expected_total_minor.is_none() && !synthetic {
+        errors.push(FieldError::new(
+            "/expected_total_minor",
+            "is needed: the total that the customer saw",
+        ));
     }
     errors
 }

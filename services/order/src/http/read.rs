@@ -6,11 +6,14 @@ use crate::store::order::{self, HistoryEntry};
 use crate::store::row::{OrderView, StoredOrder};
 use axum::Json;
 use axum::extract::State;
+use axum::http::StatusCode;
 use axum::response::IntoResponse;
+use futures::future::try_join_all;
 use serde::{Deserialize, Serialize};
 use shop_contract::api::order::{OrderActor, OrderHistory};
 use shop_contract::api::{ORDERS, Order, OrderStatus, Page, Role};
 use shop_contract::degradation::Degradation;
+use shop_contract::order_number;
 use shop_kit_http::{ApiError, PageQuery, Path, Query, page};
 use shop_kit_postgres::Shard;
 use shop_kit_token::Caller;
@@ -26,6 +29,8 @@ pub const SUPPORT: &[Role] = &[Role::Support, Role::Admin];
 pub struct Listing {
     /// Only orders of this status.
     status: Option<OrderStatus>,
+    /// The order with this number, whatever the other parameters say. Support finds everybody's.
+    number: Option<String>,
     /// Whose; for support only. Your own without it.
     user_id: Option<Uuid>,
     /// `next_cursor` of the page before.
@@ -57,6 +62,13 @@ pub async fn list(
     caller: Caller,
     Query(listing): Query<Listing>,
 ) -> Result<Json<Page<OrderView>>, ApiError> {
+    if let Some(number) = &listing.number {
+        let items = find_by_number(&state, &caller, number).await?;
+        return Ok(Json(Page {
+            items,
+            next_cursor: None,
+        }));
+    }
     let user = listing.user_id.unwrap_or(caller.user);
     if user != caller.user {
         caller.require(SUPPORT)?;
@@ -118,6 +130,21 @@ pub async fn history(
     }];
     items.extend(order::history(&shard, id).await?);
     Ok(Json(History { items }))
+}
+
+async fn find_by_number(state: &AppState, caller: &Caller, number: &str) -> Result<Vec<OrderView>, ApiError> {
+    let rule = "number: must be 15 letters and digits, such as 1M9QZ-4K8T7-F2DXA";
+    let ids = order_number::ids(number).ok_or_else(|| ApiError::new(StatusCode::BAD_REQUEST, "query", rule))?;
+    let is_support = caller.require(SUPPORT).is_ok();
+    let shards = match is_support {
+        true => state.shards.all().to_vec(),
+        false => vec![state.shards.of_user(caller.user)?],
+    };
+    let found = try_join_all(shards.iter().map(|shard| order::find_by_number(shard, &ids))).await?;
+    let found = found.into_iter().flatten().map(|stored| stored.order);
+    Ok(found
+        .filter(|order| is_support || order.user_id == caller.user)
+        .collect())
 }
 
 /// An order this caller may see, and its shard.

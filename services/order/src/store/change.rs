@@ -6,7 +6,7 @@ use crate::store::TABLES;
 use crate::store::row::{COLUMNS, StoredOrder, read};
 use shop_contract::api::OrderStatus;
 use shop_contract::api::order::OrderActor;
-use shop_contract::event::{ORDER_CANCELLED, ORDER_CONFIRMED, ORDER_SHIPPED, OrderEvent};
+use shop_contract::event::{ORDER_CANCELLED, ORDER_CONFIRMED, ORDER_SHIPPED, OrderEvent, Receipt};
 use shop_kit_events::{Outgoing, append_all};
 use shop_kit_postgres::{StoreError, Time, Transaction};
 use shop_kit_telemetry::Scope;
@@ -73,7 +73,11 @@ fn event(change: &StatusChange) -> Option<Outgoing> {
         user_id: order.user_id,
         total_minor: order.total_minor,
         currency: order.currency.clone(),
-        lines: order.lines.clone(),
+        lines: order.lines.iter().map(Into::into).collect(),
+        receipt: (kind == ORDER_CONFIRMED).then(|| Receipt {
+            lines: order.lines.clone(),
+            charges: order.charges.clone(),
+        }),
         payment_token: None,
         cancel_reason: change.to.reason(),
         synthetic: change.order.synthetic,

@@ -6,6 +6,7 @@ use serde::Serialize;
 use shop_contract::api::{OrderStatus, RESERVATION_TTL};
 use shop_kit_postgres::{Pool, Shard, ShardedPool, StoreError, Time};
 use sqlx::{AssertSqlSafe, Row};
+use std::ops::RangeInclusive;
 use uuid::Uuid;
 
 /// Of this customer, when `user` is given.
@@ -31,6 +32,15 @@ pub async fn find_in_all_shards(shards: &ShardedPool, id: Uuid) -> Result<Option
     failure.map_or(Ok(None), Err)
 }
 
+/// `ids` are those of a number.
+pub async fn find_by_number(shard: &Shard, ids: &RangeInclusive<Uuid>) -> Result<Vec<StoredOrder>, StoreError> {
+    let statement = format!("select {COLUMNS} from orders where id between $1 and $2");
+    let query = sqlx::query(AssertSqlSafe(statement)).bind(ids.start()).bind(ids.end());
+    let mut found = shard.pool.fetch_all(query, |row| read(row, shard.index)).await?;
+    found.retain(|it| it.order.number == shop_contract::order_number::of(*ids.start()));
+    Ok(found)
+}
+
 /// A customer's unpaid orders whose stock may still be reserved.
 pub struct Reserving {
     pub count: i64,
@@ -44,7 +54,7 @@ pub async fn reserving(shard: &Shard, user: Uuid) -> Result<Reserving, StoreErro
     let query = sqlx::query(
         "select count(*), coalesce(array_agg(extract(epoch from now() - created_at)::int order by id desc) \
          filter (where status <> 'placed'), '{}') \
-         from orders where user_id = $1 and id >= $2 and (status = 'placed' or cancel_reason = 'customer' \
+         from orders where user_id = $1 and id >= $2 and (status = 'placed' or cancel_reason in ('customer', 'payment_declined') \
          and not exists (select from order_history where order_id = orders.id and status = 'confirmed'))",
     );
     shard

@@ -12,7 +12,6 @@ use sqlx::postgres::PgArguments;
 use sqlx::query::Query;
 use sqlx::types::Json;
 use sqlx::{Postgres, Row};
-use uuid::Uuid;
 
 /// Everything that is written.
 pub struct NewOrder<'a> {
@@ -56,15 +55,16 @@ with ticket as (
     where owner = $2 and key = $8 and token = $9 and exists (select from ticket)
     and ($12::uuid[] is null or exists (select from cart)) returning 1
 ), placed as (
-    insert into orders (id, user_id, total_minor, currency, synthetic, created_at, payment_token, ship_to)
-    select $1, $2, $3, $4, $5, $6::timestamptz, $7, $20
+    insert into orders (id, user_id, total_minor, currency, synthetic, created_at, payment_token, ship_to, charges)
+    select $1, $2, $3, $4, $5, $6::timestamptz, $7, $15, $16
     where ($8::text is null or exists (select from answer)) and ($12::uuid[] is null or exists (select from cart))
     returning id
 ), lines as (
-    insert into order_lines (order_id, position, product_id, quantity, price_minor)
-    select placed.id, line.position, line.product_id, line.quantity, line.price_minor
-    from placed, unnest($14::uuid[], $15::integer[], $16::bigint[]) with ordinality
-    as line (product_id, quantity, price_minor, position)
+    insert into order_lines (order_id, position, product_id, variant_of, name, sku, quantity, price_minor,
+        discount_minor, tax_rate_ppm, tax_minor, total_minor)
+    select placed.id, ordinality, product_id, variant_of, name, sku, quantity, price_minor,
+        discount_minor, tax_rate_ppm, tax_minor, total_minor
+    from placed, jsonb_populate_recordset(null::order_lines, $14) with ordinality
 ), event as (
     insert into outbox (id, kind, payload) select $17, $18, $19 from placed
 )
@@ -95,7 +95,7 @@ pub async fn place(shard: &Shard, new: &NewOrder<'_>) -> Result<Outcome, PlaceEr
     }
 }
 
-/// The statement with its parameters, $1 to $20.
+/// The statement with its parameters, $1 to $19.
 fn query<'a>(new: &'a NewOrder<'_>) -> Query<'a, Postgres, PgArguments> {
     let NewOrder {
         order,
@@ -105,7 +105,6 @@ fn query<'a>(new: &'a NewOrder<'_>) -> Query<'a, Postgres, PgArguments> {
         ..
     } = new;
     let (cart_products, cart_quantities) = cart.map(columns).unzip();
-    let lines = &order.lines;
     sqlx::query(PLACE)
         .bind(order.id)
         .bind(order.user_id)
@@ -120,13 +119,12 @@ fn query<'a>(new: &'a NewOrder<'_>) -> Query<'a, Postgres, PgArguments> {
         .bind(new.answer)
         .bind(cart_products)
         .bind(cart_quantities)
-        .bind(lines.iter().map(|line| line.product_id).collect::<Vec<Uuid>>())
-        .bind(lines.iter().map(|line| line.quantity as i32).collect::<Vec<i32>>())
-        .bind(lines.iter().map(|line| line.price_minor).collect::<Vec<i64>>())
+        .bind(Json(&order.lines))
+        .bind(order.ship_to.as_ref().map(Json))
+        .bind(Json(&order.charges))
         .bind(event.id)
         .bind(event.kind)
         .bind(&event.payload)
-        .bind(order.ship_to.as_ref().map(Json))
 }
 
 /// Whether the connection ended before the answer, and not because nobody waited any longer.

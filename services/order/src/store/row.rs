@@ -2,8 +2,9 @@
 
 use crate::state::State;
 use serde::Serialize;
-use shop_contract::api::PricedLine;
 use shop_contract::api::address::PostalAddress;
+use shop_contract::api::order::{Charges, ShippingCharge, SoldLine};
+use shop_contract::order_number;
 use shop_kit_postgres::Time;
 use sqlx::Row;
 use sqlx::postgres::PgRow;
@@ -15,8 +16,10 @@ const HELD_AFTER_SECONDS: i64 = 30;
 
 /// Of the table `orders`, for [`read`].
 pub const COLUMNS: &str = "id, user_id, status, cancel_reason, total_minor, currency, synthetic, ship_to, created_at, \
-     (select coalesce(json_agg(json_build_object('product_id', product_id, 'quantity', quantity, \
-     'price_minor', price_minor) order by position), '[]') from order_lines where order_id = orders.id) as lines";
+     charges, (select coalesce(json_agg(line order by position), '[]') from ( \
+         select position, product_id, variant_of, coalesce(nullif(name, ''), product_id::text) as name, sku, quantity, \
+         price_minor, discount_minor, tax_rate_ppm, tax_minor, \
+         coalesce(total_minor, quantity * price_minor) as total_minor from order_lines where order_id = orders.id) as line) as lines";
 
 #[derive(Clone, Debug)]
 pub struct StoredOrder {
@@ -31,6 +34,7 @@ pub struct StoredOrder {
 #[derive(Clone, Debug, Serialize)]
 pub struct OrderView {
     pub id: Uuid,
+    pub number: String,
     pub user_id: Uuid,
     pub status: String,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -38,7 +42,8 @@ pub struct OrderView {
     pub total_minor: i64,
     pub currency: String,
     pub shard: u16,
-    pub lines: Vec<PricedLine>,
+    pub lines: Vec<SoldLine>,
+    pub charges: Charges,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cancel_reason: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -66,18 +71,31 @@ impl StoredOrder {
 
 pub fn read(row: &PgRow, shard: u16) -> sqlx::Result<StoredOrder> {
     let (status, cancel_reason): (String, Option<String>) = (row.try_get("status")?, row.try_get("cancel_reason")?);
-    let Json(lines): Json<Vec<PricedLine>> = row.try_get("lines")?;
+    let Json(lines): Json<Vec<SoldLine>> = row.try_get("lines")?;
     let ship_to: Option<Json<PostalAddress>> = row.try_get("ship_to")?;
     let (state, created_at) = (
         state(&status, cancel_reason.as_deref()),
         row.try_get::<Time, _>("created_at")?,
     );
+    let charges = match row.try_get("charges")? {
+        Some(Json(charges)) => charges,
+        None => Charges {
+            subtotal_minor: row.try_get("total_minor")?,
+            shipping: Some(ShippingCharge {
+                code: "standard".into(),
+                name: "Standard".into(),
+                ..ShippingCharge::default()
+            }),
+            ..Charges::default()
+        },
+    };
     let age = Time::now().0.duration_since(created_at.0);
     Ok(StoredOrder {
         state,
         synthetic: row.try_get("synthetic")?,
         order: OrderView {
             id: row.try_get("id")?,
+            number: order_number::of(row.try_get("id")?),
             user_id: row.try_get("user_id")?,
             status,
             held: state == Some(State::Placed) && age.as_secs() >= HELD_AFTER_SECONDS,
@@ -85,6 +103,7 @@ pub fn read(row: &PgRow, shard: u16) -> sqlx::Result<StoredOrder> {
             currency: row.try_get("currency")?,
             shard,
             lines,
+            charges,
             cancel_reason,
             ship_to: ship_to.map(|Json(address)| address),
             created_at: created_at.to_string(),

@@ -1,7 +1,7 @@
 //! Every field of every body with values it must not have, and card numbers wherever one may be typed.
 
 use crate::fake_services::{DEAR, FOREIGN, KETTLE, LAMP, UNKNOWN};
-use crate::shop::{Shop, address, bearer, call, line, of, post};
+use crate::shop::{Shop, address, bearer, call, line, of, post, with};
 use serde_json::{Value, json};
 use shop_contract::api::Role;
 use shop_contract::probe::SYNTHETIC_PRODUCT;
@@ -16,8 +16,8 @@ async fn bad_orders_name_every_field() {
     let token = bearer(shop.two.user_in(0), Role::Customer);
     let many: Vec<Value> = (0..51).map(|n| line(Uuid::from_u128(100 + n), 1)).collect();
     let kettle = json!([line(KETTLE, 1)]);
-    let paid = |token: Value| json!({"lines": kettle, "payment_token": token});
-    let sent = |address: Value| json!({"lines": kettle, "payment_token": "tok_ok", "ship_to": address});
+    let paid = |token: Value| with("payment_token", token);
+    let sent = |address: Value| with("ship_to", address);
     let table = [
         (of(json!([])), vec!["/lines"]),
         (of(json!(many)), vec!["/lines"]),
@@ -80,7 +80,7 @@ async fn bad_orders_name_every_field() {
             vec!["/total"],
         ),
         (json!({"lines": kettle}), vec![""]),
-        (json!({"payment_token": "tok_ok"}), vec!["/lines"]),
+        (of(json!(null)), vec!["/lines"]),
         (paid(json!("")), vec!["/payment_token"]),
         (paid(json!("tok_")), vec!["/payment_token"]),
         (paid(json!("TOK_OK")), vec!["/payment_token"]),
@@ -90,7 +90,7 @@ async fn bad_orders_name_every_field() {
         (paid(json!(["tok_ok"])), vec!["/payment_token"]),
         (
             json!({"lines": [], "payment_token": "x"}),
-            vec!["/lines", "/payment_token"],
+            vec!["/lines", "/payment_token", "/ship_to", "/expected_total_minor"],
         ),
         (sent(json!({})), vec!["/ship_to"]),
         (sent(json!("Berlin")), vec!["/ship_to"]),
@@ -105,10 +105,33 @@ async fn bad_orders_name_every_field() {
             vec!["/ship_to/postal_code", "/ship_to/postal_code"],
         ),
         (sent(address(json!({"region": "x\u{0}"}))), vec!["/ship_to/region"]),
+        (
+            sent(address(json!({"postal_code": null}))),
+            vec!["/ship_to/postal_code"],
+        ),
         (json!([]), vec![""]),
         (json!("x"), vec![""]),
     ];
-    for (body, pointers) in table {
+    let choices = [
+        "/country",
+        "/currency",
+        "/shipping_method",
+        "/voucher",
+        "/expected_total_minor",
+    ]
+    .into_iter()
+    .flat_map(|at| {
+        [
+            json!(""),
+            json!("ABC"),
+            json!("\u{0}"),
+            json!("x".repeat(9_000)),
+            json!(1.5),
+            json!({}),
+        ]
+        .map(|value| (with(&at[1..], value), vec![at]))
+    });
+    for (body, pointers) in table.into_iter().chain(choices) {
         let answer = post(&shop.app, &token, &[], &body).await;
         assert_eq!(
             (answer.status, answer.pointers()),

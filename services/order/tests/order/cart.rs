@@ -1,10 +1,19 @@
 //! Carts, and checkouts that take them.
 
-use crate::fake_services::{KETTLE, LAMP, UNKNOWN};
-use crate::shop::{Answer, Shop, bearer, call, line, post};
+use crate::fake_services::{Behaviour, KETTLE, LAMP, UNKNOWN};
+use crate::shop::{Answer, Shop, bearer, call, line, of, post};
 use serde_json::{Value, json};
 use shop_contract::api::Role;
 use uuid::Uuid;
+
+impl Answer {
+    fn wanted(&self) -> Value {
+        let lines = self.body["lines"].as_array().unwrap().iter();
+        lines
+            .map(|it| json!({"product_id": it["product_id"], "quantity": it["quantity"]}))
+            .collect()
+    }
+}
 
 impl Shop {
     async fn put(&self, user: Uuid, product: Uuid, quantity: u32) -> Answer {
@@ -20,7 +29,7 @@ impl Shop {
 
     async fn order_cart(&self, user: Uuid, headers: &[(&str, &str)]) -> Answer {
         let token = bearer(user, Role::Customer);
-        post(&self.app, &token, headers, &json!({"payment_token": "tok_ok"})).await
+        post(&self.app, &token, headers, &of(json!(null))).await
     }
 }
 
@@ -28,16 +37,16 @@ impl Shop {
 async fn a_cart_keeps_what_is_put_in_order() {
     let shop = Shop::start().await;
     let (user, other) = (shop.two.user_in(1), shop.two.user_in(1));
-    assert_eq!(shop.get(user, "/api/v1/cart").await.body, json!({"lines": []}));
+    assert_eq!(shop.get(user, "/api/v1/cart").await.wanted(), json!([]));
     shop.put(user, LAMP, 1).await;
     shop.put(user, KETTLE, 2).await;
     let changed = shop.put(user, LAMP, 99).await;
     assert_eq!(
-        (changed.status, &changed.body),
-        (200, &json!({"lines": [line(LAMP, 99), line(KETTLE, 2)]}))
+        (changed.status, changed.wanted()),
+        (200, json!([line(LAMP, 99), line(KETTLE, 2)]))
     );
     assert_eq!(shop.get(user, "/api/v1/cart").await.body, changed.body);
-    assert_eq!(shop.get(other, "/api/v1/cart").await.body, json!({"lines": []}));
+    assert_eq!(shop.get(other, "/api/v1/cart").await.wanted(), json!([]));
     for product in [LAMP, LAMP, UNKNOWN] {
         assert_eq!(
             shop.cart_call("DELETE", user, &format!("/lines/{product}"), None)
@@ -46,12 +55,9 @@ async fn a_cart_keeps_what_is_put_in_order() {
             204
         );
     }
-    assert_eq!(
-        shop.get(user, "/api/v1/cart").await.body,
-        json!({"lines": [line(KETTLE, 2)]})
-    );
+    assert_eq!(shop.get(user, "/api/v1/cart").await.wanted(), json!([line(KETTLE, 2)]));
     assert_eq!(shop.cart_call("DELETE", user, "", None).await.status, 204);
-    assert_eq!(shop.get(user, "/api/v1/cart").await.body, json!({"lines": []}));
+    assert_eq!(shop.get(user, "/api/v1/cart").await.wanted(), json!([]));
 }
 
 #[tokio::test]
@@ -88,7 +94,7 @@ async fn a_checkout_takes_the_cart_and_empties_it() {
         "{placed:?}"
     );
     assert_eq!(placed.body["lines"][0]["product_id"], json!(LAMP));
-    assert_eq!(shop.get(user, "/api/v1/cart").await.body, json!({"lines": []}));
+    assert_eq!(shop.get(user, "/api/v1/cart").await.wanted(), json!([]));
     let again = shop.order_cart(user, &key).await;
     assert_eq!((again.status, &again.body), (201, &placed.body));
     assert_eq!(shop.count(0, "select count(*) from orders").await, 1);
@@ -153,4 +159,25 @@ async fn one_cart_is_ordered_once() {
         .count(1, "select count(*) from order_idempotency where status = 201")
         .await;
     assert_eq!((orders, events, kept), (10, 10, 5));
+}
+
+#[tokio::test]
+async fn without_the_catalogue_a_cart_has_its_lines_and_no_total() {
+    let shop = Shop::start().await;
+    let user = shop.two.user_in(0);
+    assert_eq!(shop.put(user, KETTLE, 2).await.body["total_minor"], 500);
+    shop.services.state().catalogue = Behaviour::Unavailable;
+    let cart = shop.get(user, "/api/v1/cart?country=FR").await.body;
+    assert_eq!(
+        (&cart["lines"], cart.get("total_minor")),
+        (&json!([line(KETTLE, 2)]), None)
+    );
+    assert_eq!(cart["problems"][0]["pointer"], "");
+    for query in ["country=UK", "country=DE%26voucher=X", "currency=ABC", "coupon=X"] {
+        assert_eq!(
+            shop.get(user, &format!("/api/v1/cart?{query}")).await.status,
+            400,
+            "{query}"
+        );
+    }
 }

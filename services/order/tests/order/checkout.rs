@@ -101,10 +101,7 @@ async fn a_checkout_is_two_round_trips() {
         &shop.services.url,
     ));
     let token = bearer(user, Role::Customer);
-    let (lines, cart) = (
-        of(json!([line(KETTLE, 1), line(LAMP, 1)])),
-        json!({"payment_token": "tok_ok"}),
-    );
+    let (lines, cart) = (of(json!([line(KETTLE, 1), line(LAMP, 1)])), of(json!(null)));
     let line = format!("/api/v1/cart/lines/{KETTLE}");
     for (number, (key, body, expected)) in [
         (None, &lines, 1),

@@ -5,8 +5,9 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post};
 use axum::{Json, Router};
-use serde_json::{Value, json};
-use shop_contract::api::{OrderLine, PRODUCTS, RESERVATIONS, ReserveStock};
+use serde_json::json;
+use shop_contract::api::pricing::{Market, Offer, Offers, ShippingMethod, Voucher};
+use shop_contract::api::{OFFERS, OrderLine, RESERVATIONS, ReserveStock};
 use shop_contract::probe::SYNTHETIC_PRODUCT;
 use shop_contract::problem::FieldError;
 use shop_kit_http::{ApiError, HttpLayer};
@@ -41,6 +42,7 @@ pub enum Behaviour {
 pub struct FakeState {
     pub catalogue: Behaviour,
     pub prices: HashMap<Uuid, (i64, &'static str)>,
+    pub voucher: Option<Voucher>,
     /// A product that is out of stock.
     pub sold_out: Option<Uuid>,
     /// Current reservations by order.
@@ -77,7 +79,7 @@ impl FakeServices {
             url: format!("http://{}", listener.local_addr().unwrap()),
         };
         let routes = Router::new()
-            .route(PRODUCTS, get(products))
+            .route(OFFERS, get(offers))
             .route(RESERVATIONS, post(reserve))
             .route(&format!("{RESERVATIONS}/{{id}}"), delete(release))
             .with_state(this.clone());
@@ -95,7 +97,7 @@ impl FakeServices {
     }
 }
 
-async fn products(State(services): State<FakeServices>, Query(query): Query<HashMap<String, String>>) -> Response {
+async fn offers(State(services): State<FakeServices>, Query(query): Query<HashMap<String, String>>) -> Response {
     let state = services.state();
     match state.catalogue {
         Behaviour::Normal => {}
@@ -107,10 +109,27 @@ async fn products(State(services): State<FakeServices>, Query(query): Query<Hash
     let ids = query["ids"].split(',').map(|id| id.parse::<Uuid>().unwrap());
     let item = |id: Uuid| {
         let (price, currency) = state.prices.get(&id)?;
-        Some(json!({"id": id, "name": "x", "price_minor": price, "currency": currency, "version": 7}))
+        Some(Offer {
+            id,
+            name: "x".to_owned(),
+            price_minor: *price,
+            currency: (*currency).to_owned(),
+            weight_grams: Some(0),
+            ..Offer::default()
+        })
     };
-    let items: Vec<Value> = ids.filter_map(item).collect();
-    Json(json!({ "items": items })).into_response()
+    let offers = Offers {
+        items: ids.filter_map(item).collect(),
+        market: Some(Market {
+            shipping_methods: vec![ShippingMethod {
+                code: "post".into(),
+                ..ShippingMethod::default()
+            }],
+            ..Market::default()
+        }),
+        voucher: query.get("voucher").and(state.voucher.clone()),
+    };
+    Json(offers).into_response()
 }
 
 async fn reserve(State(services): State<FakeServices>, Json(request): Json<ReserveStock>) -> Response {

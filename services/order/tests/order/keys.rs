@@ -1,7 +1,7 @@
 //! Idempotency keys at checkout: played back, refused for another body, repeated after a checkout was cut off.
 
 use crate::fake_services::KETTLE;
-use crate::shop::{Shop, bearer, line, of, place, post};
+use crate::shop::{Shop, bearer, line, of, place, post, with};
 use serde_json::{Value, json};
 use shop_contract::api::Role;
 
@@ -45,8 +45,8 @@ async fn a_key_belongs_to_one_body_and_one_customer() {
     assert_eq!(first.status, 201);
     for other in [
         of(json!([line(KETTLE, 2)])),
-        json!({"lines": kettle(), "payment_token": "tok_other"}),
-        json!({"payment_token": "tok_ok"}),
+        with("payment_token", json!("tok_other")),
+        of(json!(null)),
     ] {
         let answer = post(&shop.app, &token, &HEADERS, &other).await;
         assert_eq!(
@@ -55,7 +55,7 @@ async fn a_key_belongs_to_one_body_and_one_customer() {
             "{other}"
         );
     }
-    let spelled = json!({"payment_token": "tok_ok", "lines": [{"quantity": 1, "product_id": KETTLE}]});
+    let spelled = with("voucher", json!(null));
     assert_eq!(post(&shop.app, &token, &HEADERS, &spelled).await.id(), first.id());
     let theirs = place(&shop.app, other, &HEADERS, kettle()).await;
     assert_eq!(theirs.status, 201);

@@ -5,7 +5,8 @@ use crate::saga::payment;
 use crate::shop::Shop;
 use jiff::{Timestamp, ToSpan, Zoned};
 use prometheus::{Encoder, Registry, TextEncoder};
-use shop_contract::api::{Order, OrderStatus, PricedLine};
+use shop_contract::api::order::{Charges, SoldLine};
+use shop_contract::api::{Order, OrderStatus};
 use shop_contract::event::{ORDER_PLACED, PAYMENT_CAPTURED};
 use shop_kit_events::{Handler, Outgoing};
 use shop_kit_postgres::{Shard, Time};
@@ -68,10 +69,13 @@ impl Shop {
             total_minor: 250,
             currency: "EUR".to_owned(),
             shard: 0,
-            lines: vec![PricedLine {
+            number: String::new(),
+            charges: Charges::default(),
+            lines: vec![SoldLine {
                 product_id: KETTLE,
                 quantity: 1,
                 price_minor: 250,
+                ..SoldLine::default()
             }],
             cancel_reason: None,
             ship_to: None,

@@ -81,6 +81,12 @@ async fn a_customer_with_too_many_unpaid_orders_waits_until_one_is_paid() {
         200
     );
     assert!((600..=901).contains(&seconds_to_wait().await));
+    shop.run(
+        0,
+        "update orders set cancel_reason = 'payment_declined' where status = 'cancelled'",
+    )
+    .await;
+    assert!(seconds_to_wait().await >= 600, "a declined card has held stock too");
     assert_eq!(buy(user, &[policy, (EXEMPT, "exempt")]).await.status, 201);
     shop.run(0, "update orders set status = 'confirmed', cancel_reason = null")
         .await;

@@ -134,7 +134,11 @@ async fn a_captured_payment_confirms_once_however_often_it_comes() {
         .unwrap();
     let event: serde_json::Value = serde_json::from_str(&event).unwrap();
     let placed = shop.get(user, &format!("/api/v1/orders/{order}")).await.body;
-    for field in ["total_minor", "currency", "lines", "user_id"] {
+    assert_eq!(
+        event["receipt"],
+        json!({"lines": placed["lines"], "charges": placed["charges"]})
+    );
+    for field in ["total_minor", "currency", "user_id"] {
         assert_eq!(event[field], placed[field], "{field}");
     }
     assert_eq!(

@@ -142,8 +142,16 @@ pub fn line(product: Uuid, quantity: u32) -> Value {
     json!({"product_id": product, "quantity": quantity})
 }
 
+/// Null for the cart.
 pub fn of(lines: Value) -> Value {
-    json!({"lines": lines, "payment_token": "tok_ok"})
+    json!({"lines": lines, "payment_token": "tok_ok", "ship_to": address(json!({})), "expected_total_minor": null})
+}
+
+/// An order of one kettle, with another field.
+pub fn with(field: &str, value: Value) -> Value {
+    let mut body = of(json!([line(crate::fake_services::KETTLE, 1)]));
+    body[field] = value;
+    body
 }
 
 pub fn bearer(user: Uuid, role: Role) -> String {

@@ -69,6 +69,7 @@ impl Order {
                 price_minor: 500,
             }],
             payment_token,
+            receipt: None,
             cancel_reason,
             synthetic: self.synthetic,
             placed_at: AT.to_owned(),

@@ -40,7 +40,7 @@ pub enum Kind {
     Product,
     /// First pages of lists and searches. They are not invalidated, so they live only seconds.
     Page,
-    /// Counts over everything found, which take longer to read than a page.
+    /// Counts over everything found, and suggestions, which take longer to read than a page.
     Facets,
     Categories,
 }

@@ -1,4 +1,4 @@
-//! `GET /api/v1/categories` and `PUT /api/v1/categories/{slug}`.
+//! `/api/v1/categories`.
 
 use super::{CACHED_SECONDS, Merchant, body};
 use crate::cache::{Entry, Kind};
@@ -85,5 +85,30 @@ pub async fn put(
             "there is no such category of the upper level",
         )),
         Err(Refusal::HasChildren) => Err(ApiError::conflict(format!("{slug} has categories below it"))),
+    }
+}
+
+/// Removes an empty category.
+#[utoipa::path(
+    delete,
+    path = "/api/v1/categories/{slug}",
+    operation_id = "removeCategory",
+    tag = "categories",
+    params(("slug" = String, Path)),
+    responses((status = 204, description = "Removed"), (status = 409, description = "It has products or subcategories")),
+    security(("bearer" = []))
+)]
+pub async fn remove(
+    State(state): State<AppState>,
+    _: Merchant,
+    Path(slug): Path<String>,
+) -> Result<StatusCode, ApiError> {
+    let unknown = || ApiError::not_found("there is no such category");
+    let slug = Some(slug).filter(|slug| is_slug(slug)).ok_or_else(unknown)?;
+    match category::remove(&state.catalog, &slug).await?.ok_or_else(unknown)? {
+        true => Ok(StatusCode::NO_CONTENT),
+        false => Err(ApiError::conflict(format!(
+            "{slug} has products, published or not, or categories below it"
+        ))),
     }
 }

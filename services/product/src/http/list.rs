@@ -1,5 +1,5 @@
 //! `GET /api/v1/products`: a page of what a search finds, or the products of given ids. First pages come from the cache and may
-//! be some seconds old; products asked for by id never are.
+//! be some seconds old.
 
 use super::{CACHED_SECONDS, body, category, json, product, query_error, values};
 use crate::cache::{Entry, Kind};
@@ -10,16 +10,15 @@ use axum::body::Bytes;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use serde::Deserialize;
-use shop_contract::api::product::{Facets, ProductPage};
+use shop_contract::api::product::{Facets, ProductPage, Suggestions};
 use shop_contract::degradation::Degradation;
-use shop_kit_http::{ApiError, PageQuery, Public, Query, cursor, position};
+use shop_kit_http::{ApiError, PageQuery, Public, Query, cursor, id_list, position};
 use shop_kit_postgres::StoreError;
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// For which the edge cache keeps a page, unless one of its products changes: for so long it may lack a new one.
 const EDGE_SECONDS: u16 = 10;
-const MAX_IDS: usize = 100;
 /// Characters of a text or a value.
 const MAX_LENGTH: usize = 200;
 /// Values of one parameter.
@@ -37,7 +36,7 @@ pub struct ListQuery {
     /// Brands, comma-separated: any of them. A backslash makes a comma, a backslash or a space part of the name:
     /// `Smith\, Sons` is one brand.
     brand: Option<String>,
-    /// `key:value`, comma-separated: all of them. Example: `colour:blue`. Backslashes work as in `brand`.
+    /// `key:value` of attributes and options, comma-separated: all of them. Example: `colour:blue`. Backslashes work as in `brand`.
     attributes: Option<String>,
     #[param(minimum = 0)]
     min_price: Option<i64>,
@@ -87,6 +86,43 @@ pub async fn list(
         }
         answer => Ok(answer?),
     }
+}
+
+#[derive(Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct Typed {
+    /// What has been typed so far.
+    #[param(max_length = 200)]
+    q: String,
+}
+
+/// Completes the last word of a search, from its second letter on.
+#[utoipa::path(
+    get,
+    path = "/api/v1/products/suggestions",
+    operation_id = "suggestSearches",
+    tag = "products",
+    params(Typed),
+    responses((status = 200, description = "Shortest first", body = Suggestions))
+)]
+pub async fn suggest(
+    State(state): State<AppState>,
+    public: Public,
+    Query(typed): Query<Typed>,
+) -> Result<Response, ApiError> {
+    let text = search_text(Some(&typed.q))?.unwrap_or_default();
+    let (key, search) = (format!("suggestions {text}"), state.search);
+    let load = async move {
+        Ok(Entry::found(
+            0,
+            body(&Suggestions {
+                items: search.suggest(text).await?,
+            }),
+        ))
+    };
+    let entry = state.cache.get(Kind::Facets, &key, load).await?;
+    Ok(public.json(entry.body.unwrap_or_default(), CACHED_SECONDS))
 }
 
 async fn page(state: &AppState, public: &Public, search: SearchQuery, facets: bool) -> Result<Response, StoreError> {
@@ -158,18 +194,7 @@ fn parse_ids(query: &ListQuery, ids: &str) -> Result<Vec<Uuid>, ApiError> {
     if *query != only_ids {
         return Err(query_error("ids: goes with no other parameter"));
     }
-    let mut parsed = Vec::new();
-    for id in ids.split(',') {
-        let id = id.trim().parse();
-        let id = id.map_err(|_| query_error("ids: must be UUIDs, comma-separated"))?;
-        if !parsed.contains(&id) {
-            parsed.push(id);
-        }
-        if parsed.len() > MAX_IDS {
-            return Err(query_error(format!("ids: must be at most {MAX_IDS}")));
-        }
-    }
-    Ok(parsed)
+    id_list(ids)
 }
 
 fn search_query(query: &ListQuery) -> Result<SearchQuery, ApiError> {
@@ -195,12 +220,16 @@ fn search_query(query: &ListQuery) -> Result<SearchQuery, ApiError> {
     })
 }
 
-fn filter(query: &ListQuery) -> Result<Filter, ApiError> {
-    let text = query.q.as_deref().map(str::trim).filter(|text| !text.is_empty());
+fn search_text(typed: Option<&str>) -> Result<Option<String>, ApiError> {
+    let text = typed.map(str::trim).filter(|text| !text.is_empty());
     if text.is_some_and(|text| !is_valid(text)) {
         let detail = format!("q: must be at most {MAX_LENGTH} characters on one line");
         return Err(query_error(detail));
     }
+    Ok(text.map(str::to_lowercase))
+}
+
+fn filter(query: &ListQuery) -> Result<Filter, ApiError> {
     if query.category.as_deref().is_some_and(|category| !is_slug(category)) {
         return Err(query_error("category: must be a slug, such as desk-lamps"));
     }
@@ -208,7 +237,7 @@ fn filter(query: &ListQuery) -> Result<Filter, ApiError> {
         return Err(query_error("min_price, max_price: must be 0 or more, in minor units"));
     }
     Ok(Filter {
-        text: text.map(str::to_lowercase),
+        text: search_text(query.q.as_deref())?,
         category: query.category.clone(),
         brands: parse_values("brand", query.brand.as_deref())?,
         attributes: parse_attributes(query.attributes.as_deref())?,
@@ -241,6 +270,6 @@ fn parse_attributes(text: Option<&str>) -> Result<BTreeMap<String, String>, ApiE
     Ok(attributes)
 }
 
-fn is_valid(text: &str) -> bool {
+pub(super) fn is_valid(text: &str) -> bool {
     text.chars().count() <= MAX_LENGTH && !text.chars().any(char::is_control)
 }

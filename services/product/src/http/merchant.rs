@@ -1,17 +1,20 @@
 //! What merchants do to products. A change is committed together with its event, then written to the cache, then answered,
 //! also when the client has hung up. While Redis is down, the event brings the change to the cache later.
 
-use super::{Merchant, ProductId, body, json, no_product};
+use super::list::is_valid;
+use super::product::shown;
+use super::{Merchant, ProductId, body, json, no_product, query_error};
 use crate::cache::{Entry, Kind};
 use crate::router::AppState;
-use crate::store::{category, product};
-use crate::{IDEMPOTENCY, validate};
+use crate::store::{category, history, product};
+use crate::{IDEMPOTENCY, edit};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use shop_contract::api::PRODUCTS;
-use shop_contract::api::product::{CatalogProduct, NewPrice, NewProduct, ProductChange};
-use shop_kit_http::{ApiError, Json, run_to_completion};
+use serde::Deserialize;
+use shop_contract::api::product::{CatalogProduct, NewPrice, NewProduct, ProductChange, ProductStatus, Revision};
+use shop_contract::api::{PRODUCTS, Page};
+use shop_kit_http::{ApiError, Json, PageQuery, Query, page, run_to_completion};
 use shop_kit_idempotency::{IdempotencyKey, Ticket, commit, fingerprint, once};
 use shop_kit_postgres::Transaction;
 use std::sync::Arc;
@@ -34,19 +37,24 @@ pub async fn create(
     IdempotencyKey(key): IdempotencyKey,
     Json(new): Json<NewProduct>,
 ) -> Result<Response, ApiError> {
-    ApiError::reject_if_any(validate::new_product(&new))?;
     let (fingerprint, pool) = (fingerprint(PRODUCTS, &new)?, state.catalog.clone());
-    let work = move |ticket: Option<Arc<Ticket>>| async move { insert(&state, &new, ticket.as_deref()).await };
+    let new = edit::create(Uuid::now_v7(), new)?;
+    let work =
+        move |ticket: Option<Arc<Ticket>>| async move { insert(&state, caller.user, new, ticket.as_deref()).await };
     once(&pool, IDEMPOTENCY, caller.user, key, fingerprint, work).await
 }
 
-async fn insert(state: &AppState, new: &NewProduct, ticket: Option<&Ticket>) -> Result<Response, ApiError> {
+async fn insert(
+    state: &AppState,
+    actor: Uuid,
+    mut product: CatalogProduct,
+    ticket: Option<&Ticket>,
+) -> Result<Response, ApiError> {
     let mut transaction = state.catalog.begin().await?;
-    check_category(&mut transaction, new.category.as_deref()).await?;
-    let product = product::insert(&mut transaction, Uuid::now_v7(), new).await?;
+    save(&mut transaction, actor, None, &mut product).await?;
     let location = format!("{PRODUCTS}/{}", product.id);
     let answer = commit(transaction, ticket, StatusCode::CREATED, Some(&location), &product).await?;
-    write_through(state, product.id, &Entry::found(product.version, body(&product))).await;
+    write_through(state, product.id, &shown(&product)).await;
     Ok(answer)
 }
 
@@ -58,17 +66,27 @@ async fn insert(state: &AppState, new: &NewProduct, ticket: Option<&Ticket>) -> 
     tag = "products",
     params(("id" = Uuid, Path)),
     request_body = ProductChange,
-    responses((status = 200, description = "The changed product", body = CatalogProduct)),
+    responses(
+        (status = 200, description = "The changed product", body = CatalogProduct),
+        (status = 409, description = "`stale-version`: somebody has changed it meanwhile")
+    ),
     security(("bearer" = []))
 )]
 pub async fn change(
     State(state): State<AppState>,
-    _: Merchant,
+    Merchant(caller): Merchant,
     ProductId(id): ProductId,
     Json(change): Json<ProductChange>,
 ) -> Result<Response, ApiError> {
-    ApiError::reject_if_any(validate::product_change(&change))?;
-    update(state, id, Update::Fields(change)).await
+    if change
+        == (ProductChange {
+            version: change.version,
+            ..ProductChange::default()
+        })
+    {
+        return Err(ApiError::invalid_field("", "must say what to change"));
+    }
+    update(state, caller.user, id, change.version, |old| edit::change(old, change)).await
 }
 
 /// Sets the price: from this answer on, the product is sold at it.
@@ -81,17 +99,19 @@ pub async fn change(
     tag = "products",
     params(("id" = Uuid, Path)),
     request_body = NewPrice,
-    responses((status = 200, description = "The changed product", body = CatalogProduct)),
+    responses(
+        (status = 200, description = "The changed product", body = CatalogProduct),
+        (status = 409, description = "`stale-version`: somebody has changed it meanwhile")
+    ),
     security(("bearer" = []))
 )]
 pub async fn set_price(
     State(state): State<AppState>,
-    _: Merchant,
+    Merchant(caller): Merchant,
     ProductId(id): ProductId,
     Json(price): Json<NewPrice>,
 ) -> Result<Response, ApiError> {
-    ApiError::reject_if_any(validate::new_price(&price))?;
-    update(state, id, Update::Price(price)).await
+    update(state, caller.user, id, price.version, |old| edit::set_price(old, price)).await
 }
 
 /// Removes a product from the catalogue. Orders that contain it stay as they are.
@@ -106,49 +126,147 @@ pub async fn set_price(
 )]
 pub async fn remove(
     State(state): State<AppState>,
-    _: Merchant,
+    Merchant(caller): Merchant,
     ProductId(id): ProductId,
 ) -> Result<StatusCode, ApiError> {
-    update(state, id, Update::Removal).await?;
-    Ok(StatusCode::NO_CONTENT)
-}
-
-enum Update {
-    Fields(ProductChange),
-    Price(NewPrice),
-    Removal,
-}
-
-async fn update(state: AppState, id: Uuid, update: Update) -> Result<Response, ApiError> {
     run_to_completion(async move {
         let mut transaction = state.catalog.begin().await?;
-        let product = match &update {
-            Update::Fields(change) => {
-                check_category(&mut transaction, change.category.as_deref()).await?;
-                product::change(&mut transaction, id, change).await?
-            }
-            Update::Price(price) => product::set_price(&mut transaction, id, price).await?,
-            Update::Removal => product::remove(&mut transaction, id).await?,
-        };
-        let product = product.ok_or_else(|| no_product(id))?;
+        let before = product::lock(&mut transaction, id)
+            .await?
+            .ok_or_else(|| no_product(id))?;
+        product::remove(&mut transaction, id).await?;
+        history::add(
+            &mut transaction,
+            id,
+            caller.user,
+            edit::differences(Some(&before), None),
+        )
+        .await?;
         transaction.commit().await?;
-        let entry = match update {
-            Update::Fields(_) | Update::Price(_) => Entry::found(product.version, body(&product)),
-            Update::Removal => Entry::absent(product.version),
-        };
-        write_through(&state, id, &entry).await;
-        Ok(json(entry.body.unwrap_or_default()))
+        write_through(&state, id, &Entry::absent(before.version + 1)).await;
+        Ok(StatusCode::NO_CONTENT)
     })
     .await
 }
 
-async fn check_category(transaction: &mut Transaction, slug: Option<&str>) -> Result<(), ApiError> {
-    match slug {
-        Some(slug) if !category::exists(transaction, slug).await? => {
-            Err(ApiError::invalid_field("/category", "there is no such category"))
-        }
-        _ => Ok(()),
+#[derive(Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct Listing {
+    status: Option<ProductStatus>,
+    /// Of a product or of one of its variants.
+    sku: Option<String>,
+    /// `next_cursor` of the page before.
+    #[param(max_length = 512)]
+    cursor: Option<String>,
+    /// Products on a page; 20 without it.
+    #[param(minimum = 1, maximum = 100)]
+    limit: Option<i64>,
+}
+
+/// Products of every status, newest first.
+#[utoipa::path(
+    get,
+    path = "/api/v1/products/all",
+    operation_id = "listAllProducts",
+    tag = "products",
+    params(Listing),
+    responses((status = 200, description = "A page", body = Page<CatalogProduct>)),
+    security(("bearer" = []))
+)]
+pub async fn list(
+    State(state): State<AppState>,
+    _: Merchant,
+    Query(listing): Query<Listing>,
+) -> Result<axum::Json<Page<CatalogProduct>>, ApiError> {
+    let (paging, sku) = (
+        PageQuery {
+            cursor: listing.cursor,
+            limit: listing.limit,
+        },
+        listing.sku.as_deref(),
+    );
+    if !sku.is_none_or(is_valid) {
+        return Err(query_error("sku: must be one short line"));
     }
+    let (limit, before) = (paging.limit()?, paging.position()?.unwrap_or(Uuid::max()));
+    let found = product::list(&state.catalog, listing.status, sku, before, limit + 1).await?;
+    page(found, limit, |last| last.id).map(axum::Json)
+}
+
+/// Who changed what, newest first; also of a removed product.
+#[utoipa::path(
+    get,
+    path = "/api/v1/products/{id}/history",
+    operation_id = "listRevisions",
+    tag = "products",
+    params(("id" = Uuid, Path), PageQuery),
+    responses((status = 200, description = "A page", body = Page<Revision>)),
+    security(("bearer" = []))
+)]
+pub async fn revisions(
+    State(state): State<AppState>,
+    _: Merchant,
+    ProductId(id): ProductId,
+    Query(query): Query<PageQuery>,
+) -> Result<axum::Json<Page<Revision>>, ApiError> {
+    let (limit, before) = (query.limit()?, query.position()?.unwrap_or(i64::MAX));
+    let found = history::list(&state.catalog, id, before, limit + 1).await?;
+    if found.is_empty() && product::find(&state.catalog, &[id]).await?.is_empty() {
+        return Err(no_product(id));
+    }
+    let Page { items, next_cursor } = page(found, limit, |(position, _)| *position)?;
+    let items = items.into_iter().map(|(_, revision)| revision).collect();
+    Ok(axum::Json(Page { items, next_cursor }))
+}
+
+async fn update(
+    state: AppState,
+    actor: Uuid,
+    id: Uuid,
+    version: Option<i64>,
+    edit: impl FnOnce(CatalogProduct) -> Result<CatalogProduct, ApiError> + Send + 'static,
+) -> Result<Response, ApiError> {
+    run_to_completion(async move {
+        let mut transaction = state.catalog.begin().await?;
+        let before = product::lock(&mut transaction, id)
+            .await?
+            .ok_or_else(|| no_product(id))?;
+        if version.is_some_and(|edited| edited != before.version) {
+            let detail = format!("nothing was changed: the product is at version {} now", before.version);
+            return Err(ApiError::new(StatusCode::CONFLICT, "stale-version", detail));
+        }
+        let mut after = edit(before.clone())?;
+        after.version += 1;
+        save(&mut transaction, actor, Some(&before), &mut after).await?;
+        transaction.commit().await?;
+        write_through(&state, id, &shown(&after)).await;
+        Ok(json(body(&after)))
+    })
+    .await
+}
+
+async fn save(
+    transaction: &mut Transaction,
+    actor: Uuid,
+    before: Option<&CatalogProduct>,
+    after: &mut CatalogProduct,
+) -> Result<(), ApiError> {
+    if let Some(index) = category::first_unknown(transaction, &after.categories).await? {
+        return Err(ApiError::invalid_field(
+            format!("/categories/{index}"),
+            "there is no such category",
+        ));
+    }
+    history::note_prices(transaction, before, after).await?;
+    if let Some(index) = product::write(transaction, after).await? {
+        let at = after.variants.get(index).map(|_| format!("/variants/{index}"));
+        return Err(ApiError::invalid_field(
+            at.unwrap_or_default() + "/sku",
+            "is that of another product or variant",
+        ));
+    }
+    Ok(history::add(transaction, after.id, actor, edit::differences(before, Some(after))).await?)
 }
 
 async fn write_through(state: &AppState, id: Uuid, entry: &Entry) {

@@ -5,6 +5,8 @@ pub mod changes;
 pub mod image;
 pub mod list;
 pub mod merchant;
+pub mod offers;
+pub mod pricing;
 pub mod product;
 mod values;
 

@@ -1,17 +1,18 @@
-//! `GET /api/v1/products/{id}`, and many products by their ids. Both use the cache and the primary. A single product may be a
-//! second old, and comes from a replica while Redis is down. The prices of many are charged, so they are never old: the primary
-//! is always asked for newer versions.
+//! `GET /api/v1/products/{id}`, and many products by their ids. Both come from the cache, which is filled from the primary. A single
+//! product may be a second old, and comes from a replica while Redis is down.
 
-use super::{CACHED_SECONDS, ProductId, TIER, body, json, no_product};
+use super::{CACHED_SECONDS, Merchant, ProductId, TIER, body, json, no_product};
 use crate::cache::{Down, Entry, Kind};
 use crate::router::AppState;
 use crate::store::product::{self, Found};
 use axum::body::Bytes;
 use axum::extract::State;
+use axum::http::header::CACHE_CONTROL;
 use axum::response::{IntoResponse, Response};
 use futures::future::join_all;
-use shop_contract::api::product::CatalogProduct;
+use shop_contract::api::product::{CatalogProduct, ProductStatus};
 use shop_contract::degradation::Degradation;
+use shop_contract::probe::SYNTHETIC_PRODUCT;
 use shop_kit_http::{ApiError, Public};
 use shop_kit_postgres::{Pool, StoreError};
 use std::collections::HashMap;
@@ -23,7 +24,7 @@ const EDGE_SECONDS: u16 = 300;
 /// For a turn to read past Redis: as long as for a connection, because no turn comes while the primary changes.
 const TURN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// One product, published or not.
+/// One product. With a merchant's token also a draft, and from no cache.
 #[utoipa::path(
     get,
     path = "/api/v1/products/{id}",
@@ -35,8 +36,15 @@ const TURN_TIMEOUT: Duration = Duration::from_secs(5);
 pub async fn show(
     State(state): State<AppState>,
     public: Public,
+    merchant: Result<Merchant, ApiError>,
     ProductId(id): ProductId,
 ) -> Result<Response, ApiError> {
+    if merchant.is_ok() {
+        return match product::find(&state.catalog, &[id]).await?.pop() {
+            Some(Found::Product(product)) => Ok(([(CACHE_CONTROL, "no-store")], json(body(&product))).into_response()),
+            _ => Err(no_product(id)),
+        };
+    }
     let (cache, key) = (state.cache.clone(), id.to_string());
     let local = (!public.fills_edge).then(|| cache.get_local(Kind::Product, &key));
     let (entry, down) = match local.flatten() {
@@ -67,16 +75,17 @@ async fn load_one(state: AppState, id: Uuid, redis: Option<Down>) -> Result<Entr
     state.reads.run(read).await
 }
 
-/// In the order of `ids`; unknown ones are left out. One statement reads what the cache does not have and what it has an
-/// older version of, because Redis may have lost a change.
+/// In the order of `ids`; unknown ones are left out.
 pub(super) async fn show_many(state: &AppState, ids: &[Uuid]) -> Result<Response, ApiError> {
     let keys: Vec<String> = ids.iter().map(Uuid::to_string).collect();
     let cached = state.cache.get_many(Kind::Product, &keys).await;
-    let version = |entry: &Option<Entry>| entry.as_ref().map_or(0, |entry| entry.version);
-    let versions: Vec<i64> = cached.iter().map(version).collect();
-    let begun = Instant::now();
-    let newer = product::find_newer(&state.catalog, ids, &versions).await?;
-    let filled = newer.into_iter().map(entry).map(|(id, entry)| async move {
+    let missing = ids.iter().zip(&cached).filter(|(_, entry)| entry.is_none());
+    let (missing, begun) = (Vec::from_iter(missing.map(|(id, _)| *id)), Instant::now());
+    let loaded = match missing.is_empty() {
+        true => HashMap::new(),
+        false => load(&state.catalog, &missing).await?,
+    };
+    let filled = loaded.into_iter().map(|(id, entry)| async move {
         let entry = state.cache.fill(Kind::Product, &id.to_string(), entry, begun).await;
         (id, entry.body)
     });
@@ -98,6 +107,14 @@ pub(crate) async fn load(pool: &Pool, ids: &[Uuid]) -> Result<HashMap<Uuid, Entr
 fn entry(found: Found) -> (Uuid, Entry) {
     match found {
         Found::Removed { id, version } => (id, Entry::absent(version)),
-        Found::Product(product) => (product.id, Entry::found(product.version, body(&product))),
+        Found::Product(product) => (product.id, shown(&product)),
+    }
+}
+
+/// What everybody may see of it.
+pub(super) fn shown(product: &CatalogProduct) -> Entry {
+    match product.status == ProductStatus::Draft || product.id == SYNTHETIC_PRODUCT {
+        true => Entry::absent(product.version),
+        false => Entry::found(product.version, body(product)),
     }
 }

@@ -1,8 +1,9 @@
-//! Counts over everything a filter finds, in one statement that reads the matching rows once. Where the planner expects more
+//! Counts over everything a filter finds, in one statement that reads the matching rows once. Where there are more
 //! than can be read while a customer waits, a sample of the table's pages is read and the counts are estimated from it.
 
+use super::Filter;
+use super::filter::{Conditions, NO_WALK};
 use super::postgres::TIMEOUT;
-use super::{Filter, filter};
 use serde_json::Value;
 use shop_contract::api::product::{FacetCount, Facets, PriceBand};
 use shop_kit_postgres::{Pool, StoreError, Transaction};
@@ -14,39 +15,52 @@ use sqlx::{QueryBuilder, Row};
 const MAX_VALUES: usize = 20;
 /// Attribute values read at most.
 const MAX_ATTRIBUTE_VALUES: usize = 1_000;
-/// Products counted exactly; of more, a sample of about this size is counted.
-const SAMPLE_SIZE: f64 = 50_000.0;
+/// Products counted exactly; of more, those in a sample of the table of about this size.
+const SAMPLE_SIZE: i64 = 50_000;
 /// Where price bands begin, in minor units.
 const BANDS: [i64; 8] = [0, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000];
 
 pub(super) async fn count(pool: Pool, filter: Filter) -> Result<Facets, StoreError> {
     let mut transaction = pool.begin_read_only(TIMEOUT).await?;
-    let expected = estimate_total(&mut transaction, &filter).await?;
-    let share = (expected > SAMPLE_SIZE).then_some(SAMPLE_SIZE / expected);
-    let mut facets = facets(read(&mut transaction, &filter, share).await?);
-    if let Some(share) = share {
-        facets.estimated = true;
-        scale(&mut facets, 1.0 / share);
+    let conditions = Conditions::of(&mut transaction, &filter).await?;
+    if conditions.are_inverted() {
+        transaction.execute(NO_WALK).await?;
     }
-    Ok(facets)
+    let mut beyond = QueryBuilder::new("select from products");
+    conditions.push(&mut beyond);
+    beyond.push(format!(" offset {SAMPLE_SIZE} limit 1"));
+    if transaction.fetch_optional(beyond.build(), |_| Ok(())).await?.is_none() {
+        return Ok(facets(read(&mut transaction, &conditions, None).await?));
+    }
+    let share = (SAMPLE_SIZE as f64 / table_rows(&mut transaction).await?).min(1.0);
+    let mut facets = facets(read(&mut transaction, &conditions, Some(share)).await?);
+    scale(&mut facets, 1.0 / share);
+    Ok(Facets {
+        estimated: true,
+        total: facets.total.max(SAMPLE_SIZE),
+        ..facets
+    })
 }
 
-/// How many products the planner expects a filter to find.
-async fn estimate_total(transaction: &mut Transaction, filter: &Filter) -> Result<f64, StoreError> {
-    let mut statement = QueryBuilder::new("explain (format json) select from products");
-    filter::push(&mut statement, filter);
+/// As the planner estimates them.
+async fn table_rows(transaction: &mut Transaction) -> Result<f64, StoreError> {
+    let explain = sqlx::query("explain (format json) select from products");
     let read = |row: &PgRow| {
         let Json(plan): Json<Value> = row.try_get(0)?;
         let rows = plan.pointer("/0/Plan/Plan Rows").and_then(Value::as_f64);
         rows.ok_or_else(|| sqlx::Error::Decode("a plan without a number of rows".into()))
     };
-    transaction.fetch_one(statement.build(), read).await
+    transaction.fetch_one(explain, read).await
 }
 
 /// From this share of the table's pages, or from all of them.
-async fn read(transaction: &mut Transaction, filter: &Filter, share: Option<f64>) -> Result<Vec<Counted>, StoreError> {
+async fn read(
+    transaction: &mut Transaction,
+    conditions: &Conditions<'_>,
+    share: Option<f64>,
+) -> Result<Vec<Counted>, StoreError> {
     let mut statement = QueryBuilder::new(
-        "with matching as materialized (select category, brand, attributes, price_minor from products",
+        "with matching as materialized (select categories, brand, properties, price_minor from products",
     );
     if let Some(share) = share {
         statement
@@ -54,16 +68,17 @@ async fn read(transaction: &mut Transaction, filter: &Filter, share: Option<f64>
             .push_bind(share * 100.0)
             .push(")");
     }
-    filter::push(&mut statement, filter);
+    conditions.push(&mut statement);
     statement.push(format!(
         ") select 'total' as facet, '' as key, '' as value, count(*) as count from matching \
-         union all (select 'category', '', category, count(*) from matching where category is not null \
-             group by category order by 4 desc, 3 limit {MAX_VALUES}) \
+         union all (select 'category', '', category, sum(products)::bigint \
+             from (select categories, count(*) as products from matching group by 1) as sets, lateral ( \
+                 select distinct unnest(array[slug, parent]) as category from product_categories where slug = any(categories) \
+             ) as family where category is not null group by category order by 4 desc, 3 limit {MAX_VALUES}) \
          union all (select 'brand', '', brand, count(*) from matching where brand is not null \
              group by brand order by 4 desc, 3 limit {MAX_VALUES}) \
-         union all (select 'attribute', attribute.key, attribute.value, count(*) \
-             from matching, jsonb_each_text(attributes) as attribute \
-             group by attribute.key, attribute.value order by 4 desc, 2, 3 limit {MAX_ATTRIBUTE_VALUES}) \
+         union all (select 'attribute', split_part(pair, ':', 1), substr(pair, strpos(pair, ':') + 1), count(*) \
+             from matching, unnest(properties) as pair group by pair order by 4 desc, 2, 3 limit {MAX_ATTRIBUTE_VALUES}) \
          union all (select 'price', '', width_bucket(price_minor, "
     ));
     statement

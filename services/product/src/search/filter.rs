@@ -1,55 +1,72 @@
 //! A filter as conditions of a statement. What the client sent is bound, never part of the text.
 
 use super::Filter;
-use sqlx::types::Json;
+use super::words::{self, Words};
+use crate::store::category;
+use shop_kit_postgres::{StoreError, Transaction};
 use sqlx::{Postgres, QueryBuilder};
 
-/// Appends ` where …`.
-pub(super) fn push(statement: &mut QueryBuilder<Postgres>, filter: &Filter) {
-    let Filter {
-        text,
-        category,
-        brands,
-        attributes,
-        min_price_minor,
-        max_price_minor,
-    } = filter;
-    statement.push(" where published");
-    if let Some(text) = text {
-        statement.push(" and search @@ ");
-        push_text(statement, text);
-        // The part of the query an index can use: none ('T' for true) when it only excludes. Then nothing is found.
-        statement.push(" and querytree(");
-        push_text(statement, text);
-        statement.push(") not in ('', 'T')");
+/// Of a word or a category that its statistics lack, the planner expects so many products that it would walk the table for them.
+pub(super) const NO_WALK: &str = "set local enable_seqscan = off; set local enable_indexscan = off";
+
+pub(super) struct Conditions<'a> {
+    filter: &'a Filter,
+    pub words: Option<Words>,
+    categories: Option<Vec<String>>,
+}
+
+impl<'a> Conditions<'a> {
+    pub async fn of(transaction: &mut Transaction, filter: &'a Filter) -> Result<Self, StoreError> {
+        let mut this = Self {
+            filter,
+            words: None,
+            categories: None,
+        };
+        if let Some(text) = &filter.text {
+            this.words = Some(words::expand(transaction, text).await?);
+        }
+        if let Some(slug) = &filter.category {
+            this.categories = Some(category::family(transaction, slug).await?);
+        }
+        Ok(this)
     }
-    if let Some(category) = category {
-        statement
-            .push(" and category = any(array(select slug from product_categories where slug = ")
-            .push_bind(category.clone())
-            .push(" or parent = ")
-            .push_bind(category.clone())
-            .push("))");
+
+    /// Whether one of them has an inverted index, which gives products in no order.
+    pub fn are_inverted(&self) -> bool {
+        self.words.is_some() || self.categories.is_some() || !self.filter.attributes.is_empty()
     }
-    if !brands.is_empty() {
-        statement.push(" and brand = any(").push_bind(brands.clone()).push(")");
-    }
-    if !attributes.is_empty() {
-        statement
-            .push(" and attributes @> ")
-            .push_bind(Json(attributes.clone()));
-    }
-    if let Some(price) = min_price_minor {
-        statement.push(" and price_minor >= ").push_bind(*price);
-    }
-    if let Some(price) = max_price_minor {
-        statement.push(" and price_minor <= ").push_bind(*price);
+
+    /// Appends ` where …`.
+    pub fn push(&self, statement: &mut QueryBuilder<Postgres>) {
+        let filter = self.filter;
+        statement.push(" where published");
+        if let Some(words) = &self.words {
+            statement.push(" and search @@ ");
+            push_query(statement, &words.matching);
+        }
+        if let Some(slugs) = &self.categories {
+            statement.push(" and categories && ").push_bind(slugs);
+        }
+        if !filter.brands.is_empty() {
+            statement.push(" and brand = any(").push_bind(&filter.brands).push(")");
+        }
+        if !filter.attributes.is_empty() {
+            let pairs = filter.attributes.iter().map(|(key, value)| format!("{key}:{value}"));
+            statement.push(" and properties @> ").push_bind(Vec::from_iter(pairs));
+        }
+        if let Some(price) = filter.min_price_minor {
+            statement.push(" and price_minor >= ").push_bind(price);
+        }
+        if let Some(price) = filter.max_price_minor {
+            statement.push(" and price_minor <= ").push_bind(price);
+        }
     }
 }
 
-pub(super) fn push_text(statement: &mut QueryBuilder<Postgres>, text: &str) {
+/// As a subquery it is parsed once, not for each row.
+pub(super) fn push_query(statement: &mut QueryBuilder<Postgres>, query: &str) {
     statement
-        .push("websearch_to_tsquery('english', ")
-        .push_bind(text.to_owned())
-        .push(")");
+        .push("(select to_tsquery('simple', ")
+        .push_bind(query)
+        .push("))");
 }

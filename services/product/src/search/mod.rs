@@ -4,6 +4,7 @@
 mod facets;
 mod filter;
 mod postgres;
+mod words;
 
 pub use postgres::PostgresSearch;
 
@@ -19,6 +20,8 @@ pub trait Search: Send + Sync + 'static {
     fn find(&self, query: SearchQuery) -> BoxFuture<'_, Result<SearchPage, StoreError>>;
     /// Counts over everything that matches.
     fn count(&self, filter: Filter) -> BoxFuture<'_, Result<Facets, StoreError>>;
+    /// Searches that begin with this text and find something.
+    fn suggest(&self, text: String) -> BoxFuture<'_, Result<Vec<String>, StoreError>>;
 }
 
 /// Published products that meet every condition.

@@ -2,7 +2,8 @@
 //! then description, then attributes; divided by length). Pages are read by key, not by offset.
 //! See docs/decisions/search.md.
 
-use super::{Filter, Position, Search, SearchPage, SearchQuery, Sort, facets, filter};
+use super::filter::{Conditions, NO_WALK, push_query};
+use super::{Filter, Position, Search, SearchPage, SearchQuery, Sort, facets, words};
 use crate::http::TIER;
 use crate::store::product::{COLUMNS, read};
 use futures::FutureExt;
@@ -26,6 +27,8 @@ const PATIENT_SEARCHES: usize = 32;
 const PATIENT_TIMEOUT: Duration = Duration::from_secs(5);
 /// After so many searches for words in a row have taken too long, one is tried at a time, and the others fail at once.
 const TIMEOUTS_IN_A_ROW: u32 = 5;
+/// So many products are looked at in the order of a list. A filter that does not fill a page of them is rare enough for its index.
+const WALKED: u32 = 5_000;
 
 pub struct PostgresSearch {
     reads: Reads,
@@ -124,13 +127,37 @@ impl Search for PostgresSearch {
     fn count(&self, filter: Filter) -> BoxFuture<'_, Result<Facets, StoreError>> {
         self.run(false, move |pool| facets::count(pool, filter.clone())).boxed()
     }
+
+    fn suggest(&self, text: String) -> BoxFuture<'_, Result<Vec<String>, StoreError>> {
+        self.run(false, move |pool| suggest(pool, text.clone())).boxed()
+    }
+}
+
+async fn suggest(pool: Pool, text: String) -> Result<Vec<String>, StoreError> {
+    let mut transaction = pool.begin_read_only(TIMEOUT / 3).await?;
+    transaction.execute(NO_WALK).await?;
+    words::complete(&mut transaction, &text).await
 }
 
 async fn find(pool: Pool, query: SearchQuery) -> Result<SearchPage, StoreError> {
     let mut transaction = pool.begin_read_only(TIMEOUT).await?;
     let read = |row: &PgRow| Ok((read(row)?, row.try_get("rank")?));
-    let mut ranked: Vec<(CatalogProduct, f32)> = transaction.fetch_all(statement(&query).build(), read).await?;
+    let conditions = Conditions::of(&mut transaction, &query.filter).await?;
     let limit = usize::try_from(query.limit).unwrap_or_default();
+    let mut ranked: Vec<(CatalogProduct, f32)> = Vec::new();
+    if conditions.are_inverted() && query.sort != Sort::Relevance {
+        ranked = transaction
+            .fetch_all(statement(&query, &conditions, true).build(), read)
+            .await?;
+    }
+    if ranked.len() <= limit {
+        if conditions.are_inverted() {
+            transaction.execute(NO_WALK).await?;
+        }
+        ranked = transaction
+            .fetch_all(statement(&query, &conditions, false).build(), read)
+            .await?;
+    }
     let more = ranked.len() > limit;
     ranked.truncate(limit);
     let last = ranked.last().filter(|_| more);
@@ -147,29 +174,27 @@ async fn find(pool: Pool, query: SearchQuery) -> Result<SearchPage, StoreError> 
 }
 
 /// One row more than the limit tells whether there is another page.
-fn statement(query: &SearchQuery) -> QueryBuilder<Postgres> {
-    let mut statement = QueryBuilder::new(format!("select * from (select {COLUMNS}, "));
-    match (&query.filter.text, query.sort) {
-        (Some(text), Sort::Relevance) => {
-            statement.push("ts_rank(search, ");
-            filter::push_text(&mut statement, text);
-            statement.push(", 1)");
-        }
-        // All match equally.
-        (None, _) | (_, Sort::Newest | Sort::PriceAsc | Sort::PriceDesc) => {
-            statement.push("0::real");
-        }
-    }
-    statement.push(" as rank from products");
-    filter::push(&mut statement, &query.filter);
-    statement.push(") as found");
-    push_after(&mut statement, query.after);
-    statement.push(match query.sort {
+fn statement(query: &SearchQuery, conditions: &Conditions, walks: bool) -> QueryBuilder<Postgres> {
+    let order = match query.sort {
         Sort::Relevance => " order by rank desc, id desc",
         Sort::Newest => " order by id desc",
         Sort::PriceAsc => " order by price_minor, id",
         Sort::PriceDesc => " order by price_minor desc, id desc",
-    });
+    };
+    let mut statement = QueryBuilder::new(format!("select {COLUMNS}, rank from (select * from (select *, 0::real"));
+    if let (Some(words), Sort::Relevance) = (&conditions.words, query.sort) {
+        for words in [&words.matching, &words.typed] {
+            push_query(statement.push(" + ts_rank(search, "), words);
+            statement.push(", 1)");
+        }
+    }
+    statement.push(" as rank from products where published) as ranked");
+    push_after(&mut statement, query.after);
+    if walks {
+        statement.push(format!("{order} limit {WALKED}"));
+    }
+    conditions.push(statement.push(") as products"));
+    statement.push(order);
     statement.push(" limit ").push_bind(query.limit + 1);
     statement
 }

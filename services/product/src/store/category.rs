@@ -37,9 +37,36 @@ pub async fn tree(pool: &Pool) -> Result<Vec<Category>, StoreError> {
     Ok(tree)
 }
 
-pub async fn exists(transaction: &mut Transaction, slug: &str) -> Result<bool, StoreError> {
-    let select = sqlx::query("select exists (select from product_categories where slug = $1)").bind(slug);
-    transaction.fetch_one(select, |row| row.try_get(0)).await
+/// The position of one that does not exist. The others cannot be removed until the transaction ends.
+pub async fn first_unknown(transaction: &mut Transaction, slugs: &[String]) -> Result<Option<usize>, StoreError> {
+    let select = sqlx::query("select slug from product_categories where slug = any($1) for key share");
+    let known: Vec<String> = transaction.fetch_all(select.bind(slugs), |row| row.try_get(0)).await?;
+    Ok(slugs.iter().position(|slug| !known.contains(slug)))
+}
+
+/// A category and those below it.
+pub async fn family(transaction: &mut Transaction, slug: &str) -> Result<Vec<String>, StoreError> {
+    let select = sqlx::query("select slug from product_categories where $1 in (slug, parent)");
+    transaction.fetch_all(select.bind(slug), |row| row.try_get(0)).await
+}
+
+/// Whether it was empty, and is removed; `None` if there is no such category.
+pub async fn remove(pool: &Pool, slug: &str) -> Result<Option<bool>, StoreError> {
+    let mut transaction = pool.begin().await?;
+    // The planner would hope to meet one of its products soon.
+    let begin = "lock table product_categories in exclusive mode; set local jit = off; \
+         set local enable_seqscan = off; set local enable_indexscan = off";
+    transaction.execute(begin).await?;
+    let delete = sqlx::query(
+        "with removed as (delete from product_categories where slug = $1 \
+             and not exists (select from product_categories where parent = $1) \
+             and not exists (select from products where categories @> array[$1] and deleted_at is null) returning slug) \
+         select exists (table removed) from product_categories where slug = $1",
+    );
+    let removed = transaction
+        .fetch_optional(delete.bind(slug), |row| row.try_get(0))
+        .await?;
+    transaction.commit().await.map(|()| removed)
 }
 
 /// Creates or changes a category. The lock keeps two writers from creating a third level together.

@@ -1,4 +1,6 @@
 //! SQL of this service, one file per noun.
 
 pub mod category;
+pub mod history;
+pub mod pricing;
 pub mod product;

@@ -1,39 +1,30 @@
-//! Products. Every change raises the version and appends its event in the same transaction.
+//! Products, each with its variants in one row.
 
-use crate::TABLES;
-use shop_contract::api::product::{CatalogProduct, NewPrice, NewProduct, ProductChange};
+use crate::{TABLES, edit};
+use shop_contract::api::product::{CatalogProduct, ProductStatus};
 use shop_contract::event::{PRODUCT_CHANGED, ProductChanged};
+use shop_contract::probe::SYNTHETIC_PRODUCT;
 use shop_kit_events::append;
-use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
-use sqlx::postgres::{PgArguments, PgRow};
-use sqlx::query::Query;
+use shop_kit_postgres::{Pool, StoreError, Time, Transaction, parsed};
+use sqlx::postgres::PgRow;
 use sqlx::types::Json;
-use sqlx::{AssertSqlSafe, Postgres, Row};
-use std::collections::BTreeMap;
+use sqlx::{AssertSqlSafe, QueryBuilder, Row};
 use uuid::Uuid;
 
-pub(crate) const COLUMNS: &str =
-    "id, name, description, category, brand, attributes, price_minor, currency, published, version";
+/// The fields of [`CatalogProduct`].
+pub(crate) const COLUMNS: &str = "id, status, name, description, language, categories, brand, attributes, image_urls, tax_class, \
+    requires_shipping, sku, weight_grams, price_minor, currency, compare_at_minor, prior_price_minor, other_prices, variants, version";
 
 /// Of a removed product only the version is left.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Found {
-    Product(CatalogProduct),
+    Product(Box<CatalogProduct>),
     Removed { id: Uuid, version: i64 },
 }
 
 /// Published or not, in no order; unknown ids are missing.
 pub async fn find(pool: &Pool, ids: &[Uuid]) -> Result<Vec<Found>, StoreError> {
-    find_newer(pool, ids, &vec![0; ids.len()]).await
-}
-
-/// Only products with a version above the one given for their id; versions begin with 1.
-pub async fn find_newer(pool: &Pool, ids: &[Uuid], versions: &[i64]) -> Result<Vec<Found>, StoreError> {
-    let select = format!(
-        "select {COLUMNS}, deleted_at is not null as removed \
-         from products join unnest($1::uuid[], $2::bigint[]) as known (known_id, known_version) on id = known_id \
-         where version > known_version"
-    );
+    let select = format!("select {COLUMNS}, deleted_at is not null as removed from products where id = any($1)");
     let read = |row: &PgRow| {
         let product = read(row)?;
         Ok(match row.try_get("removed")? {
@@ -41,87 +32,84 @@ pub async fn find_newer(pool: &Pool, ids: &[Uuid], versions: &[i64]) -> Result<V
                 id: product.id,
                 version: product.version,
             },
-            false => Found::Product(product),
+            false => Found::Product(product.into()),
         })
     };
-    let select = sqlx::query(AssertSqlSafe(select)).bind(ids).bind(versions);
+    let select = sqlx::query(AssertSqlSafe(select)).bind(ids);
     pool.fetch_all(select, read).await
 }
 
-pub async fn insert(transaction: &mut Transaction, id: Uuid, new: &NewProduct) -> Result<CatalogProduct, StoreError> {
-    let insert = format!(
-        "insert into products (id, name, description, category, brand, attributes, price_minor, currency, published) \
-         values ($1, $2, $3, $4, $5, $6, $7, $8, $9) returning {COLUMNS}"
+/// Those that have one of these ids, or a variant with one; no drafts.
+pub async fn find_offered(pool: &Pool, ids: &[Uuid]) -> Result<Vec<CatalogProduct>, StoreError> {
+    let select = format!(
+        "select {COLUMNS} from products where deleted_at is null and status <> 'draft' \
+         and id = any($1::uuid[] || array(select product_id from product_items where id = any($1)))"
     );
-    let insert = sqlx::query(AssertSqlSafe(insert))
-        .bind(id)
-        .bind(&new.name)
-        .bind(&new.description)
-        .bind(&new.category)
-        .bind(&new.brand)
-        .bind(Json(&new.attributes))
-        .bind(new.price_minor)
-        .bind(&new.currency)
-        .bind(new.published);
-    append_changed(transaction, id).await?;
-    transaction.fetch_one(insert, read).await
+    pool.fetch_all(sqlx::query(AssertSqlSafe(select)).bind(ids), read).await
 }
 
-/// `None` when there is no such product; the same below.
-pub async fn change(
-    transaction: &mut Transaction,
-    id: Uuid,
-    change: &ProductChange,
-) -> Result<Option<CatalogProduct>, StoreError> {
-    let update = format!(
-        "update products set version = version + 1, name = coalesce($2, name), \
-         description = coalesce($3, description), category = coalesce($4, category), brand = coalesce($5, brand), \
-         attributes = coalesce($6, attributes), published = coalesce($7, published) \
-         where id = $1 and deleted_at is null returning {COLUMNS}"
-    );
-    let update = sqlx::query(AssertSqlSafe(update))
-        .bind(id)
-        .bind(&change.name)
-        .bind(&change.description)
-        .bind(&change.category)
-        .bind(&change.brand)
-        .bind(change.attributes.as_ref().map(Json))
-        .bind(change.published);
-    run_update(transaction, id, update).await
-}
-
-pub async fn set_price(
-    transaction: &mut Transaction,
-    id: Uuid,
-    price: &NewPrice,
-) -> Result<Option<CatalogProduct>, StoreError> {
-    let update = format!(
-        "update products set version = version + 1, price_minor = $2, currency = $3 \
-         where id = $1 and deleted_at is null returning {COLUMNS}"
-    );
-    let update = sqlx::query(AssertSqlSafe(update)).bind(id);
-    run_update(transaction, id, update.bind(price.price_minor).bind(&price.currency)).await
-}
-
-/// The row stays; returns what it was.
-pub async fn remove(transaction: &mut Transaction, id: Uuid) -> Result<Option<CatalogProduct>, StoreError> {
-    let update = format!(
-        "update products set version = version + 1, published = false, deleted_at = now() \
-         where id = $1 and deleted_at is null returning {COLUMNS}"
-    );
-    run_update(transaction, id, sqlx::query(AssertSqlSafe(update)).bind(id)).await
-}
-
-async fn run_update(
-    transaction: &mut Transaction,
-    id: Uuid,
-    update: Query<'_, Postgres, PgArguments>,
-) -> Result<Option<CatalogProduct>, StoreError> {
-    let product = transaction.fetch_optional(update, read).await?;
-    if product.is_some() {
-        append_changed(transaction, id).await?;
+/// Newest first.
+pub async fn list(
+    pool: &Pool,
+    status: Option<ProductStatus>,
+    sku: Option<&str>,
+    before: Uuid,
+    limit: i64,
+) -> Result<Vec<CatalogProduct>, StoreError> {
+    let mut select = QueryBuilder::new(format!(
+        "select {COLUMNS} from products where deleted_at is null and id <> '{SYNTHETIC_PRODUCT}'"
+    ));
+    if let Some(status) = status {
+        select.push(format!(" and status = '{status}'"));
     }
-    Ok(product)
+    if let Some(sku) = sku {
+        select
+            .push(" and id = (select product_id from product_items where sku = ")
+            .push_bind(sku)
+            .push(")");
+    }
+    select
+        .push(" and id < ")
+        .push_bind(before)
+        .push(" order by id desc limit ")
+        .push_bind(limit);
+    pool.fetch_all(select.build(), read).await
+}
+
+pub async fn lock(transaction: &mut Transaction, id: Uuid) -> Result<Option<CatalogProduct>, StoreError> {
+    let select = format!("select {COLUMNS} from products where id = $1 and deleted_at is null for update");
+    transaction
+        .fetch_optional(sqlx::query(AssertSqlSafe(select)).bind(id), read)
+        .await
+}
+
+/// A new product or a locked one, with its event. Returns the position of an item whose SKU is taken: then do not commit.
+pub async fn write(transaction: &mut Transaction, product: &CatalogProduct) -> Result<Option<usize>, StoreError> {
+    let row = format!("select {COLUMNS} from jsonb_populate_record(null::products, $1)");
+    let upsert = format!(
+        "with old as (delete from product_items where product_id = $2) \
+         insert into products ({COLUMNS}) {row} on conflict (id) do update set ({COLUMNS}) = ({row})"
+    );
+    transaction
+        .execute(sqlx::query(AssertSqlSafe(upsert)).bind(Json(product)).bind(product.id))
+        .await?;
+    let items = edit::items(product);
+    let insert = sqlx::query(
+        "insert into product_items select id, $1, sku from jsonb_populate_recordset(null::product_items, $2) \
+         order by sku, id on conflict do nothing returning id",
+    );
+    let insert = insert.bind(product.id).bind(Json(&items));
+    let written: Vec<Uuid> = transaction.fetch_all(insert, |row| row.try_get(0)).await?;
+    append_changed(transaction, product.id).await?;
+    Ok(items.iter().position(|item| !written.contains(&item.id)))
+}
+
+/// The row stays, and its SKUs are free.
+pub async fn remove(transaction: &mut Transaction, id: Uuid) -> Result<(), StoreError> {
+    let update = "with items as (delete from product_items where product_id = $1) \
+         update products set version = version + 1, status = 'withdrawn', deleted_at = now() where id = $1";
+    transaction.execute(sqlx::query(update).bind(id)).await?;
+    append_changed(transaction, id).await
 }
 
 async fn append_changed(transaction: &mut Transaction, product_id: Uuid) -> Result<(), StoreError> {
@@ -149,42 +137,36 @@ pub async fn changed_since(pool: &Pool, since: Time, limit: usize) -> Result<Vec
 
 /// For the seed: adds products that do not exist and returns how many. Appends no events: nobody can have cached them. Known
 /// ids are left out first, because computing `search` is most of the work.
-pub async fn insert_many(pool: &Pool, products: &[(Uuid, NewProduct)]) -> Result<u64, StoreError> {
-    fn column<'a, T>(products: &'a [(Uuid, NewProduct)], of: impl Fn(&'a NewProduct) -> T) -> Vec<T> {
-        products.iter().map(|(_, new)| of(new)).collect()
-    }
-    let ids: Vec<Uuid> = products.iter().map(|(id, _)| *id).collect();
-    let attributes: Vec<Json<&BTreeMap<String, String>>> = column(products, |new| Json(&new.attributes));
-    let insert = sqlx::query(
-        "insert into products (id, name, description, category, brand, attributes, price_minor, currency) \
-         select * from unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::text[], $6::jsonb[], $7::bigint[], \
-         $8::text[]) as new (id) where not exists (select from products where products.id = new.id) \
-         on conflict do nothing",
+pub async fn insert_many(pool: &Pool, products: &[CatalogProduct]) -> Result<u64, StoreError> {
+    let insert = format!(
+        "insert into products ({COLUMNS}) select {COLUMNS} from jsonb_populate_recordset(null::products, $1) as new \
+         where not exists (select from products where products.id = new.id) on conflict do nothing"
     );
-    let insert = insert
-        .bind(ids)
-        .bind(column(products, |new| new.name.as_str()))
-        .bind(column(products, |new| new.description.as_str()))
-        .bind(column(products, |new| new.category.as_deref()))
-        .bind(column(products, |new| new.brand.as_deref()))
-        .bind(attributes)
-        .bind(column(products, |new| new.price_minor))
-        .bind(column(products, |new| new.currency.as_str()));
-    pool.execute(insert).await
+    pool.execute(sqlx::query(AssertSqlSafe(insert)).bind(Json(products)))
+        .await
 }
 
 pub(crate) fn read(row: &PgRow) -> sqlx::Result<CatalogProduct> {
-    let Json(attributes) = row.try_get("attributes")?;
     Ok(CatalogProduct {
         id: row.try_get("id")?,
+        status: parsed(row, "status")?,
         name: row.try_get("name")?,
         description: row.try_get("description")?,
-        category: row.try_get("category")?,
+        language: row.try_get("language")?,
+        categories: row.try_get("categories")?,
         brand: row.try_get("brand")?,
-        attributes,
+        attributes: row.try_get::<Json<_>, _>("attributes")?.0,
+        image_urls: row.try_get("image_urls")?,
+        tax_class: row.try_get("tax_class")?,
+        requires_shipping: row.try_get("requires_shipping")?,
+        sku: row.try_get("sku")?,
+        weight_grams: row.try_get("weight_grams")?,
         price_minor: row.try_get("price_minor")?,
         currency: row.try_get("currency")?,
-        published: row.try_get("published")?,
+        compare_at_minor: row.try_get("compare_at_minor")?,
+        prior_price_minor: row.try_get("prior_price_minor")?,
+        other_prices: row.try_get::<Json<_>, _>("other_prices")?.0,
+        variants: row.try_get::<Json<_>, _>("variants")?.0,
         version: row.try_get("version")?,
     })
 }

@@ -68,7 +68,7 @@ async fn a_search_that_fails_lists_the_category_that_it_names() {
     for (slug, name) in [("desk", "Desk lamps"), ("floor", "Floor lamps")] {
         shop.send("PUT", &format!("/api/v1/categories/{slug}"), json!({"name": name}))
             .await;
-        shop.create(json!({"name": name, "category": slug})).await;
+        shop.create(json!({"name": name, "categories": [slug]})).await;
     }
     let broken = sqlx::query("alter table products drop search");
     broken.execute(shop.pool.executor()).await.unwrap();
@@ -77,7 +77,7 @@ async fn a_search_that_fails_lists_the_category_that_it_names() {
             .ask("GET", &format!("/api/v1/products?{query}"), None, None, &[])
             .await;
         assert_eq!(
-            [&page.body["fallback_category"], &page.body["items"][0]["category"]],
+            [&page.body["fallback_category"], &page.body["items"][0]["categories"][0]],
             [category; 2],
             "{page:?}"
         );

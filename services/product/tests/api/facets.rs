@@ -30,6 +30,13 @@ async fn counts_of_very_many_products_are_estimated_from_a_sample() {
     near(&all["total"], 60_000.0);
     near(&all["brands"][0]["count"], 15_000.0);
     near(&all["attributes"]["rare"][0]["count"], 59_880.0);
+    // Beyond those that a list walks through.
+    let (_, rare) = shop.get("/api/v1/products?attributes=rare:yes&sort=price_asc").await;
+    assert_eq!(rare["items"][19]["name"], "Cup 10000");
+    shop.send("PUT", "/api/v1/categories/rare", json!({"name": "Rare"}))
+        .await;
+    shop.create(json!({"categories": ["rare"]})).await;
+    assert_eq!(facets("&category=rare").await["total"], 1);
     let some = facets("&attributes=rare:yes").await;
     assert_eq!(
         (&some["total"], &some["estimated"]),

@@ -1,6 +1,7 @@
 //! What customers and merchants see of the catalogue, with real Postgres, Redis and RabbitMQ.
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
+mod bodies;
 mod cache;
 mod catalogue;
 mod edge;
@@ -11,20 +12,20 @@ mod price;
 mod roles;
 mod search;
 mod slow_searches;
+mod words;
 
 use catalogue::Catalogue;
 use serde_json::json;
 use shop_contract::api::Role;
 use shop_contract::probe::SYNTHETIC_PRODUCT;
 
-/// Orders are priced by `?ids=`.
 #[tokio::test]
 async fn the_synthetic_product_is_there_for_orders_only() {
     let shop = Catalogue::uncached().await;
     let path = format!("/api/v1/products/{SYNTHETIC_PRODUCT}");
     let changes = [
         ("GET", String::new(), None),
-        ("PATCH", String::new(), Some(json!({"published": true}))),
+        ("PATCH", String::new(), Some(json!({"status": "published"}))),
         (
             "PUT",
             "/price".to_owned(),
@@ -42,11 +43,11 @@ async fn the_synthetic_product_is_there_for_orders_only() {
         let answer = shop.ask(method, &path, Some(Role::Merchant), body, &[]).await;
         assert_eq!(answer.status, 404, "{method} {path}: {answer:?}");
     }
-    let (status, page) = shop.get(&format!("/api/v1/products?ids={SYNTHETIC_PRODUCT}")).await;
+    let (status, page) = shop.get(&format!("/internal/v1/offers?ids={SYNTHETIC_PRODUCT}")).await;
     let product = &page["items"][0];
     assert_eq!(
-        (status, &product["price_minor"], &product["version"]),
-        (200, &json!(100), &json!(1)),
+        (status, &product["price_minor"], &product["refusal"]),
+        (200, &json!(100), &json!(null)),
         "{page}"
     );
     let (_, page) = shop.get("/api/v1/products").await;

@@ -1,4 +1,4 @@
-//! What merchants do: create, change, price and remove products; every field of every body may be wrong.
+//! What merchants do: create, change, price and remove products.
 
 use crate::catalogue::{Answer, Catalogue, TIMEOUT};
 use serde_json::{Value, json};
@@ -6,12 +6,12 @@ use shop_contract::api::Role;
 use std::time::Duration;
 use uuid::Uuid;
 
-fn kettle() -> Value {
-    json!({"name": "Kettle", "description": "Boils.\nQuickly.", "category": "kettles", "brand": "Alder",
+pub fn kettle() -> Value {
+    json!({"name": "Kettle", "description": "Boils.\nQuickly.", "categories": ["kettles"], "brand": "Alder",
         "attributes": {"colour": "blue"}, "price_minor": 2_400, "currency": "EUR"})
 }
 
-async fn shop() -> Catalogue {
+pub async fn shop() -> Catalogue {
     let shop = Catalogue::uncached().await;
     for (slug, body) in [
         ("kitchen", json!({"name": "Kitchen"})),
@@ -49,7 +49,7 @@ async fn a_product_lives_from_creation_to_removal() {
         )
         .await;
     assert_eq!((priced.status, &priced.body["currency"]), (200, &json!("USD")));
-    let hidden = shop.send("PATCH", &path, json!({"published": false})).await;
+    let hidden = shop.send("PATCH", &path, json!({"status": "withdrawn"})).await;
     assert_eq!(hidden.status, 200);
     assert_eq!(shop.get("/api/v1/products").await.1["items"], json!([]));
     assert_eq!(shop.get(&path).await.0, 200);
@@ -58,7 +58,7 @@ async fn a_product_lives_from_creation_to_removal() {
     for (method, path, body) in [
         ("GET", path.clone(), None),
         ("DELETE", path.clone(), None),
-        ("PATCH", path.clone(), Some(json!({"published": true}))),
+        ("PATCH", path.clone(), Some(json!({"status": "published"}))),
         (
             "PUT",
             format!("{path}/price"),
@@ -107,7 +107,7 @@ async fn a_repeated_creation_makes_one_product() {
     );
     // What was refused leaves the key free.
     let mut unknown = kettle();
-    unknown["category"] = json!("teapots");
+    unknown["categories"] = json!(["teapots"]);
     assert_eq!(post("two", unknown).await.status, 422);
     assert_eq!(post("two", kettle()).await.status, 201);
     let products: i64 = sqlx::query_scalar("select count(*) from products where published")
@@ -160,114 +160,6 @@ async fn create_under(shop: &Catalogue, key: &str) -> Answer {
         &headers,
     )
     .await
-}
-
-/// A field and values it must not have.
-type Wrong = (&'static str, Vec<Value>);
-
-#[tokio::test]
-async fn every_field_of_every_body_may_be_wrong() {
-    let shop = shop().await;
-    let id = shop.create(json!({})).await;
-    let long = "x".repeat(6_000);
-    let many: serde_json::Map<String, Value> = (0..31).map(|n| (format!("k{n}"), json!("v"))).collect();
-    let product = [
-        (
-            "name",
-            vec![
-                json!(""),
-                json!("  "),
-                json!("a\nb"),
-                json!(&long),
-                json!("\u{0}"),
-                json!(7),
-            ],
-        ),
-        ("description", vec![json!(&long), json!("\u{0}"), json!([])]),
-        (
-            "category",
-            vec![json!("Kettles"), json!("no-such"), json!(""), json!("a--b"), json!(1)],
-        ),
-        ("brand", vec![json!(""), json!(&long), json!({})]),
-        (
-            "attributes",
-            vec![
-                json!({"Colour": "x"}),
-                json!({"": "x"}),
-                json!({"colour": ""}),
-                json!({"colour": &long}),
-                json!({"colour": 1}),
-                json!(Value::Object(many)),
-                json!("x"),
-                json!({"colour": "\u{0}"}),
-            ],
-        ),
-        ("published", vec![json!("yes"), json!(0)]),
-    ];
-    let price = [
-        (
-            "price_minor",
-            vec![json!(-1), json!(100_000_001), json!(1.5), json!("1"), json!(1e30)],
-        ),
-        (
-            "currency",
-            vec![json!("eur"), json!("EURO"), json!(""), json!("E\u{0}R"), json!(978)],
-        ),
-    ];
-    let category = [
-        ("name", vec![json!(""), json!(&long), json!(1)]),
-        ("parent", vec![json!("nowhere"), json!("kettles"), json!("_"), json!(1)]),
-    ];
-    let image = [
-        ("content_type", vec![json!("text/html"), json!(""), json!(1)]),
-        ("bytes", vec![json!(0), json!(-1), json!(10_485_761), json!("1")]),
-    ];
-    let unknown = [("else", vec![json!(1)])];
-    let path = format!("/api/v1/products/{id}");
-    let bodies: Vec<(&str, String, Value, Vec<Wrong>)> = vec![
-        (
-            "POST",
-            "/api/v1/products".into(),
-            kettle(),
-            [&product[..], &price, &unknown].concat(),
-        ),
-        ("PATCH", path.clone(), json!({}), [&product[..], &unknown].concat()),
-        (
-            "PUT",
-            format!("{path}/price"),
-            json!({"price_minor": 1, "currency": "EUR"}),
-            [&price[..], &unknown].concat(),
-        ),
-        (
-            "PUT",
-            "/api/v1/categories/pots".into(),
-            json!({"name": "Pots"}),
-            [&category[..], &unknown].concat(),
-        ),
-        (
-            "POST",
-            format!("{path}/images"),
-            json!({"content_type": "image/png", "bytes": 1}),
-            [&image[..], &unknown].concat(),
-        ),
-    ];
-    for (method, path, good, fields) in bodies {
-        for (field, values) in fields {
-            for value in values {
-                let mut bad = good.clone();
-                bad[field] = value;
-                let answer = shop.send(method, &path, bad.clone()).await;
-                assert_eq!(answer.status, 422, "{method} {path} {bad}: {answer:?}");
-                let pointer = answer.body["errors"][0]["pointer"].as_str().unwrap();
-                let shown = format!("{pointer} of {bad}: {answer:?}");
-                assert!(pointer.starts_with(&format!("/{field}")) || field == "else", "{shown}");
-            }
-        }
-        for odd in [json!(null), json!([]), json!("text"), json!(1)] {
-            assert_eq!(shop.send(method, &path, odd).await.status, 422);
-        }
-    }
-    assert_eq!(shop.get(&path).await.1["version"], json!(1));
 }
 
 #[tokio::test]

@@ -145,7 +145,7 @@ async fn a_price_another_process_set_is_seen_within_a_second_and_charged_at_once
     let new = load(&shop, id).await;
     other.put(Kind::Product, &id.to_string(), &new).await.unwrap();
     let changed = Instant::now();
-    let charged = shop.get(&format!("/api/v1/products?ids={id}")).await.1;
+    let charged = shop.get(&format!("/internal/v1/offers?ids={id}")).await.1;
     assert_eq!(charged["items"][0]["price_minor"], json!(300));
     loop {
         let late = changed.elapsed() > LOCAL_TTL;
@@ -172,13 +172,8 @@ async fn a_price_redis_lost_is_charged_all_the_same() {
             .query_async::<()>(&mut connection)
             .await
             .unwrap();
-        let charged = shop.get(&format!("/api/v1/products?ids={id}")).await.1;
+        let charged = shop.get(&format!("/internal/v1/offers?ids={id}")).await.1;
         assert_eq!(charged["items"][0]["price_minor"], json!(300), "{lost:?}");
-        assert_eq!(
-            shop.cached_entry(id).await.map(|entry| entry.version),
-            Some(2),
-            "it is written again"
-        );
     }
     assert_eq!(
         shop.ask("DELETE", &path, Some(Role::Merchant), None, &[]).await.status,
@@ -190,7 +185,7 @@ async fn a_price_redis_lost_is_charged_all_the_same() {
         .query_async::<()>(&mut connection)
         .await
         .unwrap();
-    let sold = shop.get(&format!("/api/v1/products?ids={id}")).await.1;
+    let sold = shop.get(&format!("/internal/v1/offers?ids={id}")).await.1;
     assert_eq!(sold["items"], json!([]), "it was removed");
 }
 

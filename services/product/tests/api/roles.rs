@@ -8,7 +8,7 @@ use std::path::Path;
 use uuid::Uuid;
 
 /// Method and route, and whether only merchants and admins may.
-const ROUTES: [(&str, &str, bool); 9] = [
+const ROUTES: [(&str, &str, bool); 19] = [
     ("GET", "/api/v1/products", false),
     ("POST", "/api/v1/products", true),
     ("GET", "/api/v1/products/{id}", false),
@@ -18,6 +18,16 @@ const ROUTES: [(&str, &str, bool); 9] = [
     ("POST", "/api/v1/products/{id}/images", true),
     ("GET", "/api/v1/categories", false),
     ("PUT", "/api/v1/categories/{slug}", true),
+    ("DELETE", "/api/v1/categories/{slug}", true),
+    ("GET", "/api/v1/products/all", true),
+    ("GET", "/api/v1/products/{id}/history", true),
+    ("GET", "/api/v1/products/suggestions", false),
+    ("GET", "/api/v1/markets", false),
+    ("PUT", "/api/v1/markets/{country}", true),
+    ("DELETE", "/api/v1/markets/{country}", true),
+    ("GET", "/api/v1/vouchers", true),
+    ("PUT", "/api/v1/vouchers/{code}", true),
+    ("DELETE", "/api/v1/vouchers/{code}", true),
 ];
 
 #[tokio::test]
@@ -26,6 +36,10 @@ async fn every_route_serves_the_roles_it_names_and_no_other() {
     let id = shop.create(json!({})).await;
     for (method, route, guarded) in ROUTES {
         let path = route.replace("{id}", &id.to_string()).replace("{slug}", "pots");
+        let path = path
+            .replace("{country}", "DE")
+            .replace("{code}", "TEN")
+            .replace("suggestions", "suggestions?q=ke");
         let roles = [None].into_iter().chain(Role::ALL.map(Some));
         for role in roles {
             // A body nobody accepts: whoever gets as far as 422 was let in.
@@ -40,6 +54,7 @@ async fn every_route_serves_the_roles_it_names_and_no_other() {
                 (true, None) => 401,
                 (true, Some(Role::Customer | Role::Support)) => 403,
                 (true, Some(Role::Merchant | Role::Admin)) if method == "DELETE" => 404,
+                (true, Some(Role::Merchant | Role::Admin)) if method == "GET" => 200,
                 (true, Some(Role::Merchant | Role::Admin)) => 422,
                 (false, _) => 200,
             };

@@ -32,7 +32,7 @@ async fn shop() -> Catalogue {
         ("Pan", "Fries.", "kitchen", "Birch", "black", 4_000),
     ] {
         shop.create(
-            json!({"name": name, "description": description, "category": category, "brand": brand,
+            json!({"name": name, "description": description, "categories": [category], "brand": brand,
             "attributes": {"colour": colour}, "price_minor": price_minor}),
         )
         .await;
@@ -143,7 +143,7 @@ async fn whatever_a_facet_shows_can_be_filtered_by() {
 }
 
 /// As the description of the parameters says, and then as every client escapes a query.
-fn escaped(value: &str) -> String {
+pub fn escaped(value: &str) -> String {
     let special = |letter: char| letter == ',' || letter == '\\' || letter.is_whitespace();
     let escaped = value
         .chars()
@@ -176,7 +176,10 @@ async fn facets_count_all_that_was_found() {
         facets["brands"],
         json!([{"value": "Alder", "count": 2}, {"value": "Birch", "count": 1}])
     );
-    assert_eq!(facets["categories"][0], json!({"value": "kettles", "count": 2}));
+    assert_eq!(
+        facets["categories"],
+        json!([{"value": "kitchen", "count": 3}, {"value": "kettles", "count": 2}])
+    );
     assert_eq!(facets["attributes"]["colour"].as_array().unwrap().len(), 3);
     let bands = json!([{"from_minor": 1_000, "below_minor": 2_500, "count": 1}, {"from_minor": 2_500, "below_minor": 5_000, "count": 2}]);
     assert_eq!(facets["prices"], bands);
@@ -244,9 +247,9 @@ async fn many_ids_come_in_the_order_asked() {
         assert_eq!(asked, ["Two", "One", "Three"]);
     }
     let loads = shop.counter("shop_database_reads_total", &[("cache", "product")]);
-    assert_eq!(loads, 1.0, "the third, once");
+    assert_eq!(loads, 2.0, "the third and the unknown one, once");
     let saved = shop.counter("shop_database_reads_saved_total", &[("cache", "product")]);
-    assert_eq!(saved, 5.0);
+    assert_eq!(saved, 6.0);
 }
 
 #[tokio::test]

@@ -12,7 +12,7 @@ async fn make_searches_slow(pool: &Pool) {
     sqlx::raw_sql(
         "alter table products enable row level security; alter table products force row level security; \
          create policy slow on products using \
-             (case when current_query() like '%websearch%' then pg_sleep(60) is not null else true end)",
+             (case when current_query() like '%ts_rank%' then pg_sleep(60) is not null else true end)",
     )
     .execute(pool.executor())
     .await
@@ -21,7 +21,7 @@ async fn make_searches_slow(pool: &Pool) {
 
 async fn asleep(pool: &Pool) -> i64 {
     let text = "select count(*) from pg_stat_activity \
-                where datname = current_database() and state = 'active' and query like '%websearch_to%' \
+                where datname = current_database() and state = 'active' and query like '%ts_rank%' \
                 and pid <> pg_backend_pid()";
     sqlx::query_scalar(text).fetch_one(pool.executor()).await.unwrap()
 }

@@ -25,7 +25,8 @@ pub fn check_order(facts: &OrderFacts, limits: &Limits) -> Option<Vec<Finding>> 
                 OrderStatus::Confirmed | OrderStatus::Shipped | OrderStatus::Delivered => check.confirmed(order),
                 OrderStatus::Cancelled => check.cancelled(),
             }
-            if order.status != OrderStatus::Cancelled && facts.ledger.net_minor() > 0 {
+            let is_paid = facts.ledger.net_minor() > 0 || (order.total_minor == 0 && facts.ledger.captures > 0);
+            if order.status != OrderStatus::Cancelled && is_paid {
                 check.claimed(order);
             }
         }

@@ -8,4 +8,5 @@ mod process;
 mod secrets;
 mod sells;
 mod shop;
+mod stories;
 mod traces;

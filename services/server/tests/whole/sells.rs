@@ -55,6 +55,7 @@ async fn the_synthetic_order_goes_the_whole_way_whatever_merchants_do() -> Resul
     let refused = removed.expect_err("it is the operator's");
     assert_eq!(refused.status, Some(StatusCode::NOT_FOUND), "{refused}");
 
+    shop.execute("catalog", "delete from product_markets").await?;
     let operator = shop.api.with_synthetic_key(SYNTHETIC_KEY);
     let (_, customer) = operator.new_customer().await?;
     let order = customer.buy(SYNTHETIC_PRODUCT, PAYS).await?;

@@ -15,7 +15,6 @@ use shop_kit_testbroker::TestBroker;
 use shop_kit_testshards::TIMEOUT;
 use shop_kit_token::{Claims, Signer};
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
-use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
@@ -110,13 +109,9 @@ impl Shop {
         let merchant = self.merchant()?;
         let product = NewProduct {
             name: "A tested thing".to_owned(),
-            description: String::new(),
-            category: None,
-            brand: None,
-            attributes: BTreeMap::new(),
-            price_minor: 1250,
+            price_minor: Some(1250),
             currency: "EUR".to_owned(),
-            published: true,
+            ..NewProduct::default()
         };
         let product = merchant.create_product(&product).await?.id;
         merchant.restock(product, quantity).await?;

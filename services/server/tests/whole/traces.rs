@@ -53,7 +53,7 @@ async fn each_checkout_is_one_trace_with_every_hop() -> Result<()> {
     };
 
     let (root, order) = checkout(PAYS).await?;
-    let prices = collector.span(root, "GET /api/v1/products").await?;
+    let prices = collector.span(root, "GET /internal/v1/offers").await?;
     assert_eq!(prices.parent, collector.span(root, PRICES).await?.id);
     let resource = ["service.name", "shop", "k8s.pod.name"].map(|name| prices.get(name));
     assert_eq!(resource, ["product", "tea", "tea-all-in-one-0"]);

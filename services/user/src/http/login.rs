@@ -2,19 +2,22 @@
 //! two look-ups and one hash. Answers hold secrets, so they are never kept for repeated requests: a client that loses
 //! the answer to a refresh has to log in again.
 
+use crate::account;
 use crate::email::Email;
+use crate::password::NO_HASH;
 use crate::refresh_token::RefreshToken;
 use crate::router::AppState;
 use crate::store::directory;
 use crate::store::session::{self, LIFETIME_SECONDS as REFRESH_SECONDS};
-use crate::store::user::{self, StoredUser};
+use crate::store::user::{self, NewUser, StoredUser};
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use shop_contract::api::user::{RefreshSession, SessionTokens};
-use shop_contract::api::{LogIn, Role, SESSIONS};
+use shop_contract::api::user::{NewGuest, RefreshSession, SessionTokens};
+use shop_contract::api::{GUESTS, LogIn, Role, SESSIONS};
 use shop_kit_http::{ApiError, Json};
 use shop_kit_token::{Claims, LIFETIME_SECONDS, now};
+use uuid::Uuid;
 
 /// No password is longer, so none of them is hashed.
 const LONGEST_PASSWORD: usize = 1024;
@@ -47,14 +50,47 @@ pub async fn log_in(
     };
     let hash = found.as_ref().map(|found| found.password_hash.clone());
     let matches = state.passwords.verify(body.password, hash).await?;
-    let Some(found) = found.filter(|_| matches) else {
-        return Err(refused());
+    begin_session(&state, &headers, found.filter(|_| matches)).await
+}
+
+/// Begin a session without an account. It alone reaches its cart and orders, and it neither takes nor reveals the address.
+#[utoipa::path(
+    post,
+    path = GUESTS,
+    operation_id = "continueAsGuest",
+    tag = "sessions",
+    request_body = NewGuest,
+    responses((status = 200, body = SessionTokens))
+)]
+pub async fn as_guest(
+    State(state): State<AppState>,
+    headers: HeaderMap,
+    Json(body): Json<NewGuest>,
+) -> Result<Response, ApiError> {
+    let guest = NewUser {
+        id: Uuid::now_v7(),
+        email: &Email::parse(&body.email).map_err(|rule| ApiError::invalid_field("/email", rule))?,
+        name: &account::name(&body.name).map_err(ApiError::invalid)?,
+        password_hash: NO_HASH,
+        synthetic: false,
     };
+    let mut transaction = state.shards.of_user(guest.id)?.pool.begin().await?;
+    user::insert(&mut transaction, &guest).await?;
+    transaction.commit().await?;
+    begin_session(&state, &headers, user::find(&state.shards, guest.id).await?).await
+}
+
+async fn begin_session(
+    state: &AppState,
+    headers: &HeaderMap,
+    verified: Option<StoredUser>,
+) -> Result<Response, ApiError> {
+    let found = verified.ok_or_else(refused)?;
     let token = RefreshToken::first(found.account.id);
-    if !session::begin(&state.shards, &token, agent(&headers).as_deref(), &found).await? {
+    if !session::begin(&state.shards, &token, agent(headers).as_deref(), &found).await? {
         return Err(refused());
     }
-    Ok(tokens(&state, &token, found.account.role, found.synthetic))
+    Ok(tokens(state, &token, found.account.role, found.synthetic))
 }
 
 /// Get a new access token and a new refresh token for a refresh token. One that was used before ends its session.

@@ -76,7 +76,7 @@ fn mail(message: &Message) -> Result<Option<NewMail>, HandleError> {
                 order_id: Some(event.order_id),
                 amount_minor: event.total_minor,
                 currency: event.currency,
-                lines: event.lines,
+                receipt: event.receipt,
                 cancel_reason: event.cancel_reason,
             };
             (event.order_id, event.user_id, data, event.synthetic)

@@ -1,9 +1,12 @@
 //! What a mail says: the same sentences as plain text and as HTML. Pure. Everything that comes from outside is escaped.
 
 use serde::{Deserialize, Serialize};
-use shop_contract::api::{CancelReason, PricedLine};
-use shop_contract::currency;
-use shop_contract::event::{ORDER_CANCELLED, ORDER_CONFIRMED, ORDER_SHIPPED, PAYMENT_REFUNDED, USER_REGISTERED};
+use shop_contract::api::CancelReason;
+use shop_contract::api::order::SoldLine;
+use shop_contract::event::{
+    ORDER_CANCELLED, ORDER_CONFIRMED, ORDER_SHIPPED, PAYMENT_REFUNDED, Receipt, USER_REGISTERED,
+};
+use shop_contract::{currency, order_number};
 use uuid::Uuid;
 
 /// What a mail is made of, taken from its event and stored until it is sent.
@@ -13,7 +16,7 @@ pub struct MailData {
     pub order_id: Option<Uuid>,
     pub amount_minor: i64,
     pub currency: String,
-    pub lines: Vec<PricedLine>,
+    pub receipt: Option<Receipt>,
     pub cancel_reason: Option<CancelReason>,
 }
 
@@ -28,11 +31,11 @@ pub(super) struct MailText {
 pub(super) fn mail_text(shop: &str, name: &str, kind: &str, data: &MailData) -> Option<MailText> {
     let (subject, sentences) = sentences(shop, kind, data)?;
     let greeting = format!("Hello {name},");
-    let lines = if kind == ORDER_CONFIRMED {
-        lines(data)
-    } else {
-        Vec::new()
-    };
+    let lines = data
+        .receipt
+        .as_ref()
+        .map(|it| lines(it, &data.currency))
+        .unwrap_or_default();
     Some(MailText {
         subject,
         plain: plain(shop, &greeting, &sentences, &lines),
@@ -41,7 +44,7 @@ pub(super) fn mail_text(shop: &str, name: &str, kind: &str, data: &MailData) -> 
 }
 
 fn sentences(shop: &str, kind: &str, data: &MailData) -> Option<(String, Vec<String>)> {
-    let order = data.order_id.map(short_id).unwrap_or_default();
+    let order = data.order_id.map(order_number::of).unwrap_or_default();
     let amount = currency::format(data.amount_minor, &data.currency);
     Some(match kind {
         USER_REGISTERED => (
@@ -87,18 +90,30 @@ fn reason_text(reason: Option<CancelReason>) -> &'static str {
     }
 }
 
-fn lines(data: &MailData) -> Vec<String> {
-    let line = |line: &PricedLine| {
-        let price = currency::format(line.price_minor, &data.currency);
-        format!("{} × item {} at {price}", line.quantity, short_id(line.product_id))
+fn lines(Receipt { lines, charges }: &Receipt, currency: &str) -> Vec<String> {
+    let money = |minor| currency::format(minor, currency);
+    let line = |line: &SoldLine| format!("{} × {} at {}", line.quantity, line.name, money(line.price_minor));
+    let voucher = charges
+        .voucher
+        .iter()
+        .map(|code| format!("Voucher {code}: {}", money(-charges.discount_minor)));
+    let shipping = charges
+        .shipping
+        .iter()
+        .map(|it| format!("Shipping ({}): {}", it.name, money(it.price_minor)));
+    let tax = if charges.prices_include_tax {
+        "Included tax"
+    } else {
+        "Tax"
     };
-    data.lines.iter().map(line).collect()
-}
-
-/// The end of an id: its beginning is the time and the same for all of a day.
-fn short_id(id: Uuid) -> String {
-    let text = id.simple().to_string();
-    text[text.len() - 8..].to_uppercase()
+    let tax = (charges.tax_minor > 0).then(|| format!("{tax}: {}", money(charges.tax_minor)));
+    lines
+        .iter()
+        .map(line)
+        .chain(voucher)
+        .chain(shipping)
+        .chain(tax)
+        .collect()
 }
 
 fn plain(shop: &str, greeting: &str, sentences: &[String], lines: &[String]) -> String {
@@ -142,17 +157,26 @@ fn escaped(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use shop_contract::api::order::Charges;
 
     fn data() -> MailData {
         MailData {
             order_id: Some(Uuid::from_u128(0xabcdef12)),
             amount_minor: 1290,
             currency: "EUR".to_owned(),
-            lines: vec![PricedLine {
-                product_id: Uuid::from_u128(7),
-                quantity: 2,
-                price_minor: 645,
-            }],
+            receipt: Some(Receipt {
+                lines: vec![SoldLine {
+                    name: "Kettle".to_owned(),
+                    quantity: 2,
+                    price_minor: 645,
+                    ..SoldLine::default()
+                }],
+                charges: Charges {
+                    tax_minor: 206,
+                    prices_include_tax: true,
+                    ..Charges::default()
+                },
+            }),
             cancel_reason: Some(CancelReason::OutOfStock),
         }
     }
@@ -176,9 +200,14 @@ mod tests {
     #[test]
     fn a_confirmation_has_lines_and_total() {
         let text = mail_text("Tea", "Ada", ORDER_CONFIRMED, &data()).unwrap();
-        assert_eq!(text.subject, "Your order ABCDEF12 is confirmed");
-        assert!(text.plain.contains("Total: 12.90 EUR") && text.plain.contains("- 2 × item 00000007 at 6.45 EUR"));
-        assert!(text.html.contains("<li>2 × item 00000007 at 6.45 EUR</li>"));
+        assert_eq!(text.subject, "Your order 00000-0000N-WVVRJ is confirmed");
+        assert!(
+            text.plain.contains("Total: 12.90 EUR")
+                && text
+                    .plain
+                    .contains("- 2 × Kettle at 6.45 EUR\n- Included tax: 2.06 EUR")
+        );
+        assert!(text.html.contains("<li>2 × Kettle at 6.45 EUR</li>"));
     }
 
     #[test]

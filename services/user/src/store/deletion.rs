@@ -3,6 +3,7 @@
 //! done afterwards, at once by the request or later by the sweep.
 
 use crate::IDEMPOTENCY;
+use crate::password::NO_HASH;
 use crate::store::directory;
 use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction};
 use sqlx::{AssertSqlSafe, Row};
@@ -10,8 +11,6 @@ use uuid::Uuid;
 
 /// Nobody can receive mail there (RFC 2606).
 const DELETED_DOMAIN: &str = "deleted.invalid";
-/// No password has this hash.
-const NO_HASH: &str = "-";
 /// Of each, the rows of the account in `$1` are removed.
 const OWNED: [(&str, &str); 7] = [
     ("user_sessions", "user_id"),
@@ -38,12 +37,14 @@ pub async fn delete(shards: &ShardedPool, user: Uuid) -> Result<bool, StoreError
 }
 
 async fn anonymise(transaction: &mut Transaction, user: Uuid) -> Result<bool, StoreError> {
+    // The address of a guest may be an account's.
     let release = sqlx::query(
-        "insert into user_emails_to_release (email, user_id) select email, id from users \
-         where id = $1 and deleted_at is null for update \
-         on conflict (email) do update set user_id = excluded.user_id",
+        "with account as (select email, id, password_hash from users where id = $1 and deleted_at is null for update), \
+         noted as (insert into user_emails_to_release (email, user_id) select email, id from account where password_hash <> $2 \
+             on conflict (email) do update set user_id = excluded.user_id) \
+         select from account",
     );
-    if transaction.execute(release.bind(user)).await? == 0 {
+    if transaction.execute(release.bind(user).bind(NO_HASH)).await? == 0 {
         return Ok(false);
     }
     let anonymise = sqlx::query(

@@ -1,6 +1,7 @@
 //! Accounts, each in the shard of its id.
 
 use crate::email::Email;
+use crate::password::NO_HASH;
 use crate::store::time;
 use shop_contract::api::Role;
 use shop_contract::api::user::Account;
@@ -68,10 +69,12 @@ pub async fn rename(shards: &ShardedPool, id: Uuid, name: &str) -> Result<Option
     shards.of_user(id)?.pool.fetch_optional(query, account).await
 }
 
-/// False when there is no such account, or only a synthetic one.
+/// False when there is no such account, or only a synthetic one or a guest.
 pub async fn set_role(shards: &ShardedPool, id: Uuid, role: Role) -> Result<bool, StoreError> {
-    let query = sqlx::query("update users set role = $2 where id = $1 and deleted_at is null and not synthetic");
-    let query = query.bind(id).bind(role.to_string());
+    let query = sqlx::query(
+        "update users set role = $2 where id = $1 and deleted_at is null and not synthetic and password_hash <> $3",
+    );
+    let query = query.bind(id).bind(role.to_string()).bind(NO_HASH);
     Ok(shards.of_user(id)?.pool.execute(query).await? == 1)
 }
 

@@ -13,6 +13,7 @@ fn allowed() -> BTreeMap<(&'static str, &'static str), Option<&'static [Role]>> 
     let me = "/api/v1/users/me";
     BTreeMap::from([
         (("POST", "/api/v1/users"), None),
+        (("POST", "/api/v1/users/guests"), None),
         (("GET", me), Some(EVERYBODY)),
         (("PATCH", me), Some(EVERYBODY)),
         (("DELETE", me), Some(EVERYBODY)),

@@ -86,6 +86,7 @@ pub fn event(user: Uuid) -> OrderEvent {
             price_minor: 645,
         }],
         payment_token: Some("tok_ok".to_owned()),
+        receipt: None,
         cancel_reason: Some(CancelReason::OutOfStock),
         synthetic: false,
         placed_at: "2026-11-24T12:00:00Z".to_owned(),

@@ -68,6 +68,8 @@ async fn a_mistake_is_taken_back() {
         );
         assert_eq!(shop.sql("payments", &paid).await, "captured", "money does not go back");
         let storefront = eventually(SOON, "a gateway is ready", || shop.gateway()).await;
+        let shown = eventually(SOON, "it is looked up", || storefront.look_up_product()).await;
+        assert!(!json!(shown).to_string().contains("4711"), "{shown:?}");
         let refused = customer.at(&storefront).buy().await.unwrap_err().to_string();
         assert!(refused.contains("401"), "{refused}");
         let customer = eventually(SOON, "a customer registers", || storefront.register()).await;

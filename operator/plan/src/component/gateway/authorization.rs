@@ -4,7 +4,9 @@ use super::config::filter;
 use crate::shop::ValidatedShop;
 use serde_json::{Map, Value, json};
 use shop_api::spec::{AuthorizationRule, HttpMethod, Role};
-use shop_contract::api::{ANALYTICS, CART, FULFILLMENTS, NOTIFICATIONS, ORDERS, RECONCILIATION, SESSIONS, USERS};
+use shop_contract::api::{
+    ANALYTICS, CART, FULFILLMENTS, GUESTS, NOTIFICATIONS, ORDERS, RECONCILIATION, SESSIONS, USERS,
+};
 use shop_contract::gateway::TOKEN_KEYS;
 use shop_contract::token::{AUDIENCE, ISSUER};
 
@@ -34,7 +36,7 @@ pub fn tokens(shop: &ValidatedShop) -> Value {
     let documents = [ORDERS, RECONCILIATION].map(|path| json!({"match": {"path": format!("{path}/openapi.json")}}));
     // With a token, another pod would count them for the rate limit of their address.
     let is_post = json!({"name": ":method", "string_match": {"exact": "POST"}});
-    let anonymous = [SESSIONS, USERS].map(|path| json!({"match": {"path": path, "headers": [is_post]}}));
+    let anonymous = [SESSIONS, USERS, GUESTS].map(|path| json!({"match": {"path": path, "headers": [is_post]}}));
     let optional = json!({"requires_any": {"requirements": [valid, {"allow_missing_or_failed": {}}]}});
     let provider = json!({
         "issuer": ISSUER,

@@ -7,7 +7,7 @@ use super::{client_address, cluster, tls};
 use crate::names;
 use crate::shop::{RateLimit, ValidatedShop};
 use serde_json::{Value, json};
-use shop_contract::api::{ORDERS, PAYMENTS, SESSIONS, USERS};
+use shop_contract::api::{GUESTS, ORDERS, PAYMENTS, SESSIONS, USERS};
 use shop_contract::gateway::{Endpoints, SYNTHETIC_KEYS};
 use shop_contract::policy::EXEMPT;
 use shop_contract::port::GATEWAY_RATE_LIMIT;
@@ -81,11 +81,18 @@ fn rules(address: &str, only: &[Value]) -> Vec<Value> {
             &[],
             address,
         ),
-        rule("registrations", &[method("POST"), path(USERS)], &[], address),
+        rule(
+            "registrations",
+            &[method("POST"), path(&format!("{USERS}|{GUESTS}"))],
+            &[],
+            address,
+        ),
         rule("checkouts", &[method("POST"), path(ORDERS)], &is_customer, customer),
     ];
     // A payment provider calls from few addresses, and signs.
-    let is_ordinary = not(path(&format!("{SESSIONS}|{USERS}|{ORDERS}|{PAYMENTS}/webhooks")));
+    let is_ordinary = not(path(&format!(
+        "{SESSIONS}|{USERS}|{GUESTS}|{ORDERS}|{PAYMENTS}/webhooks"
+    )));
     for call in [&[not(method("POST"))][..], &[method("POST"), is_ordinary]] {
         rules.push(rule("requests", call, &is_customer, customer));
         rules.push(rule("requests", call, &[has(USER, false)], address));

@@ -6,14 +6,13 @@ mod kinds;
 
 use crate::store::{category, product};
 use kinds::{BRANDS, COLOURS, DEPARTMENTS, KINDS, Kind, QUALITIES, SERIES};
-use shop_contract::api::product::NewProduct;
+use shop_contract::api::product::CatalogProduct;
 use shop_contract::seed::product_id;
 use shop_kit_postgres::{Pool, StoreError};
 use std::collections::BTreeMap;
-use uuid::Uuid;
 
 /// Products added by one statement.
-const BATCH: u32 = 1_000;
+const BATCH: u32 = 500;
 
 /// Returns how many were new.
 pub async fn seed(pool: &Pool, count: u32) -> Result<u64, StoreError> {
@@ -23,9 +22,7 @@ pub async fn seed(pool: &Pool, count: u32) -> Result<u64, StoreError> {
     let (mut added, mut next) = (0, 0);
     while next < count {
         let end = count.min(next.saturating_add(BATCH));
-        let products: Vec<(Uuid, NewProduct)> = (next..end)
-            .map(|number| (product_id(number), product(number)))
-            .collect();
+        let products = Vec::from_iter((next..end).map(product));
         added += product::insert_many(pool, &products).await?;
         next = end;
     }
@@ -33,7 +30,7 @@ pub async fn seed(pool: &Pool, count: u32) -> Result<u64, StoreError> {
 }
 
 /// The product of this number.
-fn product(number: u32) -> NewProduct {
+fn product(number: u32) -> CatalogProduct {
     let mut draws = Draws(u64::from(number));
     let kind = draws.often_early(&KINDS);
     let (brand, series) = (draws.often_early(&BRANDS), draws.evenly(&SERIES));
@@ -47,18 +44,22 @@ fn product(number: u32) -> NewProduct {
     if kind.sizes.len() > 1 {
         attributes.insert("size".to_owned(), (*size).to_owned());
     }
-    NewProduct {
+    CatalogProduct {
+        id: product_id(number),
         name: format!("{brand} {series} {quality} {} {model}", kind.noun),
         description: format!(
             "{} Made of {material}, in {colour}. From the {series} series by {brand}, model {model}.",
             kind.purpose
         ),
-        category: Some(kind.slug.to_owned()),
+        language: "en".to_owned(),
+        categories: vec![kind.slug.to_owned()],
         brand: Some((*brand).to_owned()),
         attributes,
         price_minor: price(kind, &mut draws),
         currency: "EUR".to_owned(),
-        published: true,
+        requires_shipping: true,
+        version: 1,
+        ..CatalogProduct::default()
     }
 }
 
@@ -115,11 +116,11 @@ mod tests {
 
     #[test]
     fn products_are_valid_different_and_the_same_every_time() {
-        let products: Vec<NewProduct> = (0..5_000).map(product).collect();
+        let products: Vec<CatalogProduct> = (0..5_000).map(product).collect();
         let names: BTreeSet<&str> = products.iter().map(|product| product.name.as_str()).collect();
         assert_eq!(names.len(), 5_000);
         for product in &products {
-            assert_eq!(validate::new_product(product), [], "{product:?}");
+            assert_eq!(validate::product(product), [], "{product:?}");
         }
         assert_eq!(product(7).name, product(7).name);
         assert!(product_id(0) > shop_contract::probe::SYNTHETIC_PRODUCT);
@@ -130,7 +131,7 @@ mod tests {
         let mut prices: BTreeMap<String, Vec<i64>> = BTreeMap::new();
         for product in (0..20_000).map(product) {
             prices
-                .entry(product.category.unwrap())
+                .entry(product.categories[0].clone())
                 .or_default()
                 .push(product.price_minor);
         }

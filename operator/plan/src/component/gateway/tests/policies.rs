@@ -111,8 +111,10 @@ fn no_answer_to_a_token_is_shared_or_replaced_except_recommendations() {
     let expected = [
         "/api/v1/products anonymous",
         "/api/v1/categories anonymous",
+        "/api/v1/markets anonymous",
         "/api/v1/recommendations/for-you off",
         "/api/v1/recommendations anonymous",
+        "/api/v1/vouchers anonymous",
     ];
     assert_eq!(Vec::from_iter(routes.iter().filter_map(cache)), expected);
 }

@@ -1,0 +1,61 @@
+//! `GET /internal/v1/offers`, for the order service. What it says is charged, so it comes from the primary and from no cache.
+
+use crate::edit;
+use crate::router::AppState;
+use crate::store::{pricing, product};
+use axum::Json;
+use axum::extract::State;
+use serde::Deserialize;
+use shop_contract::api::pricing::{Offer, Offers};
+use shop_contract::api::product::{CatalogProduct, Variant};
+use shop_kit_http::{ApiError, Query, id_list};
+
+#[derive(Deserialize)]
+pub struct Wanted {
+    ids: String,
+    country: Option<String>,
+    voucher: Option<String>,
+}
+
+pub async fn show(State(state): State<AppState>, Query(wanted): Query<Wanted>) -> Result<Json<Offers>, ApiError> {
+    let (ids, mut offers) = (id_list(&wanted.ids)?, Offers::default());
+    for product in product::find_offered(&state.catalog, &ids).await? {
+        let itself = edit::itself(&product);
+        let items = product
+            .variants
+            .iter()
+            .chain([&itself])
+            .filter(|item| ids.contains(&item.id));
+        offers.items.extend(items.map(|item| offer(&product, item)));
+    }
+    if let Some(country) = &wanted.country {
+        offers.market = pricing::market_of(&state.catalog, country).await?;
+    }
+    if let Some(code) = &wanted.voucher {
+        offers.voucher = pricing::voucher(&state.catalog, code).await?;
+    }
+    Ok(Json(offers))
+}
+
+fn offer(product: &CatalogProduct, item: &Variant) -> Offer {
+    let variant_of = (item.id != product.id).then_some(product.id);
+    let withdrawn = (!product.status.is_sold()).then_some("is no longer sold");
+    let ambiguous =
+        (variant_of.is_none() && !product.variants.is_empty()).then_some("has variants: take the id of one");
+    let name = [&product.name].into_iter().chain(item.options.values());
+    Offer {
+        id: item.id,
+        variant_of,
+        refusal: withdrawn.or(ambiguous).map(str::to_owned),
+        name: Vec::from_iter(name.map(String::as_str)).join(", "),
+        sku: item.sku.clone(),
+        image_url: product.image_urls.first().cloned(),
+        price_minor: item.price_minor,
+        currency: product.currency.clone(),
+        other_prices: item.other_prices.clone(),
+        tax_class: product.tax_class.clone(),
+        weight_grams: product
+            .requires_shipping
+            .then_some(item.weight_grams.unwrap_or(product.weight_grams)),
+    }
+}
