@@ -26,7 +26,9 @@ sub vcl_recv {
     set req.grace = 0s;
   }
   # These answers are the same for all but staff, and the service is not told who asks.
-  if (req.http.x-edge-cache == "anonymous" && (!req.http.x-shop-role || req.http.x-shop-role == "customer")) {
+  # Merchants' lists tell a customer that the role is missing, not the token.
+  if (req.url !~ "^/api/v1/(products/(all|[^/?]+/history)|vouchers)"
+      && req.http.x-edge-cache == "anonymous" && (!req.http.x-shop-role || req.http.x-shop-role == "customer")) {
     unset req.http.authorization;
     unset req.http.cookie;
     unset req.http.x-shop-user;

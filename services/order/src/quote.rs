@@ -28,6 +28,13 @@ pub struct Choices {
     pub voucher: Option<String>,
 }
 
+/// A form sends the fields that nobody has filled in.
+pub fn drop_blanks<const N: usize>(fields: [&mut Option<String>; N]) {
+    for field in fields {
+        field.take_if(|it| it.trim().is_empty());
+    }
+}
+
 impl Choices {
     pub fn validate(&self) -> Vec<FieldError> {
         let country = self
@@ -113,7 +120,7 @@ pub fn quote(
     let is_chosen = |it: &&ShippingCharge| choices.shipping_method.as_ref().is_none_or(|code| *code == it.code);
     let shipping = shipping_methods.iter().find(is_chosen).cloned();
     if grams.is_some() && shipping.is_none() {
-        return Err(refuse("/shipping_method", &shipping_rule(&shipping_methods)));
+        return Err(refuse("/shipping_method", &shipping_rule(&shipping_methods, &currency)));
     }
     let amounts = lines
         .iter()
@@ -216,9 +223,11 @@ fn shipping(method: &ShippingMethod, market: &Market, goods: i64, is_free: bool)
     }
 }
 
-fn shipping_rule(methods: &[ShippingCharge]) -> String {
+fn shipping_rule(methods: &[ShippingCharge], currency: &str) -> String {
     match methods {
-        [] => "there is none for this country, weight and currency".to_owned(),
+        [] => format!(
+            "there is none for this country and weight in {currency}: /api/v1/markets may have one in another `currency`"
+        ),
         _ => format!(
             "must be {}",
             Vec::from_iter(methods.iter().map(|it| &*it.code)).join(" or ")

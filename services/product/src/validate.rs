@@ -275,6 +275,11 @@ impl Problems {
     fn item(&mut self, at: &str, item: &Variant, own_currency: &str) {
         if let Some(sku) = &item.sku {
             self.line(&below(at, "sku"), sku, MAX_SKU_LENGTH);
+            self.require(
+                sku.trim() == sku,
+                &below(at, "sku"),
+                "must not begin or end with a space",
+            );
         }
         self.number(&below(at, "weight_grams"), item.weight_grams, 0..=MAX_GRAMS);
         self.number(&below(at, "price_minor"), Some(item.price_minor), 0..=MAX_PRICE);

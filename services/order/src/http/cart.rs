@@ -1,7 +1,7 @@
 //! `/api/v1/cart`: what a customer is about to order. Stored in the customer's shard, beside the orders.
 
 use crate::lines::{self, MAX_LINES};
-use crate::quote::{Choices, Quote, offer_of, quote, sold_offer};
+use crate::quote::{Choices, Quote, drop_blanks, offer_of, quote, sold_offer};
 use crate::router::AppState;
 use crate::store::cart;
 use crate::voucher_limit::VoucherLimit;
@@ -162,6 +162,7 @@ async fn view(state: &AppState, user: Uuid, lines: &[OrderLine], choices: &Choic
         });
     }
     let (mut found, mut choices) = (found, choices.clone());
+    drop_blanks([&mut choices.voucher]);
     while let Ok(offers) = &mut found {
         let errors = match price(state, user, lines, &choices, offers).await {
             Ok(quote) => {

@@ -3,7 +3,7 @@
 use crate::checkout::Checkout;
 use crate::lines;
 use crate::payment_token;
-use crate::quote::Choices;
+use crate::quote::{Choices, drop_blanks};
 use crate::router::AppState;
 use crate::unpaid_limit::UnpaidLimit;
 use axum::extract::{Extension, FromRequest, Request, State};
@@ -80,7 +80,9 @@ fn validate(body: &mut PlaceOrder, synthetic: bool) -> Vec<FieldError> {
     if let Some(rule) = payment_token::violation(&body.payment_token) {
         errors.push(FieldError::new("/payment_token", rule));
     }
+    drop_blanks([&mut body.voucher]);
     if let Some(address) = &mut body.ship_to {
+        drop_blanks([&mut address.line2, &mut address.region, &mut address.postal_code]);
         match address.checked("/ship_to") {
             Ok(checked) => *address = checked,
             Err(invalid) => errors.extend(invalid),

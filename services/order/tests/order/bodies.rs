@@ -98,7 +98,7 @@ async fn bad_orders_name_every_field() {
         (sent(address(json!({"city": 7}))), vec!["/ship_to/city"]),
         (
             sent(address(json!({"recipient": " ", "line2": "", "country": "Germany"}))),
-            vec!["/ship_to/recipient", "/ship_to/line2", "/ship_to/country"],
+            vec!["/ship_to/recipient", "/ship_to/country"],
         ),
         (
             sent(address(json!({"postal_code": "1".repeat(21)}))),
@@ -122,7 +122,6 @@ async fn bad_orders_name_every_field() {
     .into_iter()
     .flat_map(|at| {
         [
-            json!(""),
             json!("ABC"),
             json!("\u{0}"),
             json!("x".repeat(9_000)),

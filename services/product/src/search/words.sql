@@ -37,5 +37,9 @@ select term, typed, is_stop and forms = '{}' as is_stop, forms, compounds || cas
                 union all values ('', 1), (reverse(substr(typed, at, 2)), 2)
             ) as edits (letters, replaced)
         )) order by word limit 20
+    ) || array(
+        -- Two words written as one.
+        select overlay(typed placing ' ' from at + 1 for 0) from generate_series(1, length(typed) - 1) as at
+        where (select count(distinct word) from product_words where word in (left(typed, at), substr(typed, at + 1))) = 2
     ) end as alike
 from known order by term, place

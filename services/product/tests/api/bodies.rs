@@ -42,7 +42,7 @@ async fn every_field_of_every_body_may_be_wrong() {
     let many = Value::from_iter((0..31).map(|n| (format!("k{n}"), "v")));
     let pairs = json!([{"Colour": "x"}, {"": "x"}, {"colour": ""}, {"colour": "x".repeat(101)}, {"colour": 1}, many]);
     let currency = json!({"currency": ["eur", "EURO", "", "ABC", "R F", 978]});
-    let item = json!({"sku": ["", "TAKEN"], "weight_grams": amounts});
+    let item = json!({"sku": ["", "TAKEN", "TAKEN "], "weight_grams": amounts});
     let price = json!({"price_minor": amounts, "compare_at_minor": [1, i64::MAX], "other_prices": [{"ABC": 1}, {"EUR": 1}, {"USD": -1}]});
     let product = json!({"name": lines, "description": [], "brand": lines, "attributes": pairs, "status": ["gone", 0],
         "categories": [["Kettles"], ["no-such"], ["a--b"], ["kettles", "kettles"]], "language": ["EN", "eng"], "tax_class": ["A"],

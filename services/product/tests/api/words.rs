@@ -14,7 +14,7 @@ async fn a_product_is_found_however_it_is_typed() {
         ),
         (
             json!({"name": "Sofa/Sleeper", "description": "Sleep on it."}),
-            "sleeper,sofa/sleeper,sofas,sleeeper",
+            "sleeper,sofa/sleeper,sofas,sleeeper,sofasleeper",
         ),
         (
             json!({"name": "Crème Brûlée Set"}),

@@ -91,7 +91,7 @@ async fn a_customers_month() -> anyhow::Result<()> {
     // A present to Dubai: no postal code, another currency, and tax on top.
     let dubai = json!({"recipient": "Bo", "line1": "Tower 1", "city": "Dubai", "country": "AE"});
     ada.does("POST users/me/addresses", dubai.clone(), dubai.clone()).await;
-    let abroad = |id| checkout(5555 + 278 + 2010 + 101, json!({"lines": one(id), "ship_to": dubai, "currency": "AED"}));
+    let abroad = |id| checkout(5555 + 278 + 2010 + 101, json!({"lines": one(id), "ship_to": dubai, "currency": "AED", "voucher": ""}));
     ada.does("POST orders", abroad(kettle), refused("/lines/0/product_id")).await;
     ada.does("POST orders", abroad(book), json!({"currency": "AED"})).await;
 
