@@ -23,6 +23,8 @@ const COPY: &str = "e2e-restored";
 const SHARDS: u16 = 2;
 /// A name is cut to the second, and making a point may take two.
 const BLUR: SignedDuration = SignedDuration::from_secs(3);
+/// Shorter than a token lasts.
+const VISIT: Duration = Duration::from_secs(600);
 
 #[derive(Clone)]
 struct Bought {
@@ -36,8 +38,22 @@ fn spec() -> Value {
     json!({"services": null, "postgres": {"orders": {"shards": SHARDS}}})
 }
 
-async fn keep_buying(customer: &Customer, bought: &Mutex<Vec<Bought>>) {
+async fn customer_in(shop: &Shop, shard: u16) -> (Customer, Instant) {
+    let storefront = eventually(TIMEOUT, "a gateway is ready", || shop.gateway()).await;
     loop {
+        let customer = eventually(TIMEOUT, "a customer registers", || storefront.register()).await;
+        if eventually(TIMEOUT, "it buys", || customer.buy()).await.shard == shard {
+            return (customer, Instant::now());
+        }
+    }
+}
+
+async fn keep_buying(shop: &Shop, shard: u16, bought: &Mutex<Vec<Bought>>) {
+    let (mut customer, mut since) = customer_in(shop, shard).await;
+    loop {
+        if since.elapsed() > VISIT {
+            (customer, since) = customer_in(shop, shard).await;
+        }
         let sent = Timestamp::now();
         let order = customer.buy().await.ok().map(|it| it.id);
         bought.lock().unwrap().push(Bought {
@@ -114,7 +130,10 @@ async fn has_the_orders_until(copy: &Shop, bought: &[Bought], point: Timestamp) 
         }
     }
     let there = there.len();
-    assert!(0 < there && there < ids.len());
+    assert!(
+        0 < there && there < ids.len(),
+        "nobody bought before the point, or after"
+    );
     there
 }
 
@@ -153,6 +172,9 @@ async fn restore_each(shop: &Shop, restores: u64, bought: &Mutex<Vec<Bought>>) -
         }
         (what, Timestamp::now() + 2 * BLUR)
     };
+    while bought.lock().unwrap().len() < 20 {
+        sleep(Duration::from_secs(1)).await;
+    }
     let mut disturbed = disturb().await;
     for _ in 0..restores {
         let (what, (point, time)) = (disturbed.0, next_point(shop, disturbed.1).await);
@@ -216,15 +238,11 @@ async fn a_new_shop_begins_at_a_restore_point() {
         .await;
         outage.end().await;
 
-        let (storefront, mut customers) = (shop.storefront().await, BTreeMap::new());
-        while customers.len() < SHARDS.into() {
-            let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
-            customers.insert(eventually(SOON, "it buys", || customer.buy()).await.shard, customer);
-        }
+        shop.storefront().await;
         let bought = Mutex::default();
         let last = tokio::select! {
             last = restore_each(&shop, restores, &bought) => last,
-            _ = join_all(customers.values().map(|it| keep_buying(it, &bought))) => unreachable!(),
+            _ = join_all((0..SHARDS).map(|shard| keep_buying(&shop, shard, &bought))) => unreachable!(),
         };
         for (point, key, reason) in [
             (&*last, "another", "WrongKey"),
