@@ -37,8 +37,8 @@ async fn a_mistake_is_taken_back() {
         );
         shop.sql("orders", &mistake).await;
         restore(&["--customer", &id, "--yes"]).await.unwrap();
-        let own = format!("select name, count(*) from users join orders on user_id = users.id join order_lines on order_id = orders.id
-            where orders.id in ('{before}', '{after}') and deleted_at is null group by name");
+        let own = format!("select users.name, count(*) from users join orders on user_id = users.id join order_lines on order_id = orders.id
+            where orders.id in ('{before}', '{after}') and deleted_at is null group by users.name");
         assert_eq!(shop.sql("orders", &own).await, "A customer|2");
 
         let (prices, mistake) = (
