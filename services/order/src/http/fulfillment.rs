@@ -3,6 +3,7 @@
 
 use crate::SERVICE;
 use crate::http::change::FULFILLMENT;
+use crate::http::read::find_by_number;
 use crate::router::AppState;
 use crate::state::State as OrderState;
 use crate::store::fulfillment::{self, FulfillmentStatus};
@@ -25,6 +26,8 @@ pub struct Listing {
     /// Orders to be shipped (`confirmed`, the default) or in transit (`shipped`).
     #[param(inline)]
     status: Option<FulfillmentStatus>,
+    /// The order with this number, also a delivered one, whatever the other parameters say.
+    number: Option<String>,
     /// `next_cursor` of the page before.
     #[param(max_length = 512)]
     cursor: Option<String>,
@@ -49,6 +52,17 @@ pub async fn list(
     Query(listing): Query<Listing>,
 ) -> Result<Json<Page<Fulfillment>>, ApiError> {
     caller.require(FULFILLMENT)?;
+    if let Some(number) = &listing.number {
+        let shards = state.shards.all();
+        let found = find_by_number(&shards, number).await?;
+        let is_hidden =
+            |it: &StoredOrder| it.synthetic || matches!(it.state, Some(OrderState::Placed | OrderState::Cancelled(_)));
+        let items = found.filter(|it| !is_hidden(it)).map(view).collect::<Result<_, _>>()?;
+        return Ok(Json(Page {
+            items,
+            next_cursor: None,
+        }));
+    }
     let paging = PageQuery {
         cursor: listing.cursor,
         limit: listing.limit,

@@ -63,7 +63,7 @@ pub async fn list(
     Query(listing): Query<Listing>,
 ) -> Result<Json<Page<OrderView>>, ApiError> {
     if let Some(number) = &listing.number {
-        let items = find_by_number(&state, &caller, number).await?;
+        let items = visible_by_number(&state, &caller, number).await?;
         return Ok(Json(Page {
             items,
             next_cursor: None,
@@ -132,19 +132,24 @@ pub async fn history(
     Ok(Json(History { items }))
 }
 
-async fn find_by_number(state: &AppState, caller: &Caller, number: &str) -> Result<Vec<OrderView>, ApiError> {
-    let rule = "number: must be 15 letters and digits, such as 1M9QZ-4K8T7-F2DXA";
-    let ids = order_number::ids(number).ok_or_else(|| ApiError::new(StatusCode::BAD_REQUEST, "query", rule))?;
+async fn visible_by_number(state: &AppState, caller: &Caller, number: &str) -> Result<Vec<OrderView>, ApiError> {
     let is_support = caller.require(SUPPORT).is_ok();
     let shards = match is_support {
         true => state.shards.all().to_vec(),
         false => vec![state.shards.of_user(caller.user)?],
     };
-    let found = try_join_all(shards.iter().map(|shard| order::find_by_number(shard, &ids))).await?;
-    let found = found.into_iter().flatten().map(|stored| stored.order);
+    let found = find_by_number(&shards, number).await?.map(|stored| stored.order);
     Ok(found
         .filter(|order| is_support || order.user_id == caller.user)
         .collect())
+}
+
+/// `number` is that of a query.
+pub async fn find_by_number(shards: &[Shard], number: &str) -> Result<impl Iterator<Item = StoredOrder>, ApiError> {
+    let rule = "number: must be 15 letters and digits, such as 1M9QZ-4K8T7-F2DXA";
+    let ids = order_number::ids(number).ok_or_else(|| ApiError::new(StatusCode::BAD_REQUEST, "query", rule))?;
+    let found = try_join_all(shards.iter().map(|shard| order::find_by_number(shard, &ids))).await?;
+    Ok(found.into_iter().flatten())
 }
 
 /// An order this caller may see, and its shard.

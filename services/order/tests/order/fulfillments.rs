@@ -81,6 +81,13 @@ async fn a_merchant_lists_orders_to_ship_of_all_shards_oldest_first() {
         expected[field] = shown.body[field].clone();
     }
     assert_eq!((shown.status, &shown.body), (200, &expected), "no customer, no price");
+    for (order, items) in [(orders[0], json!([expected])), (placed, json!([]))] {
+        let number = shop_contract::order_number::of(order);
+        assert_eq!(
+            shop.as_merchant(&format!("{LIST}?number={number}")).await.body["items"],
+            items
+        );
+    }
     for unknown in [placed.to_string(), Uuid::now_v7().to_string(), "seven".to_owned()] {
         assert_eq!(
             shop.as_merchant(&format!("{LIST}/{unknown}")).await.status,
@@ -95,6 +102,7 @@ async fn a_merchant_lists_orders_to_ship_of_all_shards_oldest_first() {
         "limit=101",
         "cursor=x",
         "user_id=x",
+        "number=x",
     ] {
         assert_eq!(
             shop.as_merchant(&format!("{LIST}?{query}")).await.status,
