@@ -635,7 +635,7 @@ spec:
                       maxRequestBody:
                         description: |-
                           A larger body gets 413: from `64Ki` to `16Mi`; default `1Mi`. The gateway holds each in its memory. The built-in
-                          services take `64Ki`.
+                          services take `64Ki`, but for a file of products.
                         maxLength: 24
                         minimum: 0.0
                         pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$

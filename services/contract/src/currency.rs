@@ -45,13 +45,33 @@ pub fn exists(code: &str) -> bool {
 
 /// For example `12.90 EUR` or `500 JPY`.
 pub fn format(minor: i64, currency: &str) -> String {
-    let known = DECIMALS.iter().find(|(code, _)| *code == currency);
-    let decimals = known.map_or(USUAL_DECIMALS, |(_, decimals)| *decimals);
+    format!("{} {currency}", decimal(minor, currency))
+}
+
+/// For example `12.90`.
+pub fn decimal(minor: i64, currency: &str) -> String {
+    let decimals = decimals(currency);
     let sign = if minor < 0 { "-" } else { "" };
     let digits = format!("{:0width$}", minor.unsigned_abs(), width = decimals + 1);
     let (units, rest) = digits.split_at(digits.len() - decimals);
     let point = if rest.is_empty() { "" } else { "." };
-    format!("{sign}{units}{point}{rest} {currency}")
+    format!("{sign}{units}{point}{rest}")
+}
+
+/// The minor units of `12.90` or `12,9`. Nothing is rounded, and what may be grouped by thousands, as `1,000` is, is refused.
+pub fn parse(text: &str, currency: &str) -> Option<i64> {
+    let (decimals, (units, rest)) = (decimals(currency), text.split_once(['.', ',']).unwrap_or((text, "")));
+    let may_be_grouped = rest.len() > 2 && (text.contains(',') || decimals < 3);
+    let rest = rest.trim_end_matches('0');
+    let digits = format!("{units}{rest:0<decimals$}");
+    let is_plain = !units.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
+    let is_exact = rest.len() <= decimals && !may_be_grouped;
+    digits.parse().ok().filter(|_| is_plain && is_exact)
+}
+
+fn decimals(currency: &str) -> usize {
+    let known = DECIMALS.iter().find(|(code, _)| *code == currency);
+    known.map_or(USUAL_DECIMALS, |(_, decimals)| *decimals)
 }
 
 #[cfg(test)]
@@ -70,6 +90,33 @@ mod tests {
             (1500, "KWD", "1.500 KWD"),
         ] {
             assert_eq!(format(minor, currency), text);
+            assert_eq!(
+                parse(&decimal(minor, currency), currency),
+                (minor >= 0).then_some(minor)
+            );
+        }
+    }
+
+    #[test]
+    fn an_amount_is_read_exactly_or_not_at_all() {
+        assert_eq!(parse("12,9", "EUR"), Some(1290));
+        assert_eq!(parse("12", "EUR"), Some(1200));
+        assert_eq!(parse("500.00", "JPY"), Some(500));
+        assert_eq!(parse("500.50", "JPY"), None);
+        assert_eq!(parse("1,000", "KWD"), None);
+        for text in [
+            "",
+            "1,000",
+            "1.000",
+            "1.999",
+            "1,000.00",
+            "+1",
+            "1e3",
+            "€1",
+            ".5",
+            "99999999999999999999",
+        ] {
+            assert_eq!(parse(text, "EUR"), None, "{text}");
         }
     }
 }

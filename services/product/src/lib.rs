@@ -4,10 +4,12 @@
 pub mod cache;
 pub mod config;
 pub mod edit;
+pub mod file;
 pub mod http;
 pub mod images;
 pub mod job;
 pub mod router;
+mod save;
 pub mod search;
 pub mod start;
 pub mod store;

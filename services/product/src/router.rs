@@ -1,7 +1,7 @@
 //! The routes of this service and what their handlers share.
 
 use crate::cache::Cache;
-use crate::http::{category, changes, image, list, merchant, offers, pricing, product};
+use crate::http::{category, changes, file, image, list, merchant, offers, pricing, product};
 use crate::images::Images;
 use crate::search::Search;
 use axum::Router;
@@ -57,6 +57,9 @@ fn described() -> (Router<AppState>, Document) {
         .routes(routes!(list::suggest))
         .routes(routes!(merchant::list))
         .routes(routes!(merchant::revisions))
+        .routes(routes!(file::import))
+        .routes(routes!(file::show))
+        .routes(routes!(file::export))
         .routes(routes!(pricing::markets))
         .routes(routes!(pricing::put_market, pricing::remove_market))
         .routes(routes!(pricing::vouchers))

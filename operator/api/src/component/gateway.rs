@@ -158,7 +158,7 @@ pub struct Cidr(#[schemars(length(max = 49))] pub String);
 #[serde(rename_all = "camelCase", default)]
 pub struct GatewayLimits {
     /// A larger body gets 413: from `64Ki` to `16Mi`; default `1Mi`. The gateway holds each in its memory. The built-in
-    /// services take `64Ki`.
+    /// services take `64Ki`, but for a file of products.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::body_size()]))]
     pub max_request_body: Option<Quantity>,

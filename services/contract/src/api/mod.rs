@@ -1,6 +1,7 @@
 //! Paths and bodies of the public API that more than one program reads or writes.
 
 pub mod address;
+pub mod import;
 pub mod inventory;
 pub mod notification;
 pub mod order;
@@ -20,6 +21,7 @@ pub const USERS: &str = "/api/v1/users";
 pub const GUESTS: &str = "/api/v1/users/guests";
 pub const SESSIONS: &str = "/api/v1/sessions";
 pub const PRODUCTS: &str = "/api/v1/products";
+pub const PRODUCT_IMPORTS: &str = "/api/v1/products/imports";
 pub const ORDERS: &str = "/api/v1/orders";
 pub const FULFILLMENTS: &str = "/api/v1/fulfillments";
 pub const CART: &str = "/api/v1/cart";
@@ -36,7 +38,7 @@ pub const JWKS: &str = "/.well-known/jwks.json";
 /// Paths below it are for calls between services; the gateway lets none of them in.
 pub const INTERNAL: &str = "/internal";
 
-/// Of a request to a built-in service.
+/// Of a request to a built-in service, but for [`PRODUCT_IMPORTS`].
 pub const MAX_BODY_BYTES: usize = 64 << 10;
 /// Below [`INTERNAL`].
 pub const RESERVATIONS: &str = "/internal/v1/reservations";

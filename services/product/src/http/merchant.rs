@@ -6,7 +6,8 @@ use super::product::shown;
 use super::{Merchant, ProductId, body, json, no_product, query_error};
 use crate::cache::{Entry, Kind};
 use crate::router::AppState;
-use crate::store::{category, history, product};
+use crate::save::save;
+use crate::store::{history, product};
 use crate::{IDEMPOTENCY, edit};
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -16,7 +17,6 @@ use shop_contract::api::product::{CatalogProduct, NewPrice, NewProduct, ProductC
 use shop_contract::api::{PRODUCTS, Page};
 use shop_kit_http::{ApiError, Json, PageQuery, Query, page, run_to_completion};
 use shop_kit_idempotency::{IdempotencyKey, Ticket, commit, fingerprint, once};
-use shop_kit_postgres::Transaction;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -244,29 +244,6 @@ async fn update(
         Ok(json(body(&after)))
     })
     .await
-}
-
-async fn save(
-    transaction: &mut Transaction,
-    actor: Uuid,
-    before: Option<&CatalogProduct>,
-    after: &mut CatalogProduct,
-) -> Result<(), ApiError> {
-    if let Some(index) = category::first_unknown(transaction, &after.categories).await? {
-        return Err(ApiError::invalid_field(
-            format!("/categories/{index}"),
-            "there is no such category",
-        ));
-    }
-    history::note_prices(transaction, before, after).await?;
-    if let Some(index) = product::write(transaction, after).await? {
-        let at = after.variants.get(index).map(|_| format!("/variants/{index}"));
-        return Err(ApiError::invalid_field(
-            at.unwrap_or_default() + "/sku",
-            "is that of another product or variant",
-        ));
-    }
-    Ok(history::add(transaction, after.id, actor, edit::differences(before, Some(after))).await?)
 }
 
 async fn write_through(state: &AppState, id: Uuid, entry: &Entry) {

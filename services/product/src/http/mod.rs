@@ -2,13 +2,14 @@
 
 pub mod category;
 pub mod changes;
+pub mod file;
 pub mod image;
 pub mod list;
 pub mod merchant;
 pub mod offers;
 pub mod pricing;
 pub mod product;
-mod values;
+pub(crate) mod values;
 
 use axum::body::Bytes;
 use axum::extract::{FromRef, FromRequestParts};

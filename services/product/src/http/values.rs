@@ -1,4 +1,4 @@
-//! Comma-separated values of one query parameter. White space around a value does not count. After a backslash, a comma, a
+//! Comma-separated values of a query parameter or a cell. White space around a value does not count. After a backslash, a comma, a
 //! backslash or white space is part of the value, so that any brand can be asked for; every other backslash is itself one.
 //! Pure.
 
@@ -20,6 +20,10 @@ pub fn split(given: &str) -> Vec<String> {
     values.push(value.text());
     values.retain(|value| !value.is_empty());
     values
+}
+
+pub fn join(values: impl Iterator<Item = String>) -> String {
+    Vec::from_iter(values.map(|value| value.replace('\\', r"\\").replace(',', r"\,"))).join(", ")
 }
 
 fn is_special(letter: char) -> bool {

@@ -1,5 +1,6 @@
 //! What runs beside the API.
 
+pub mod import;
 pub mod refresh;
 pub mod seed;
 pub mod work;

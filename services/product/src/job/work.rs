@@ -1,8 +1,8 @@
-//! The worker: the relay, the consumer that refreshes the cache, and the removal of old answers to idempotent requests.
+//! The worker: the relay, the consumer that refreshes the cache, imports, and the removal of old answers and imports.
 
 use crate::cache::Cache;
 use crate::job::refresh::CacheRefresher;
-use crate::{IDEMPOTENCY, TABLES};
+use crate::{IDEMPOTENCY, TABLES, job, store};
 use shop_contract::event::PRODUCT_WORK;
 use shop_kit_events::{Broker, Consumer, EventMetrics, relay_one};
 use shop_kit_postgres::Pool;
@@ -11,6 +11,7 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
+const IMPORT_INTERVAL: Duration = Duration::from_secs(2);
 
 pub async fn work(pool: Pool, cache: Cache, broker: Broker, metrics: EventMetrics, stop: CancellationToken) {
     let refresher = CacheRefresher {
@@ -18,10 +19,15 @@ pub async fn work(pool: Pool, cache: Cache, broker: Broker, metrics: EventMetric
         cache,
     };
     let consumer = Consumer::new(PRODUCT_WORK, broker.clone(), refresher, stop.clone());
-    let sweep = || async { shop_kit_idempotency::purge(&pool, IDEMPOTENCY).await.map(drop) };
+    let sweep = || async {
+        shop_kit_idempotency::purge(&pool, IDEMPOTENCY).await?;
+        store::import::remove_old(&pool).await
+    };
+    let import = || job::import::run(&pool, &stop);
     tokio::join!(
         relay_one(pool.clone(), TABLES, broker, metrics.clone(), stop.clone()),
         consumer.metrics(metrics).run(),
         run_periodically("sweep", SWEEP_INTERVAL, &stop, sweep),
+        run_periodically("import", IMPORT_INTERVAL, &stop, import),
     );
 }

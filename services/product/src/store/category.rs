@@ -94,6 +94,12 @@ pub async fn put(pool: &Pool, slug: &str, new: &NewCategory) -> Result<Result<()
     transaction.commit().await.map(Ok)
 }
 
+/// Adds one on the upper level, unless it exists.
+pub async fn ensure(transaction: &mut Transaction, slug: &str, name: &str) -> Result<(), StoreError> {
+    let insert = sqlx::query("insert into product_categories (slug, name) values ($1, $2) on conflict do nothing");
+    transaction.execute(insert.bind(slug).bind(name)).await.map(drop)
+}
+
 /// For the seed: adds categories that do not exist, given as slug, name and parent; parents first.
 pub async fn insert(pool: &Pool, categories: &[(&str, &str, Option<&str>)]) -> Result<(), StoreError> {
     for (slug, name, parent) in categories {

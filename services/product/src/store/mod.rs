@@ -2,5 +2,6 @@
 
 pub mod category;
 pub mod history;
+pub mod import;
 pub mod pricing;
 pub mod product;

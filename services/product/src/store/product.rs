@@ -83,6 +83,36 @@ pub async fn lock(transaction: &mut Transaction, id: Uuid) -> Result<Option<Cata
         .await
 }
 
+/// The one that files call so. That is its id, unless it came from one.
+pub async fn lock_by_handle(transaction: &mut Transaction, handle: &str) -> Result<Option<CatalogProduct>, StoreError> {
+    let select = sqlx::query("select product_id from product_handles where handle = $1").bind(handle);
+    let id = transaction.fetch_optional(select, |row| row.try_get(0)).await?;
+    match id.or(handle.parse().ok()).filter(|id| *id != SYNTHETIC_PRODUCT) {
+        Some(id) => lock(transaction, id).await,
+        None => Ok(None),
+    }
+}
+
+/// Takes it from a product that was removed.
+pub async fn set_handle(transaction: &mut Transaction, id: Uuid, handle: &str) -> Result<(), StoreError> {
+    let upsert = "insert into product_handles values ($1, $2) on conflict (handle) do update set product_id = $2";
+    transaction
+        .execute(sqlx::query(upsert).bind(handle).bind(id))
+        .await
+        .map(drop)
+}
+
+/// Each with its handle, oldest first.
+pub async fn with_handles(pool: &Pool, after: Uuid, limit: i64) -> Result<Vec<(String, CatalogProduct)>, StoreError> {
+    let select = format!(
+        "select {COLUMNS}, coalesce((select handle from product_handles where product_id = id), id::text) as handle \
+         from products where deleted_at is null and id <> '{SYNTHETIC_PRODUCT}' and id > $1 order by id limit $2"
+    );
+    let select = sqlx::query(AssertSqlSafe(select)).bind(after).bind(limit);
+    pool.fetch_all(select, |row| Ok((row.try_get("handle")?, read(row)?)))
+        .await
+}
+
 /// A new product or a locked one, with its event. Returns the position of an item whose SKU is taken: then do not commit.
 pub async fn write(transaction: &mut Transaction, product: &CatalogProduct) -> Result<Option<usize>, StoreError> {
     let row = format!("select {COLUMNS} from jsonb_populate_record(null::products, $1)");

@@ -44,6 +44,7 @@ pub struct Catalogue {
 pub struct Answer {
     pub status: u16,
     pub body: Value,
+    pub text: String,
     pub location: Option<String>,
     pub replayed: bool,
     pub headers: axum::http::HeaderMap,
@@ -140,7 +141,19 @@ impl Catalogue {
                 .body(Body::from(body.to_string())),
             None => request.body(Body::empty()),
         };
-        let response = self.app.clone().oneshot(request.unwrap()).await.unwrap();
+        self.answer(request.unwrap()).await
+    }
+
+    /// A file of products, as a merchant.
+    pub async fn upload(&self, query: &str, file: impl Into<Body>) -> Answer {
+        let request = Request::post(format!("/api/v1/products/imports?{query}"))
+            .header("authorization", format!("Bearer {}", self.token(Role::Merchant)))
+            .header("content-type", "text/csv");
+        self.answer(request.body(file.into()).unwrap()).await
+    }
+
+    async fn answer(&self, request: Request<Body>) -> Answer {
+        let response = self.app.clone().oneshot(request).await.unwrap();
         let (parts, body) = response.into_parts();
         let status = parts.status.as_u16();
         let header = |name: &str| {
@@ -152,6 +165,7 @@ impl Catalogue {
         Answer {
             status,
             body: serde_json::from_slice(&bytes).unwrap_or(Value::Null),
+            text: String::from_utf8_lossy(&bytes).into_owned(),
             location,
             replayed,
             headers: parts.headers,

@@ -7,6 +7,7 @@ mod catalogue;
 mod edge;
 mod events;
 mod facets;
+mod files;
 mod merchant;
 mod price;
 mod roles;

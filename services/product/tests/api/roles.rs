@@ -8,7 +8,7 @@ use std::path::Path;
 use uuid::Uuid;
 
 /// Method and route, and whether only merchants and admins may.
-const ROUTES: [(&str, &str, bool); 19] = [
+const ROUTES: [(&str, &str, bool); 22] = [
     ("GET", "/api/v1/products", false),
     ("POST", "/api/v1/products", true),
     ("GET", "/api/v1/products/{id}", false),
@@ -22,6 +22,9 @@ const ROUTES: [(&str, &str, bool); 19] = [
     ("GET", "/api/v1/products/all", true),
     ("GET", "/api/v1/products/{id}/history", true),
     ("GET", "/api/v1/products/suggestions", false),
+    ("POST", "/api/v1/products/imports", true),
+    ("GET", "/api/v1/products/imports/{id}", true),
+    ("GET", "/api/v1/products/export", true),
     ("GET", "/api/v1/markets", false),
     ("PUT", "/api/v1/markets/{country}", true),
     ("DELETE", "/api/v1/markets/{country}", true),
@@ -53,7 +56,8 @@ async fn every_route_serves_the_roles_it_names_and_no_other() {
             let expected = match (guarded, role) {
                 (true, None) => 401,
                 (true, Some(Role::Customer | Role::Support)) => 403,
-                (true, Some(Role::Merchant | Role::Admin)) if method == "DELETE" => 404,
+                (true, Some(Role::Merchant | Role::Admin)) if route.ends_with("imports") => 415,
+                (true, Some(Role::Merchant | Role::Admin)) if method == "DELETE" || route.contains("imports") => 404,
                 (true, Some(Role::Merchant | Role::Admin)) if method == "GET" => 200,
                 (true, Some(Role::Merchant | Role::Admin)) => 422,
                 (false, _) => 200,

@@ -10,7 +10,7 @@ use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
 use serde_json::{Value, json};
-use shop_contract::api::{INTERNAL, PRODUCTS};
+use shop_contract::api::{INTERNAL, PRODUCT_IMPORTS, PRODUCTS};
 use std::cmp::Reverse;
 
 /// Where the gateway itself says that it lives.
@@ -41,12 +41,16 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
         let cached = edge::routes(shop, prefix, upstream).into_iter();
         let cached = cached.map(|route| telemetry::propagating(route, shop, upstream.service));
         let direct = [get(prefix, upstream), other(prefix, upstream)].map(|route| completed(route, shop, upstream));
-        Vec::from_iter(cached.chain(direct).map(|route| with_body_limit(route, shop, upstream)))
+        Vec::from_iter(cached.chain(direct).map(|route| match upstream.service.built_in {
+            Some(_) => route,
+            None => with_large_body(route, shop),
+        }))
     };
     [health(), internal]
         .into_iter()
         .chain(malformed())
         .chain(checkouts(shop, &upstreams))
+        .chain(imports(shop, &upstreams))
         .chain(prefixes.into_iter().flat_map(all))
         .collect()
 }
@@ -63,15 +67,23 @@ fn malformed() -> [Value; 3] {
     })
 }
 
-/// Only a custom service has a use for more than the filter's own.
-fn with_body_limit(mut route: Value, shop: &ValidatedShop, upstream: &Upstream<'_>) -> Value {
-    if upstream.service.built_in.is_none() {
-        route["typed_per_filter_config"][BUFFER] = json!({
-            "@type": "type.googleapis.com/envoy.extensions.filters.http.buffer.v3.BufferPerRoute",
-            "buffer": {"max_request_bytes": shop.gateway.max_request_body.0},
-        });
-    }
+/// Only custom services and imports have a use for more than the filter's own limit.
+fn with_large_body(mut route: Value, shop: &ValidatedShop) -> Value {
+    route["typed_per_filter_config"][BUFFER] = json!({
+        "@type": "type.googleapis.com/envoy.extensions.filters.http.buffer.v3.BufferPerRoute",
+        "buffer": {"max_request_bytes": shop.gateway.max_request_body.0},
+    });
     route
+}
+
+fn imports(shop: &ValidatedShop, upstreams: &[Upstream<'_>]) -> Option<Value> {
+    let upstream = upstreams.iter().find(|upstream| upstream.routes.contains(&PRODUCTS))?;
+    let mut route = other(PRODUCTS, upstream);
+    route["match"] = json!({"path": PRODUCT_IMPORTS, "headers": [
+        {"name": ":method", "string_match": {"exact": "POST"}},
+        {"name": "authorization", "present_match": true},
+    ]});
+    Some(with_large_body(completed(route, shop, upstream), shop))
 }
 
 /// With what its service has to be told.

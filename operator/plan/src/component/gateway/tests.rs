@@ -97,6 +97,17 @@ fn only_a_get_or_a_checkout_with_a_key_is_tried_again_after_it_was_sent() {
 }
 
 #[test]
+fn of_built_in_routes_only_an_import_may_be_large() {
+    let routes = route::routes(&shop_of("gateway: {limits: {maxRequestBody: 2Mi}}"));
+    let limit =
+        |route: &Value| route["typed_per_filter_config"][config::BUFFER]["buffer"]["max_request_bytes"].as_u64();
+    let large = routes
+        .iter()
+        .filter_map(|it| Some((it["match"]["path"].as_str(), limit(it)?)));
+    assert_eq!(Vec::from_iter(large), [(Some("/api/v1/products/imports"), 2 << 20)]);
+}
+
+#[test]
 fn a_down_tier_is_named() {
     let replies = super::reply::local_replies();
     let mappers = replies["mappers"].as_array().unwrap();

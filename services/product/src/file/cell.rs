@@ -1,0 +1,113 @@
+//! Values as cells hold them, and back.
+
+use html5gum::{Token, Tokenizer};
+
+/// A spreadsheet takes a cell that begins so for a formula (OWASP, "CSV Injection"), unless an apostrophe comes first.
+const FORMULA: [char; 6] = ['=', '+', '-', '@', '\t', '\''];
+const BLOCKS: [&str; 14] = [
+    "br", "p", "div", "li", "ul", "ol", "tr", "table", "h1", "h2", "h3", "h4", "h5", "h6",
+];
+
+/// So that a spreadsheet neither runs it nor rounds it, as it would a long number or one with a leading zero.
+pub fn quote(text: &str) -> String {
+    let is_number = text.bytes().all(|byte| byte.is_ascii_digit()) && (text.starts_with('0') || text.len() > 11);
+    match is_number || text.starts_with(FORMULA) {
+        true => format!("'{text}"),
+        false => text.to_owned(),
+    }
+}
+
+pub fn unquote(cell: &str) -> &str {
+    let was_quoted = |rest: &&str| rest.starts_with(FORMULA) || rest.bytes().all(|byte| byte.is_ascii_digit());
+    cell.strip_prefix('\'').filter(was_quoted).unwrap_or(cell)
+}
+
+/// `Größe (EU)` becomes `grosse-eu`.
+pub fn slug(text: &str) -> String {
+    let plain = deunicode::deunicode(text).to_ascii_lowercase();
+    let words = plain.split(|letter: char| !letter.is_ascii_alphanumeric());
+    Vec::from_iter(words.filter(|word| !word.is_empty())).join("-")
+}
+
+/// Of an attribute or an option.
+pub fn key(text: &str) -> String {
+    match crate::validate::is_attribute_key(text) {
+        true => text.to_owned(),
+        false => slug(text).replace('-', "_"),
+    }
+}
+
+pub fn boolean(cell: &str) -> Option<bool> {
+    cell.to_ascii_lowercase().parse().ok()
+}
+
+/// Descriptions are HTML in a file, and plain text in the shop. One without tags keeps its white space.
+pub fn text_of_html(html: &str) -> String {
+    let (mut lines, mut has_tags, mut is_hidden) = (vec![String::new()], false, false);
+    for token in Tokenizer::new(html).flatten() {
+        let (name, begins) = match &token {
+            Token::StartTag(tag) => (&tag.name, true),
+            Token::EndTag(tag) => (&tag.name, false),
+            Token::String(text) if !is_hidden => {
+                let last = lines.len() - 1;
+                lines[last] += &String::from_utf8_lossy(text);
+                continue;
+            }
+            _ => continue,
+        };
+        has_tags = true;
+        match &*String::from_utf8_lossy(name) {
+            "script" | "style" => is_hidden = begins,
+            "td" | "th" => lines.last_mut().into_iter().for_each(|line| line.push(' ')),
+            name if BLOCKS.contains(&name) => lines.push(String::new()),
+            _ => {}
+        }
+    }
+    if !has_tags {
+        return lines.concat();
+    }
+    let lines = lines
+        .iter()
+        .map(|line| Vec::from_iter(line.split_whitespace()).join(" "));
+    Vec::from_iter(lines.filter(|line| !line.is_empty())).join("\n")
+}
+
+/// Escapes only what would be misread.
+pub fn html_of_text(text: &str) -> String {
+    match text_of_html(text) == text {
+        true => text.to_owned(),
+        false => text.replace('&', "&amp;").replace('<', "&lt;"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn html_becomes_lines_of_text() {
+        let html = "<style>p {}</style><p>Soft &amp;\n <b>warm</b></p><ul><li>1 < 2<li>x<script>alert(1)</script></ul>";
+        assert_eq!(text_of_html(html), "Soft & warm\n1 < 2\nx");
+    }
+
+    #[test]
+    fn every_text_comes_back_and_none_is_a_formula() {
+        for text in [
+            "",
+            "=1+1",
+            "'s",
+            "''",
+            "'12",
+            "007",
+            "-",
+            "a <b> c",
+            "&amp;",
+            "two  spaces\n\nand lines",
+            "<!-- x",
+        ] {
+            let cell = quote(&html_of_text(text));
+            assert_eq!(text_of_html(unquote(&cell)), text);
+            assert!(!cell.starts_with(['=', '-', '0']), "{cell}");
+        }
+    }
+}
