@@ -1,6 +1,9 @@
 //! Values as cells hold them, and back.
 
+use crate::http::values;
+use crate::validate::is_attribute_key;
 use html5gum::{Token, Tokenizer};
+use std::collections::BTreeMap;
 
 /// A spreadsheet takes a cell that begins so for a formula (OWASP, "CSV Injection"), unless an apostrophe comes first.
 const FORMULA: [char; 6] = ['=', '+', '-', '@', '\t', '\''];
@@ -8,18 +11,26 @@ const BLOCKS: [&str; 14] = [
     "br", "p", "div", "li", "ul", "ol", "tr", "table", "h1", "h2", "h3", "h4", "h5", "h6",
 ];
 
-/// So that a spreadsheet neither runs it nor rounds it, as it would a long number or one with a leading zero.
+/// So that a spreadsheet neither runs it nor makes another number or a date of it.
 pub fn quote(text: &str) -> String {
-    let is_number = text.bytes().all(|byte| byte.is_ascii_digit()) && (text.starts_with('0') || text.len() > 11);
-    match is_number || text.starts_with(FORMULA) {
+    let is_kept = text.parse::<u32>().is_ok() && !text.starts_with('0');
+    match text.starts_with(FORMULA) || is_numeric(text) && !is_kept {
         true => format!("'{text}"),
         false => text.to_owned(),
     }
 }
 
 pub fn unquote(cell: &str) -> &str {
-    let was_quoted = |rest: &&str| rest.starts_with(FORMULA) || rest.bytes().all(|byte| byte.is_ascii_digit());
+    let was_quoted = |rest: &&str| rest.starts_with(FORMULA) || is_numeric(rest);
     cell.strip_prefix('\'').filter(was_quoted).unwrap_or(cell)
+}
+
+fn is_numeric(text: &str) -> bool {
+    let is_digit = |letter: char| letter.is_ascii_digit();
+    text.starts_with(is_digit)
+        && text
+            .chars()
+            .all(|letter| is_digit(letter) || ".,-/:%eE ".contains(letter))
 }
 
 /// `Größe (EU)` becomes `grosse-eu`.
@@ -31,10 +42,27 @@ pub fn slug(text: &str) -> String {
 
 /// Of an attribute or an option.
 pub fn key(text: &str) -> String {
-    match crate::validate::is_attribute_key(text) {
+    match is_attribute_key(text) {
         true => text.to_owned(),
         false => slug(text).replace('-', "_"),
     }
+}
+
+/// From tags such as `colour:red`; the first of each key counts. Other tags are dropped.
+pub fn attributes(tags: &str) -> BTreeMap<String, String> {
+    let tags = values::split(tags);
+    let pairs = tags.iter().rev().filter_map(|tag| tag.split_once(':'));
+    let pairs = pairs.map(|(name, value)| (key(name), value.trim().to_owned()));
+    pairs
+        .filter(|(key, value)| is_attribute_key(key) && !value.is_empty())
+        .collect()
+}
+
+/// Rounded. `1.200` may mean 1200.
+pub fn grams(cell: &str) -> Option<i32> {
+    let may_be_grouped = cell.split_once('.').is_some_and(|(_, rest)| rest.len() == 3);
+    let grams = cell.parse::<f64>().ok().filter(|it| it.is_finite() && !may_be_grouped);
+    grams.map(|it| it.round() as i32)
 }
 
 pub fn boolean(cell: &str) -> Option<bool> {
@@ -99,6 +127,9 @@ mod tests {
             "''",
             "'12",
             "007",
+            "10-12",
+            "1.10",
+            "12E3",
             "-",
             "a <b> c",
             "&amp;",
@@ -107,7 +138,7 @@ mod tests {
         ] {
             let cell = quote(&html_of_text(text));
             assert_eq!(text_of_html(unquote(&cell)), text);
-            assert!(!cell.starts_with(['=', '-', '0']), "{cell}");
+            assert!(!cell.starts_with(['=', '-', '0', '1']), "{cell}");
         }
     }
 }

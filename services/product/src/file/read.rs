@@ -10,6 +10,7 @@ const MAX_ROWS: usize = 20_000;
 const MAX_COLUMNS: usize = 500;
 /// Of a handle and of a column's name, in bytes.
 const MAX_NAME_LENGTH: usize = 255;
+const MAX_CELL_BYTES: usize = 64 << 10;
 const MAX_ERRORS: usize = 100;
 
 pub fn read(bytes: &[u8]) -> Result<File, Vec<FieldError>> {
@@ -94,6 +95,10 @@ impl<'a> Reading<'a> {
         for (position, ((name, column), text)) in self.columns.iter().zip(record).enumerate() {
             match column {
                 _ if text.trim().is_empty() => {}
+                Some(_) if text.len() > MAX_CELL_BYTES => {
+                    self.errors
+                        .push(FieldError::new(format!("/{number}/{name}"), "has more than 64 KiB"));
+                }
                 Some(Column::Description) => cells.push((Column::Description, cell::unquote(text).to_owned())),
                 Some(column) => cells.push((*column, cell::unquote(text.trim()).to_owned())),
                 None => _ = self.ignored.entry(position).or_insert_with(|| (*name).to_owned()),

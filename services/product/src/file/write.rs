@@ -22,7 +22,12 @@ pub fn rows(handle: &str, product: &CatalogProduct) -> Vec<u8> {
     let items = edit::items(product);
     let row = |index: usize| {
         let mut cells = if index == 0 { of_product(product) } else { Cells::new() };
-        cells.insert(Column::Handle, cell::quote(handle));
+        // In each row, because a spreadsheet may be filtered.
+        cells.extend([
+            (Column::Handle, cell::quote(handle)),
+            (Column::Currency, product.currency.clone()),
+            (Column::Version, product.version.to_string()),
+        ]);
         cells.extend(items.get(index).into_iter().flat_map(|item| of_item(product, item)));
         if let Some(url) = product.image_urls.get(index) {
             cells.extend([
@@ -62,8 +67,6 @@ fn of_product(product: &CatalogProduct) -> Cells {
         ),
         (Column::Categories, product.categories.join(", ")),
         (Column::Language, product.language.clone()),
-        (Column::Currency, product.currency.clone()),
-        (Column::Version, product.version.to_string()),
     ];
     Cells::from(cells.map(|(column, text)| (column, cell::quote(&text))))
 }

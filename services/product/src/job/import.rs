@@ -45,8 +45,26 @@ async fn step(pool: &Pool) -> Result<bool, ApiError> {
 }
 
 async fn write(transaction: &mut Transaction, next: &Next, merge: &mut Merge<'_>) -> Result<Outcome, ApiError> {
-    let old = product::lock_by_handle(transaction, &next.entry.handle).await?;
-    let mut new = match merge.product(old.as_ref(), next.options.currency.as_deref()) {
+    let old = match product::id_of_handle(transaction, &next.entry.handle).await? {
+        Some(id) => match product::lock(transaction, id).await? {
+            None if merge.version().is_some() => {
+                let detail = "the product was removed since: empty this column to create it anew";
+                return Err(ApiError::invalid_field("/version", detail));
+            }
+            old => old,
+        },
+        None => None,
+    };
+    let mut categories = merge.categories();
+    for (slug, name) in categories.iter_mut().flatten() {
+        if let Some(known) = category::find(transaction, slug, name).await? {
+            *slug = known;
+        }
+    }
+    let slugs = categories
+        .as_ref()
+        .map(|all| all.iter().map(|(slug, _)| slug.clone()).collect());
+    let mut new = match merge.product(old.as_ref(), next.options.currency.as_deref(), slugs) {
         Ok(new) => new,
         Err(errors) => return Ok(Outcome::Failed(errors)),
     };
@@ -59,12 +77,12 @@ async fn write(transaction: &mut Transaction, next: &Next, merge: &mut Merge<'_>
                 .version()
                 .is_some_and(|exported| exported != old.version.to_string()) =>
         {
-            let detail = "the product has changed since: export it again, or empty this cell to overwrite it";
+            let detail = "the product has changed since: export it again, or empty this column to overwrite it";
             return Err(ApiError::invalid_field("/version", detail));
         }
         Some(_) => new.version += 1,
     }
-    for (slug, name) in merge.categories().unwrap_or_default() {
+    for (slug, name) in categories.unwrap_or_default() {
         let category = NewCategory { name, parent: None };
         let is_fit = validate::new_category(&category).is_empty();
         category::ensure(transaction, &slug, if is_fit { &category.name } else { &slug }).await?;

@@ -94,6 +94,14 @@ pub async fn put(pool: &Pool, slug: &str, new: &NewCategory) -> Result<Result<()
     transaction.commit().await.map(Ok)
 }
 
+/// The slug of the category that has this one, or else this name.
+pub async fn find(transaction: &mut Transaction, slug: &str, name: &str) -> Result<Option<String>, StoreError> {
+    let select = "select slug from product_categories where slug = $1 or lower(name) = lower($2) order by slug <> $1, slug limit 1";
+    transaction
+        .fetch_optional(sqlx::query(select).bind(slug).bind(name), |row| row.try_get(0))
+        .await
+}
+
 /// Adds one on the upper level, unless it exists.
 pub async fn ensure(transaction: &mut Transaction, slug: &str, name: &str) -> Result<(), StoreError> {
     let insert = sqlx::query("insert into product_categories (slug, name) values ($1, $2) on conflict do nothing");

@@ -83,14 +83,15 @@ pub async fn lock(transaction: &mut Transaction, id: Uuid) -> Result<Option<Cata
         .await
 }
 
-/// The one that files call so. That is its id, unless it came from one.
-pub async fn lock_by_handle(transaction: &mut Transaction, handle: &str) -> Result<Option<CatalogProduct>, StoreError> {
-    let select = sqlx::query("select product_id from product_handles where handle = $1").bind(handle);
-    let id = transaction.fetch_optional(select, |row| row.try_get(0)).await?;
-    match id.or(handle.parse().ok()).filter(|id| *id != SYNTHETIC_PRODUCT) {
-        Some(id) => lock(transaction, id).await,
-        None => Ok(None),
-    }
+/// The product that files call so, also a removed one. That is its id, unless it came from a file.
+pub async fn id_of_handle(transaction: &mut Transaction, handle: &str) -> Result<Option<Uuid>, StoreError> {
+    let select = sqlx::query(
+        "select id from products where id = coalesce((select product_id from product_handles where handle = $1), $2)",
+    );
+    let id = handle.parse::<Uuid>().ok().filter(|id| *id != SYNTHETIC_PRODUCT);
+    transaction
+        .fetch_optional(select.bind(handle).bind(id), |row| row.try_get(0))
+        .await
 }
 
 /// Takes it from a product that was removed.

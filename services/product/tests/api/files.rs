@@ -11,7 +11,7 @@ const FILE: &str = "\u{feff}Handle,Title,Body (HTML),Vendor,Type,Tags,Published,
 Variant Inventory Qty,Variant Price,Variant Compare At Price,Image Src,Image Position,SEO Title\r
 shirt,,,,,,,,,,,,,,https://example.com/2.jpg,2,\r
 mug,Mug,Holds tea.,,,,FALSE,Title,Default Title,'007,300.0,4,9.5,0.00,,,\r
-shirt,Linen Shirt,\"<p>Soft &amp; light,</p>\n<p>for summer.</p>\",Alder,Shirts & Tops,\"new, Fabric:Linen\",true,Größe,M,LS-M,200,5,30.00,,https://example.com/1.jpg,1,\r
+shirt,Linen Shirt,\"<p>Soft &amp; light,</p>\n<p>for summer.</p>\",Alder,Shirts & Tops,\"new, Fabric:Linen, 16:9, sale:, fabric:silk\",true,Größe,M,LS-M,200,5,30.00,,https://example.com/1.jpg,1,\r
 shirt,,,,,,,,L,LS-L,220,5,25.00,32.00,,,\r
 ,,,,,,,,,,,,,,,,\r
 ";
@@ -133,6 +133,11 @@ async fn a_file_changes_only_what_it_names_and_only_when_told_to() {
             .lines()
             .filter(|it| it.contains("Title,URL") || it.contains("LS-L")),
     );
+    let cheaper = lines.join("\n").replace("25.00", "24.00");
+    assert_eq!(
+        imported(&shop, "overwrite=true", &cheaper).await,
+        "1 failed, /2/Version"
+    );
     assert_eq!(
         imported(&shop, "overwrite=true", &lines.join("\n")).await,
         "1 unchanged"
@@ -142,17 +147,56 @@ async fn a_file_changes_only_what_it_names_and_only_when_told_to() {
         "1 updated"
     );
     assert_eq!(all(&shop).await[1]["brand"], Value::Null);
-    // A removed product's handle is free.
+    // A removed product's handle is free, but yesterday's export does not bring it back.
     shop.send(
         "DELETE",
         &format!("/api/v1/products/{}", expected[0]["id"].as_str().unwrap()),
         json!({}),
     )
     .await;
+    assert_eq!(imported(&shop, "", &exported).await, "1 skipped, 1 failed, /4/Version");
     assert_eq!(
         imported(&shop, "currency=EUR", "Title,Price\nMug,1\n").await,
         "1 created"
     );
+}
+
+#[tokio::test]
+async fn a_sheet_that_was_filtered_filled_down_or_sorted_loses_nothing() {
+    let shop = Catalogue::uncached().await;
+    shop.send("PUT", "/api/v1/categories/tops", json!({"name": "Shirts & tops"}))
+        .await;
+    imported(&shop, "currency=EUR", FILE).await;
+    let before = all(&shop).await[1].take();
+    assert_eq!(before["categories"], json!(["tops"]));
+    for file in [
+        "Handle,Title,Vendor,SKU\nshirt,Linen Shirt,,LS-L\nshirt,Linen Shirt,Alder,LS-M\n",
+        "Handle,Title,Status,Vendor,SKU\nshirt,Linen Shirt,,,LS-L\n",
+        "Handle,Image Src,Image Position\nshirt,https://example.com/1.jpg,1\n",
+        "Handle,SKU,Price\nshirt,LS-L,25\n",
+    ] {
+        assert_eq!(imported(&shop, "overwrite=true", file).await, "1 unchanged", "{file}");
+    }
+    let wrong = "Handle,SKU,Requires shipping,Variant Grams\nshirt,LS-M,FALSE,1.200\nshirt,LS-L,TRUE,\n";
+    assert_eq!(
+        imported(&shop, "overwrite=true", wrong).await,
+        "1 failed, /3/Requires shipping, /2/Variant Grams"
+    );
+    // A new variant takes the options of one that is renamed, and not its stock.
+    let file = "Handle,Option1 name,Option1 value,SKU,Price,Image Src,Image Position\n\
+        shirt,Größe,L,NEW,1,,1\nshirt,,XL,LS-L,24,,\n";
+    assert_eq!(imported(&shop, "overwrite=true", file).await, "1 updated");
+    let after = all(&shop).await[1].take();
+    let (renamed, new) = (&after["variants"][1], &after["variants"][2]);
+    assert_eq!(
+        (&renamed["id"], &renamed["options"]),
+        (&before["variants"][1]["id"], &json!({"grosse": "XL"}))
+    );
+    assert_eq!(
+        (&renamed["compare_at_minor"], &new["sku"]),
+        (&json!(3200), &json!("NEW"))
+    );
+    assert_eq!(after["image_urls"], json!(["https://example.com/2.jpg"]));
 }
 
 #[tokio::test]
@@ -191,12 +235,14 @@ fine,Fine,,,,,,1,
 async fn a_file_that_is_wrong_as_a_whole_is_refused() {
     let shop = Catalogue::uncached().await;
     let long = format!("Title\n{}", "a\n".repeat(20_001));
+    let wide = format!("Title,Tags\na,{}\n", "a".repeat(70_000));
     for (file, pointer) in [
         (&b""[..], "/1"),
         (b"Title\n", ""),
         (b"Title\nCr\xe8me\n", ""),
         (b"T\0i\0t\0l\0e\0\n\0", ""),
         (long.as_bytes(), ""),
+        (wide.as_bytes(), "/2/Tags"),
         (b"Name,Cost\na,1\n", "/1"),
         (b"Title,SKU,Variant SKU\na,1,2\n", "/1"),
         (b"Title,Price\na,1\n\"b,1\nc,1\n", "/3"),

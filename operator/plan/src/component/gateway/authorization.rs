@@ -5,7 +5,7 @@ use crate::shop::ValidatedShop;
 use serde_json::{Map, Value, json};
 use shop_api::spec::{AuthorizationRule, HttpMethod, Role};
 use shop_contract::api::{
-    ANALYTICS, CART, FULFILLMENTS, GUESTS, NOTIFICATIONS, ORDERS, RECONCILIATION, SESSIONS, USERS,
+    ANALYTICS, CART, FULFILLMENTS, GUESTS, NOTIFICATIONS, ORDERS, PRODUCT_IMPORTS, RECONCILIATION, SESSIONS, USERS,
 };
 use shop_contract::gateway::TOKEN_KEYS;
 use shop_contract::token::{AUDIENCE, ISSUER};
@@ -15,7 +15,8 @@ pub const USER: &str = "x-shop-user";
 pub const ROLE: &str = "x-shop-role";
 
 /// Below these no built-in service answers without a token, except with its OpenAPI document.
-pub const PRIVATE: [&str; 7] = [
+pub const PRIVATE: [&str; 8] = [
+    PRODUCT_IMPORTS,
     ORDERS,
     CART,
     FULFILLMENTS,
@@ -64,20 +65,29 @@ pub fn tokens(shop: &ValidatedShop) -> Value {
 
 /// A filter, after [`tokens`].
 pub fn roles(shop: &ValidatedShop) -> Value {
-    let denial = |(index, rule): (usize, &AuthorizationRule)| {
-        let allowed = rule.roles.as_ref()?.iter().chain([&Role::Admin]);
+    let denial = |permission: Value, roles: &[Role]| {
         let has = |role| json!({"header": {"name": ROLE, "string_match": {"exact": role}}});
+        let allowed = Vec::from_iter(roles.iter().chain([&Role::Admin]).map(has));
+        json!({"permissions": [permission], "principals": [{"not_id": {"or_ids": {"ids": allowed}}}]})
+    };
+    let written = |(index, rule): (usize, &AuthorizationRule)| {
         let path = json!({"url_path": {"path": {"safe_regex": spellings(rule)}}});
         let methods = methods(rule).into_iter().map(|header| json!({"header": header}));
-        let policy = json!({
-            "permissions": [{"and_rules": {"rules": Vec::from_iter(methods.chain([path]))}}],
-            "principals": [{"not_id": {"or_ids": {"ids": Vec::from_iter(allowed.map(has))}}}],
-        });
-        Some((format!("authorization.{index}"), policy))
+        let permission = json!({"and_rules": {"rules": Vec::from_iter(methods.chain([path]))}});
+        Some((
+            format!("authorization.{index}"),
+            denial(permission, rule.roles.as_ref()?),
+        ))
     };
-    let policies = Map::from_iter(rules(shop).enumerate().filter_map(denial));
-    let rules = (!policies.is_empty()).then(|| json!({"action": "DENY", "policies": policies}));
-    filter("roles", "rbac.v3.RBAC", json!({"rules": rules}))
+    let mut policies = Map::from_iter(rules(shop).enumerate().filter_map(written));
+    // Its body may be large, and is held in memory.
+    let imports = json!({"url_path": {"path": {"exact": PRODUCT_IMPORTS}}});
+    policies.insert("imports".to_owned(), denial(imports, &[Role::Merchant]));
+    filter(
+        "roles",
+        "rbac.v3.RBAC",
+        json!({"rules": {"action": "DENY", "policies": policies}}),
+    )
 }
 
 fn rules(shop: &ValidatedShop) -> impl Iterator<Item = &AuthorizationRule> {

@@ -76,13 +76,11 @@ fn with_large_body(mut route: Value, shop: &ValidatedShop) -> Value {
     route
 }
 
+/// Only merchants get as far as the buffer: see `authorization::roles`.
 fn imports(shop: &ValidatedShop, upstreams: &[Upstream<'_>]) -> Option<Value> {
     let upstream = upstreams.iter().find(|upstream| upstream.routes.contains(&PRODUCTS))?;
     let mut route = other(PRODUCTS, upstream);
-    route["match"] = json!({"path": PRODUCT_IMPORTS, "headers": [
-        {"name": ":method", "string_match": {"exact": "POST"}},
-        {"name": "authorization", "present_match": true},
-    ]});
+    route["match"] = json!({"path": PRODUCT_IMPORTS});
     Some(with_large_body(completed(route, shop, upstream), shop))
 }
 

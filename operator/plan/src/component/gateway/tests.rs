@@ -105,6 +105,12 @@ fn of_built_in_routes_only_an_import_may_be_large() {
         .iter()
         .filter_map(|it| Some((it["match"]["path"].as_str(), limit(it)?)));
     assert_eq!(Vec::from_iter(large), [(Some("/api/v1/products/imports"), 2 << 20)]);
+    let only_merchants = &super::authorization::roles(&shop())["typed_config"]["rules"]["policies"]["imports"];
+    assert!(
+        only_merchants["principals"][0]["not_id"]
+            .to_string()
+            .contains("merchant")
+    );
 }
 
 #[test]
