@@ -2,7 +2,7 @@
 //! than can be read while a customer waits, a sample of the table's pages is read and the counts are estimated from it.
 
 use super::Filter;
-use super::filter::{Conditions, NO_WALK};
+use super::filter::{Conditions, MANY, NO_WALK};
 use super::postgres::TIMEOUT;
 use serde_json::Value;
 use shop_contract::api::product::{FacetCount, Facets, PriceBand};
@@ -15,8 +15,6 @@ use sqlx::{QueryBuilder, Row};
 const MAX_VALUES: usize = 20;
 /// Attribute values read at most.
 const MAX_ATTRIBUTE_VALUES: usize = 1_000;
-/// Products counted exactly; of more, those in a sample of the table of about this size.
-const SAMPLE_SIZE: i64 = 50_000;
 /// Where price bands begin, in minor units.
 const BANDS: [i64; 8] = [0, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000];
 
@@ -26,18 +24,15 @@ pub(super) async fn count(pool: Pool, filter: Filter) -> Result<Facets, StoreErr
     if conditions.are_inverted() {
         transaction.execute(NO_WALK).await?;
     }
-    let mut beyond = QueryBuilder::new("select from products");
-    conditions.push(&mut beyond);
-    beyond.push(format!(" offset {SAMPLE_SIZE} limit 1"));
-    if transaction.fetch_optional(beyond.build(), |_| Ok(())).await?.is_none() {
+    if !conditions.find_too_many(&mut transaction).await? {
         return Ok(facets(read(&mut transaction, &conditions, None).await?));
     }
-    let share = (SAMPLE_SIZE as f64 / table_rows(&mut transaction).await?).min(1.0);
+    let share = (MANY as f64 / table_rows(&mut transaction).await?).min(1.0);
     let mut facets = facets(read(&mut transaction, &conditions, Some(share)).await?);
     scale(&mut facets, 1.0 / share);
     Ok(Facets {
         estimated: true,
-        total: facets.total.max(SAMPLE_SIZE),
+        total: facets.total.max(MANY),
         ..facets
     })
 }

@@ -8,6 +8,10 @@ use sqlx::{Postgres, QueryBuilder};
 
 /// Of a word or a category that its statistics lack, the planner expects so many products that it would walk the table for them.
 pub(super) const NO_WALK: &str = "set local enable_seqscan = off; set local enable_indexscan = off";
+pub(super) const WALK: &str = "set local enable_indexscan = on";
+
+/// So many products can be ranked or counted while a customer waits.
+pub(super) const MANY: i64 = 50_000;
 
 pub(super) struct Conditions<'a> {
     filter: &'a Filter,
@@ -34,6 +38,17 @@ impl<'a> Conditions<'a> {
     /// Whether one of them has an inverted index, which gives products in no order.
     pub fn are_inverted(&self) -> bool {
         self.words.is_some() || self.categories.is_some() || !self.filter.attributes.is_empty()
+    }
+
+    /// Whether more than [`MANY`] products meet them.
+    pub async fn find_too_many(&self, transaction: &mut Transaction) -> Result<bool, StoreError> {
+        let mut beyond = QueryBuilder::new("select from products");
+        self.push(&mut beyond);
+        // No row is smaller than 100 bytes, so a small table is not read.
+        beyond.push(format!(
+            " and (select pg_relation_size('products')) > {MANY} * 100 offset {MANY} limit 1"
+        ));
+        Ok(transaction.fetch_optional(beyond.build(), |_| Ok(())).await?.is_some())
     }
 
     /// Appends ` where …`.

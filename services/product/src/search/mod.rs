@@ -65,6 +65,8 @@ pub enum Sort {
 pub enum Position {
     /// The rank as bits, because a decimal number may not be read back as the same rank.
     Relevance(u32, Uuid),
+    /// Too many were found to rank them, so the newest come first.
+    Unranked(Uuid),
     Newest(Uuid),
     PriceAsc(i64, Uuid),
     PriceDesc(i64, Uuid),
@@ -80,7 +82,7 @@ pub struct SearchPage {
 impl Position {
     pub fn sort(self) -> Sort {
         match self {
-            Self::Relevance(..) => Sort::Relevance,
+            Self::Relevance(..) | Self::Unranked(_) => Sort::Relevance,
             Self::Newest(_) => Sort::Newest,
             Self::PriceAsc(..) => Sort::PriceAsc,
             Self::PriceDesc(..) => Sort::PriceDesc,

@@ -2,7 +2,7 @@
 //! then description, then attributes; divided by length). Pages are read by key, not by offset.
 //! See docs/decisions/search.md.
 
-use super::filter::{Conditions, NO_WALK, push_query};
+use super::filter::{Conditions, NO_WALK, WALK, push_query};
 use super::{Filter, Position, Search, SearchPage, SearchQuery, Sort, facets, words};
 use crate::http::TIER;
 use crate::store::product::{COLUMNS, read};
@@ -139,21 +139,33 @@ async fn suggest(pool: Pool, text: String) -> Result<Vec<String>, StoreError> {
     words::complete(&mut transaction, &text).await
 }
 
-async fn find(pool: Pool, query: SearchQuery) -> Result<SearchPage, StoreError> {
+async fn find(pool: Pool, mut query: SearchQuery) -> Result<SearchPage, StoreError> {
     let mut transaction = pool.begin_read_only(TIMEOUT).await?;
     let read = |row: &PgRow| Ok((read(row)?, row.try_get("rank")?));
     let conditions = Conditions::of(&mut transaction, &query.filter).await?;
     let limit = usize::try_from(query.limit).unwrap_or_default();
+    if query.sort == Sort::Relevance {
+        transaction.execute(NO_WALK).await?;
+    }
+    let is_unranked = match query.after {
+        None if query.sort != Sort::Relevance => false,
+        None => conditions.words.is_none() || conditions.find_too_many(&mut transaction).await?,
+        Some(after) => matches!(after, Position::Unranked(_)),
+    };
+    if is_unranked {
+        query.sort = Sort::Newest;
+        transaction.execute(WALK).await?;
+    }
     let mut ranked: Vec<(CatalogProduct, f32)> = Vec::new();
     if conditions.are_inverted() && query.sort != Sort::Relevance {
         ranked = transaction
             .fetch_all(statement(&query, &conditions, true).build(), read)
             .await?;
-    }
-    if ranked.len() <= limit {
-        if conditions.are_inverted() {
+        if ranked.len() <= limit {
             transaction.execute(NO_WALK).await?;
         }
+    }
+    if ranked.len() <= limit {
         ranked = transaction
             .fetch_all(statement(&query, &conditions, false).build(), read)
             .await?;
@@ -163,6 +175,7 @@ async fn find(pool: Pool, query: SearchQuery) -> Result<SearchPage, StoreError> 
     let last = ranked.last().filter(|_| more);
     let next = last.map(|(product, rank)| match query.sort {
         Sort::Relevance => Position::Relevance(rank.to_bits(), product.id),
+        Sort::Newest if is_unranked => Position::Unranked(product.id),
         Sort::Newest => Position::Newest(product.id),
         Sort::PriceAsc => Position::PriceAsc(product.price_minor, product.id),
         Sort::PriceDesc => Position::PriceDesc(product.price_minor, product.id),
@@ -209,7 +222,7 @@ fn push_after(statement: &mut QueryBuilder<Postgres>, after: Option<Position>) {
                 .push(", ");
             id
         }
-        Position::Newest(id) => {
+        Position::Newest(id) | Position::Unranked(id) => {
             statement.push(" where (id) < (");
             id
         }

@@ -30,6 +30,16 @@ async fn counts_of_very_many_products_are_estimated_from_a_sample() {
     near(&all["total"], 60_000.0);
     near(&all["brands"][0]["count"], 15_000.0);
     near(&all["attributes"]["rare"][0]["count"], 59_880.0);
+    // Too many to rank: the newest come first, page after page.
+    let page = async |query: &str| shop.get(&format!("/api/v1/products?{query}")).await.1;
+    shop.create(json!({"name": "Tea"})).await;
+    let (newest, first) = (page("sort=newest&limit=2").await, page("q=tea&limit=1").await);
+    let second = page(&format!(
+        "q=tea&limit=1&cursor={}",
+        first["next_cursor"].as_str().unwrap()
+    ))
+    .await;
+    assert_eq!(json!([first["items"][0], second["items"][0]]), newest["items"]);
     // Beyond those that a list walks through.
     let (_, rare) = shop.get("/api/v1/products?attributes=rare:yes&sort=price_asc").await;
     assert_eq!(rare["items"][19]["name"], "Cup 10000");
