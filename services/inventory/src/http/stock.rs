@@ -4,9 +4,7 @@
 use crate::router::AppState;
 use crate::store::{movement, slot};
 use axum::Json;
-use axum::extract::{FromRequestParts, State};
-use axum::http::header::AUTHORIZATION;
-use axum::http::request::Parts;
+use axum::extract::State;
 use shop_contract::api::inventory::{Stock, StockLevel, StockMovement};
 use shop_contract::api::{Page, Role};
 use shop_kit_http::{ApiError, PageQuery, Path, Query, id_list, page};
@@ -14,22 +12,6 @@ use shop_kit_token::Caller;
 use uuid::Uuid;
 
 pub const MERCHANTS: &[Role] = &[Role::Merchant, Role::Admin];
-
-/// `None` when no token was sent; an invalid token is still refused.
-pub struct OptionalCaller(Option<Caller>);
-
-impl FromRequestParts<AppState> for OptionalCaller {
-    type Rejection = ApiError;
-
-    async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, ApiError> {
-        if !parts.headers.contains_key(AUTHORIZATION) {
-            return Ok(Self(None));
-        }
-        Caller::from_request_parts(parts, state)
-            .await
-            .map(|caller| Self(Some(caller)))
-    }
-}
 
 #[derive(serde::Deserialize, utoipa::IntoParams)]
 #[serde(deny_unknown_fields)]
@@ -65,16 +47,15 @@ pub async fn list(
     params(("product_id" = Uuid, Path)),
     security((), ("bearer" = [])),
     responses(
-        (status = 200, description = "About how many there are; exactly, for merchants", body = Stock),
-        (status = 401, description = "The token sent does not hold")
+        (status = 200, description = "About how many there are; exactly, with a valid token of a merchant", body = Stock)
     )
 )]
 pub async fn show(
     State(state): State<AppState>,
-    OptionalCaller(caller): OptionalCaller,
+    caller: Result<Caller, ApiError>,
     Path(product): Path<Uuid>,
 ) -> Result<Json<Stock>, ApiError> {
-    let exact = caller.is_some_and(|caller| caller.require(MERCHANTS).is_ok());
+    let exact = caller.is_ok_and(|caller| caller.require(MERCHANTS).is_ok());
     let level = match exact {
         true => slot::level(&state.pool, product).await?,
         false => {

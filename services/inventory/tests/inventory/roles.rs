@@ -66,11 +66,7 @@ async fn every_route_serves_its_roles_only() {
         );
         for bad in ["Bearer x", "Basic eDp4", "Bearer eyJhbGciOiJub25lIn0.e30."] {
             let status = call(&shop, method, path, product, Some(bad.to_owned())).await;
-            assert_eq!(
-                status,
-                if path == STOCK { 200 } else { 401 },
-                "{method} {path} with {bad}"
-            );
+            assert_eq!(status, expected, "{method} {path} with {bad}");
         }
     }
 }
