@@ -161,6 +161,21 @@ async fn is_as_it_was(copy: &Shop, bought: &[Bought], point: Timestamp) {
     }
 }
 
+/// No request around `point` has failed. Tells the slowest confirmation then, and just before.
+async fn cost_of(shop: &Shop, bought: &[Bought], point: Timestamp) -> String {
+    let near = |time: Timestamp| {
+        let is_near = move |it: &&Bought| it.sent < time + BLUR && it.acknowledged > time - BLUR;
+        bought.iter().filter(is_near).map(|it| it.order)
+    };
+    assert!(near(point).all(|it| it.is_some()), "a point fails no request");
+    let slowest = async |time| {
+        let confirmed = orders(shop, &Vec::from_iter(near(time).flatten())).await;
+        confirmed.into_values().flatten().max().unwrap_or_default()
+    };
+    let (with, without) = (slowest(point).await, slowest(point - 3 * BLUR).await);
+    format!("slowest confirmation {with} ms, before it {without} ms")
+}
+
 /// Returns the last point.
 async fn restore_each(shop: &Shop, restores: u64, bought: &Mutex<Vec<Bought>>) -> String {
     let (mut random, mut last) = (seed::generator("restore_point"), String::new());
@@ -175,6 +190,11 @@ async fn restore_each(shop: &Shop, restores: u64, bought: &Mutex<Vec<Bought>>) -
     while bought.lock().unwrap().len() < 20 {
         sleep(Duration::from_secs(1)).await;
     }
+    // Later points are made while a copy starts, which takes the processors of a small machine.
+    let (point, time) = next_point(shop, Timestamp::now() + 4 * BLUR).await;
+    sleep(Duration::from_secs(10)).await;
+    let so_far = bought.lock().unwrap().clone();
+    eprintln!("{point}, undisturbed: {}", cost_of(shop, &so_far, time).await);
     let mut disturbed = disturb().await;
     for _ in 0..restores {
         let (what, (point, time)) = (disturbed.0, next_point(shop, disturbed.1).await);
@@ -191,19 +211,8 @@ async fn restore_each(shop: &Shop, restores: u64, bought: &Mutex<Vec<Bought>>) -
         });
         let bought = bought.lock().unwrap().clone();
         is_as_it_was(&copy, &bought, time).await;
-        let near = |time: Timestamp| {
-            let is_near = move |it: &&Bought| it.sent < time + BLUR && it.acknowledged > time - BLUR;
-            bought.iter().filter(is_near).map(|it| it.order)
-        };
-        assert!(near(time).all(|it| it.is_some()), "a point fails no request");
-        let slowest = async |time| {
-            let confirmed = orders(shop, &Vec::from_iter(near(time).flatten())).await;
-            confirmed.into_values().flatten().max().unwrap_or_default()
-        };
-        let (with, without) = (slowest(time).await, slowest(time - 3 * BLUR).await);
-        eprintln!(
-            "{point}, after {what}: sells after {seconds} s; slowest confirmation {with} ms, before it {without} ms"
-        );
+        let cost = cost_of(shop, &bought, time).await;
+        eprintln!("{point}, after {what}: sells after {seconds} s; {cost}");
         last = point;
     }
     last
@@ -259,5 +268,5 @@ async fn a_new_shop_begins_at_a_restore_point() {
     };
     let mut spec = backup::spec();
     spec["postgres"] = json!({"orders": {"shards": SHARDS, "replicas": 1}});
-    minutes(20 + 5 * restores).with_tiny_shop("backed-up", spec, test).await;
+    minutes(25 + 5 * restores).with_tiny_shop("backed-up", spec, test).await;
 }
