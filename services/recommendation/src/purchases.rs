@@ -54,6 +54,8 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
     use shop_contract::api::PricedLine;
+    use shop_contract::api::order::{Charges, SoldLine};
+    use shop_contract::event::Receipt;
 
     fn order(user: u128, products: &[u128]) -> OrderEvent {
         let line = |product: &u128| PricedLine {
@@ -92,6 +94,24 @@ mod tests {
         assert_eq!(counts.products, [(id(1), 1), (id(2), 1)].into());
         assert_eq!(counts.pairs, [((id(1), id(2)), 1), ((id(2), id(1)), 1)].into());
         assert_eq!(counts.sales[&("2023-11-14".to_owned(), id(1))], 4);
+    }
+
+    #[test]
+    fn variants_count_for_their_product() {
+        let id = Uuid::from_u128;
+        let variant = |n| SoldLine {
+            product_id: id(n),
+            variant_of: Some(id(1)),
+            ..SoldLine::default()
+        };
+        let (mut order, mut counts) = (order(9, &[11, 12]), PurchaseCounts::default());
+        order.receipt = Some(Receipt {
+            lines: vec![variant(11), variant(12)],
+            charges: Charges::default(),
+        });
+        counts.add(&order, Timestamp::UNIX_EPOCH);
+        assert_eq!((counts.products, counts.pairs.len()), ([(id(1), 1)].into(), 0));
+        assert_eq!(Vec::from_iter(counts.sales.into_values()), [4]);
     }
 
     #[test]

@@ -4,6 +4,7 @@
 
 pub mod check;
 pub mod config;
+pub mod day;
 pub mod facts;
 pub mod http;
 pub mod invariant;

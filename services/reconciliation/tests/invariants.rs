@@ -7,6 +7,8 @@ use shop::{LAMP, Shop, TOTAL};
 use shop_reconciliation::check::{Finding, Limits};
 use shop_reconciliation::invariant::Invariant;
 use shop_reconciliation::job::report::Report;
+use shop_reconciliation::job::scan::run_round;
+use shop_reconciliation::store::total;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use uuid::Uuid;
@@ -242,4 +244,56 @@ async fn an_order_of_a_shard_that_does_not_answer_is_unknown() {
     assert_eq!(checked, [true, false], "{facts:?}");
     let report = Report::new(&without, &Limits::default(), Duration::ZERO).await;
     assert!(report.is_err(), "a scan of all orders needs all shards: {report:?}");
+}
+
+/// The balance differs from the movements that it stands for, to show which of them is read.
+#[tokio::test]
+async fn stock_is_its_balance_and_the_movements_after_it() {
+    let shop = Shop::start().await;
+    shop.catalog(format!(
+        "insert into stock_balances values ('{LAMP}', 70); update stock_balances_cursor set added_through = 1"
+    ))
+    .await;
+    shop.moved(Uuid::now_v7(), "claimed", -2).await;
+    assert_eq!(shop.sources.stock(&[LAMP]).await.unwrap()[0].movements, 68);
+}
+
+#[tokio::test]
+async fn the_money_of_today_is_added_up_while_earlier_days_are_still_being_read() {
+    let shop = Shop::start().await;
+    let now = jiff::Timestamp::now().as_second();
+    // Twice 600 orders, ten and nine days ago; a scan takes 500 at a time.
+    shop.shard(
+        0,
+        format!(
+            "insert into orders (id, user_id, status, total_minor, currency, cancel_reason, payment_token, created_at) \
+             select (lpad(to_hex(({now} - 86400 * days) / 86400 * 86400000::bigint + n), 12, '0') || '70008000000000000000')::uuid, \
+             gen_random_uuid(), 'cancelled', 1, 'EUR', 'customer', 'tok_ok', now() - interval '9 days' \
+             from generate_series(9, 10) as days, generate_series(1, 600) as n"
+        ),
+    )
+    .await;
+    shop.confirmed(0).await;
+    let round = async || {
+        run_round(&shop.sources, &Limits::default(), &shop::metrics(), now)
+            .await
+            .unwrap();
+        let totals = total::list(&shop.payments).await.unwrap();
+        totals.first().map(|total| (total.orders, total.captured_minor))
+    };
+    for expected in [None, None, Some((1201, TOTAL))] {
+        assert_eq!(round().await, expected);
+    }
+    // The next scans replace each day, also one that has no orders any more.
+    shop.shard(
+        0,
+        "delete from orders where id in (select id from orders order by id limit 601)".to_owned(),
+    )
+    .await;
+    shop.confirmed(1).await;
+    shop.payments("update reconciliation_cursors set started_at = now() - interval '1 hour'".to_owned())
+        .await;
+    for expected in [(1201, TOTAL), (602, 2 * TOTAL), (601, 2 * TOTAL)] {
+        assert_eq!(round().await, Some(expected));
+    }
 }

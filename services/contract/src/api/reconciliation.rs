@@ -12,7 +12,7 @@ pub struct Reconciliation {
     pub invariants: Vec<InvariantState>,
     /// Open findings, oldest first; at most 200 are listed.
     pub findings: Vec<Finding>,
-    /// Sums of the last complete scan of all orders.
+    /// Sums of all orders, each day as it was when it was last checked.
     pub totals: Vec<MoneyTotal>,
 }
 

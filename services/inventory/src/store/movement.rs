@@ -7,6 +7,9 @@ use sqlx::Row;
 use sqlx::postgres::PgRow;
 use uuid::Uuid;
 
+/// Movements that one transaction adds to the balances.
+const BALANCED_AT_ONCE: i64 = 5_000;
+
 /// A movement with its number in the ledger.
 pub struct Entry {
     pub id: i64,
@@ -64,4 +67,17 @@ pub async fn list(pool: &Pool, product: Uuid, before: Option<i64>, limit: i64) -
         })
     };
     pool.fetch_all(query, read).await
+}
+
+/// Those of this month and the next three.
+pub async fn create_partitions(pool: &Pool) -> Result<(), StoreError> {
+    let create = sqlx::query("select create_stock_movement_partitions(now())");
+    pool.execute(create).await.map(drop)
+}
+
+/// Adds to each product's balance the movements that the call before has seen, so that a check need not add up all of them.
+pub async fn advance_balances(pool: &Pool) -> Result<(), StoreError> {
+    let advance = || sqlx::query("select advance_stock_balances($1)").bind(BALANCED_AT_ONCE);
+    while pool.fetch_one(advance(), |row| row.try_get(0)).await? {}
+    Ok(())
 }

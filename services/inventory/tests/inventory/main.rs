@@ -7,6 +7,7 @@ mod changes;
 mod concurrency;
 mod consistency;
 mod decisions;
+mod ledger;
 mod lost_connections;
 mod reservations;
 mod roles;

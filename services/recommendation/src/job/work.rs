@@ -18,9 +18,15 @@ pub async fn work(pool: Pool, broker: Broker, metrics: EventMetrics, stop: Cance
     let analytics = AnalyticsHandler { pool: pool.clone() };
     let purchases = Consumer::new(RECOMMENDATION_WORK, broker.clone(), purchases, stop.clone());
     let analytics = Consumer::new(ANALYTICS_WORK, broker, analytics, stop.clone());
+    // After midnight it has a whole day to remove.
+    let sweep = || async {
+        stop.run_until_cancelled(sweep(&pool, unpruned.take()))
+            .await
+            .unwrap_or(Ok(()))
+    };
     tokio::join!(
         purchases.metrics(metrics.clone()).linger().run(),
         analytics.metrics(metrics).linger().run(),
-        run_periodically("sweep", EVERY, &stop, || sweep(&pool, unpruned.take())),
+        run_periodically("sweep", EVERY, &stop, sweep),
     );
 }

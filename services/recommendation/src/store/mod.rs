@@ -5,3 +5,9 @@ pub mod analytics;
 pub mod pairs;
 pub mod recent;
 pub mod sales;
+
+/// Whether the product of the row `candidate` is published, and it or one of its variants is in stock. Reads tables of `product` and
+/// `inventory`, which are in the same database. As a value, not a join, it is only asked until a list is full.
+const FOR_SALE: &str = "(select published and exists (select from stock_slots where on_hand > reserved and product_id = any(coalesce( \
+     nullif(array(select id from product_items where product_id = products.id), '{}'), array[products.id]))) \
+     from products where id = candidate.product_id)";

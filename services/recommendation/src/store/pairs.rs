@@ -1,9 +1,10 @@
 //! Products bought together: counts that only grow, and the score computed from them when they are read.
 
+use super::FOR_SALE;
 use crate::purchases::PurchaseCounts;
 use shop_kit_postgres::{Pool, StoreError, Transaction};
-use sqlx::Row;
 use sqlx::postgres::PgRow;
+use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
 
 /// Of each product, so many others are scored, those most often ordered with it.
@@ -34,27 +35,30 @@ pub async fn add(transaction: &mut Transaction, counts: &PurchaseCounts) -> Resu
         .map(drop)
 }
 
-/// Published products bought with any of `products`, without those in `excluded`: best first, with the sum of their scores.
+/// Products for sale that were bought with any of `products`, without those in `excluded`: best first, with the sum of their scores.
 pub async fn bought_with(
     pool: &Pool,
     products: &[Uuid],
     excluded: &[Uuid],
     limit: i64,
 ) -> Result<Vec<(Uuid, f64)>, StoreError> {
-    let select = sqlx::query(
-        "select pair.other_id, sum(pair.orders / sqrt(own.orders::double precision * other.orders) \
+    let select = format!(
+        "select * from (select pair.other_id as product_id, sum(pair.orders / sqrt(own.orders::double precision * other.orders) \
              * pair.orders / (pair.orders + 3.0::double precision)) as score \
          from unnest($1::uuid[]) as given (product_id) \
          join recommendation_items as own using (product_id) \
          cross join lateral (select other_id, orders from recommendation_pairs \
              where product_id = given.product_id order by orders desc, other_id limit $4) as pair \
          join recommendation_items as other on other.product_id = pair.other_id \
-         where pair.other_id <> all($2) \
-             and exists (select from products where products.id = pair.other_id and products.published) \
-         group by pair.other_id order by score desc, pair.other_id limit $3",
+         where pair.other_id <> all($2) group by 1 order by 2 desc, 1 offset 0) as candidate \
+         where {FOR_SALE} order by score desc, product_id limit $3"
     );
-    let select = select.bind(products).bind(excluded).bind(limit).bind(SCORED_PAIRS);
-    let read = |row: &PgRow| Ok((row.try_get("other_id")?, row.try_get("score")?));
+    let select = sqlx::query(AssertSqlSafe(select))
+        .bind(products)
+        .bind(excluded)
+        .bind(limit)
+        .bind(SCORED_PAIRS);
+    let read = |row: &PgRow| Ok((row.try_get("product_id")?, row.try_get("score")?));
     pool.fetch_all(select, read).await
 }
 

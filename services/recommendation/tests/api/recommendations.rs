@@ -115,7 +115,7 @@ async fn what_is_not_on_sale_any_more_is_not_recommended() {
     assert_eq!(named(best).await, [1, 2, 3]);
     // One is unpublished, the other is not in the table any more.
     for (statement, n) in [
-        ("update products set published = false where id = $1", 2),
+        ("update products set status = 'withdrawn' where id = $1", 2),
         ("delete from products where id = $1", 1),
     ] {
         let done = sqlx::query(statement)
@@ -129,6 +129,62 @@ async fn what_is_not_on_sale_any_more_is_not_recommended() {
         (named(&near).await, named(mine).await, named(best).await),
         (vec![3], vec![3], vec![3])
     );
+}
+
+async fn best(shop: &Shop) -> Vec<(u128, f64)> {
+    let (_, body) = shop.get("/api/v1/recommendations/best-sellers", None).await;
+    let scores = body["items"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|it| it["score"].as_f64().unwrap());
+    shown(&body).into_iter().map(|(n, _)| n).zip(scores).collect()
+}
+
+#[tokio::test]
+async fn what_is_sold_out_in_all_its_variants_is_not_recommended() {
+    let shop = Shop::start().await;
+    handle(&shop, &[bought(&[1, 2, 3, 4])]).await;
+    // 2 is sold out; 3 has the variants 13 and 14, and 4 has only 15, with stock of its own from before.
+    for (statement, ns) in [
+        (
+            "update stock_slots set reserved = on_hand where product_id = any($1)",
+            [2, 3, 13, 15],
+        ),
+        (
+            "insert into product_items values ($1[1], $1[3]), ($1[2], $1[3])",
+            [13, 14, 3, 0],
+        ),
+        ("insert into product_items values ($1[1], $1[2])", [15, 4, 0, 0]),
+    ] {
+        shop.pool
+            .execute(sqlx::query(statement).bind(ns.map(product)))
+            .await
+            .unwrap();
+    }
+    assert_eq!(best(&shop).await, [(1, 1.0), (3, 1.0)]);
+    assert_eq!(together(&shop, 1).await, [(3, TOGETHER.to_owned())]);
+}
+
+#[tokio::test]
+async fn best_sellers_are_those_of_seven_days() {
+    let shop = Shop::start().await;
+    let late = json!({"placed_at": "2020-01-01T00:00:00Z", "lines": [{"product_id": product(4), "quantity": 9, "price_minor": 5}]});
+    handle(
+        &shop,
+        &[bought(&[1, 2, 3]), bought(&[1, 2]), message(ORDER_CONFIRMED, late)],
+    )
+    .await;
+    for (days, n) in [(7, 2), (7, 3), (5, 1)] {
+        let age = sqlx::query("update recommendation_sales set day = day - $1 where product_id = $2");
+        shop.pool.execute(age.bind(days).bind(product(n))).await.unwrap();
+    }
+    handle(&shop, &[bought(&[1, 2]), bought(&[1])]).await;
+    assert_eq!(best(&shop).await, [(1, 4.0), (2, 3.0), (3, 1.0)]);
+    sweep(&shop.pool, Vec::new()).await.unwrap();
+    assert_eq!(best(&shop).await, [(1, 4.0), (2, 1.0)]);
+    shop.pool.execute("truncate recommendation_sales").await.unwrap();
+    assert_eq!(best(&shop).await, []);
 }
 
 #[tokio::test]
@@ -154,7 +210,7 @@ async fn an_empty_and_a_lost_database_give_empty_lists() {
 async fn best_sellers_that_were_never_read_are_no_empty_list() {
     let shop = Shop::start().await;
     handle(&shop, &[bought(&[1, 2])]).await;
-    let break_them = sqlx::raw_sql("alter table recommendation_sales rename quantity to other");
+    let break_them = sqlx::raw_sql("alter table recommendation_best_sellers rename quantity to other");
     break_them.execute(shop.pool.executor()).await.unwrap();
     assert_eq!(shop.get("/api/v1/recommendations/best-sellers", None).await.0, 503);
     assert_eq!(together(&shop, 1).await, [(2, TOGETHER.to_owned())]);
@@ -177,7 +233,7 @@ async fn the_sequence_and_the_repetition_of_events_change_nothing() {
     let mut orders = Vec::new();
     for n in 0..40_u128 {
         let (user, products) = (users[n as usize % 3], [n % 5, (n * 7) % 11, 20 + n % 3]);
-        let at = format!("2026-11-{:02}T10:00:00Z", 1 + n % 20);
+        let at = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(6 * (n as i64 % 20))).to_string();
         let lines: Vec<Value> = products
             .iter()
             .map(|n| json!({"product_id": product(*n), "quantity": 2, "price_minor": 5}))

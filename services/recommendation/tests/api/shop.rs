@@ -27,8 +27,12 @@ pub struct Shop {
 impl Shop {
     /// Best sellers are not cached.
     pub async fn start() -> Self {
-        let database = OneDatabase::start(&[(migrator, MIGRATIONS_TABLE)]).await.unwrap();
-        let pool = database.pool("postgres/catalog");
+        let database = OneDatabase::start(&[
+            (|| sqlx::migrate!("../product/migrations"), "product_migrations"),
+            (|| sqlx::migrate!("../inventory/migrations"), "inventory_migrations"),
+            (migrator, MIGRATIONS_TABLE),
+        ]);
+        let pool = database.await.unwrap().pool("postgres/catalog");
         catalogue(&pool).await;
         let signer = Signer::from_seed("AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=").unwrap();
         let mut layer = HttpLayer::new("recommendation", Metrics::new("recommendation").unwrap());
@@ -83,18 +87,14 @@ impl Shop {
     }
 }
 
-/// The part of the product service's table that this service reads, with a hundred published products.
+/// A hundred published products with stock, in the tables of `product` and `inventory`.
 async fn catalogue(pool: &Pool) {
+    let insert = sqlx::query(
+        "with stock as (insert into stock_slots select unnest($1::uuid[]), 0, 5) \
+         insert into products (id, name, description, price_minor, currency) select unnest($1), 'Cup', '', 100, 'EUR'",
+    );
     let ids: Vec<Uuid> = (0..100).map(product).collect();
-    sqlx::query("create table products (id uuid primary key, published boolean not null default true)")
-        .execute(pool.executor())
-        .await
-        .unwrap();
-    sqlx::query("insert into products select unnest($1::uuid[])")
-        .bind(ids)
-        .execute(pool.executor())
-        .await
-        .unwrap();
+    pool.execute(insert.bind(ids)).await.unwrap();
 }
 
 /// The n-th product.

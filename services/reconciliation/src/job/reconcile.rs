@@ -2,6 +2,7 @@
 //! for orders, repairs those that last. What could not be read because a database did not answer stays as it was.
 
 use crate::check::{Finding, Limits, Sums, check_order, check_outbox, check_stock, order_object, product_object};
+use crate::day::Day;
 use crate::facts::{OrderFacts, Seen};
 use crate::invariant::Invariant;
 use crate::metrics::ReconciliationMetrics;
@@ -15,7 +16,7 @@ use uuid::Uuid;
 
 #[derive(Debug, Default)]
 pub struct CheckedOrders {
-    pub sums: Sums,
+    pub sums: BTreeMap<Day, Sums>,
     pub findings: Vec<Finding>,
     /// Orders that could not be checked because a shard did not answer.
     pub unknown: usize,
@@ -49,7 +50,7 @@ pub async fn check_orders(sources: &Sources, ids: &[Uuid], limits: &Limits) -> R
             checked.unknown += 1;
             continue;
         };
-        checked.sums.add(&facts, limits);
+        checked.sums.entry(Day::of(facts.id)).or_default().add(&facts, limits);
         checked.findings.extend(findings);
         checked.facts.insert(order_object(facts.id), facts);
     }

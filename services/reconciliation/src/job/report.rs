@@ -76,7 +76,7 @@ impl Report {
             self.orders += window.ids.len() as u64;
             self.unknown_orders += checked.unknown as u64;
             self.findings.extend(checked.findings);
-            sums.merge(checked.sums);
+            checked.sums.into_values().for_each(|day| sums.merge(day));
             (position, complete) = (window.reached, window.complete);
         }
         self.findings.extend(sums.0.values().filter_map(check_money));

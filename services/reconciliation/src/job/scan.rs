@@ -1,24 +1,29 @@
-//! One round of the worker: a limited part of each scan. The recent scan follows the orders as they settle; the full scan
-//! goes over all orders again and again and adds up the money; the stock scan goes over all products. Late orders and open
-//! findings are checked in every round.
+//! One round of the worker: a limited part of each scan. The recent scan follows the orders as they settle; two full scans
+//! go over the latest days and over all earlier ones again and again, and add up each day's money; the stock scan goes over all
+//! products. Late orders and open findings are checked in every round. See docs/at-size.md.
 
 use super::reconcile::{reconcile_orders, reconcile_outboxes, reconcile_products, record};
 use crate::check::{Finding, Limits, Sums, check_money, currency_object};
+use crate::day::Day;
 use crate::invariant::Invariant;
 use crate::metrics::ReconciliationMetrics;
 use crate::read::Sources;
 use crate::store::{cursor, finding, lost_order, total};
 use shop_kit_postgres::{StoreError, purge};
+use std::ops::Range;
+use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 /// Windows of the recent scan in one round.
 const RECENT_WINDOWS: usize = 20;
-/// Products in one round.
-const PRODUCTS_PER_ROUND: i64 = 500;
+/// Products checked at a time.
+const PRODUCTS_AT_ONCE: i64 = 500;
 /// Objects with open findings in one round.
 const OPEN_PER_ROUND: i64 = 500;
-/// Between the beginnings of two full scans.
+/// Between the beginnings of two full scans. One that takes longer hurries.
 const FULL_SCAN_SECONDS: i64 = 600;
+/// For so long a scan that hurries goes on in each round; the others take one step.
+const TURN: Duration = Duration::from_secs(1);
 
 const ORDER_INVARIANTS: [Invariant; 7] = [
     Invariant::CapturedOnce,
@@ -94,48 +99,94 @@ async fn recent_orders(
     Ok(())
 }
 
-/// Between two scans the position is the largest id.
 async fn all_orders(
     sources: &Sources,
     limits: &Limits,
     metrics: &ReconciliationMetrics,
     settled: Uuid,
 ) -> Result<(), StoreError> {
-    let pool = &sources.payments;
-    let cursor = cursor::read(pool, cursor::ALL_ORDERS).await?;
-    if cursor.position == Uuid::max() {
-        if cursor.age_seconds < FULL_SCAN_SECONDS {
-            return Ok(());
-        }
-        return cursor::write(pool, cursor::ALL_ORDERS, Uuid::nil(), &Sums::default()).await;
+    let yesterday = Day::of(settled).previous().start();
+    let earlier = scan_days(sources, limits, metrics, cursor::EARLIER_DAYS, Uuid::nil()..yesterday).await;
+    let latest = scan_days(sources, limits, metrics, cursor::LATEST_DAYS, yesterday..settled).await;
+    if matches!(earlier, Ok(true)) || matches!(latest, Ok(true)) {
+        reconcile_money(sources).await?;
     }
-    let window = sources.window(cursor.position, settled).await?;
-    let (checked, _) = reconcile_orders(sources, &window.ids, limits, metrics).await?;
-    if checked.unknown > 0 {
-        return Ok(());
-    }
-    let mut sums = cursor.sums;
-    sums.merge(checked.sums);
-    if !window.complete {
-        return cursor::write(pool, cursor::ALL_ORDERS, window.reached, &sums).await;
-    }
-    reconcile_money(sources, &sums).await?;
-    cursor::write(pool, cursor::ALL_ORDERS, Uuid::max(), &Sums::default()).await
+    earlier.and(latest).map(drop)
 }
 
-async fn reconcile_money(sources: &Sources, sums: &Sums) -> Result<(), StoreError> {
-    let findings: Vec<Finding> = sums.0.values().filter_map(check_money).collect();
-    let objects: Vec<String> = sums.0.keys().map(|currency| currency_object(currency)).collect();
+/// Returns whether the scan has just ended. Until the next one its position is the largest id.
+async fn scan_days(
+    sources: &Sources,
+    limits: &Limits,
+    metrics: &ReconciliationMetrics,
+    name: &str,
+    orders: Range<Uuid>,
+) -> Result<bool, StoreError> {
+    let (pool, begun) = (&sources.payments, Instant::now());
+    loop {
+        let cursor = cursor::read(pool, name).await?;
+        if cursor.position == Uuid::max() {
+            if cursor.age_seconds >= FULL_SCAN_SECONDS {
+                cursor::write(pool, name, Uuid::nil(), &Sums::default()).await?;
+            }
+            return Ok(false);
+        }
+        let after = Some(cursor.position).filter(|it| !it.is_nil()).unwrap_or(orders.start);
+        let window = sources.window(after, orders.end).await?;
+        let (checked, _) = reconcile_orders(sources, &window.ids, limits, metrics).await?;
+        if checked.unknown > 0 {
+            return Ok(false);
+        }
+        let (mut sums, first, last) = (checked.sums, Day::of(after), Day::of(window.reached));
+        sums.entry(first).or_default().merge(cursor.sums.clone());
+        if window.complete {
+            let last = if orders.end == last.start() {
+                last.previous()
+            } else {
+                last
+            };
+            total::replace_days(pool, first..=last, &sums).await?;
+            cursor::write(pool, name, Uuid::max(), &Sums::default()).await?;
+            return Ok(true);
+        }
+        total::replace_days(pool, first..=last.previous(), &sums).await?;
+        cursor::write(pool, name, window.reached, sums.entry(last).or_default()).await?;
+        if !hurries(&cursor, begun) {
+            return Ok(false);
+        }
+    }
+}
+
+/// Not before every day has its sums: some of them would resolve a finding that is in the others.
+async fn reconcile_money(sources: &Sources) -> Result<(), StoreError> {
+    for scan in [cursor::EARLIER_DAYS, cursor::LATEST_DAYS] {
+        if !cursor::read(&sources.payments, scan).await?.has_ended {
+            return Ok(());
+        }
+    }
+    total::add_up_days(&sources.payments).await?;
+    let totals = total::list(&sources.payments).await?;
+    let findings: Vec<Finding> = totals.iter().filter_map(check_money).collect();
+    let objects: Vec<String> = totals.iter().map(|total| currency_object(&total.currency)).collect();
     record(&sources.payments, &objects, &findings).await?;
-    total::replace(&sources.payments, sums).await?;
     finding::set_checked(&sources.payments, &[Invariant::Money]).await
 }
 
 async fn all_products(sources: &Sources) -> Result<(), StoreError> {
-    let position = cursor::read(&sources.payments, cursor::ALL_PRODUCTS).await?.position;
-    let products = sources.products_after(position, PRODUCTS_PER_ROUND).await?;
-    reconcile_products(sources, &products).await?;
-    let complete = products.len() < PRODUCTS_PER_ROUND as usize;
-    let next = products.last().copied().filter(|_| !complete).unwrap_or_default();
-    cursor::write(&sources.payments, cursor::ALL_PRODUCTS, next, &Sums::default()).await
+    let begun = Instant::now();
+    loop {
+        let cursor = cursor::read(&sources.payments, cursor::ALL_PRODUCTS).await?;
+        let products = sources.products_after(cursor.position, PRODUCTS_AT_ONCE).await?;
+        reconcile_products(sources, &products).await?;
+        let complete = products.len() < PRODUCTS_AT_ONCE as usize;
+        let next = products.last().copied().filter(|_| !complete).unwrap_or_default();
+        cursor::write(&sources.payments, cursor::ALL_PRODUCTS, next, &Sums::default()).await?;
+        if complete || !hurries(&cursor, begun) {
+            return Ok(());
+        }
+    }
+}
+
+fn hurries(scan: &cursor::Cursor, turn_begun: Instant) -> bool {
+    scan.age_seconds >= FULL_SCAN_SECONDS && turn_begun.elapsed() < TURN
 }

@@ -96,7 +96,10 @@ pub(super) async fn levels(pool: &Pool, products: &[Uuid]) -> Result<Vec<StockFa
              unnest(r.products, r.quantities) as line (product_id, quantity) \
            where r.state = 'reserved' and r.products && $1 group by line.product_id), \
          moved as ( \
-           select product_id, sum(quantity) as quantity from stock_movements where product_id = any($1) group by product_id), \
+           select product_id, sum(quantity) as quantity from ( \
+             select product_id, quantity from stock_balances where product_id = any($1) union all \
+             select product_id, quantity from stock_movements where product_id = any($1) and id > $2 \
+           ) as parts group by product_id), \
          level as ( \
            select product_id, sum(on_hand) as on_hand, sum(reserved) as reserved \
            from stock_slots where product_id = any($1) group by product_id) \
@@ -113,5 +116,10 @@ pub(super) async fn levels(pool: &Pool, products: &[Uuid]) -> Result<Vec<StockFa
             reservations: row.try_get("reservations")?,
         })
     };
-    fetch_all(pool, select.bind(products), read).await
+    let mut snapshot = snapshot(pool).await?;
+    // Read first, so that the planner knows how few movements come after it.
+    let balanced = sqlx::query("select added_through from stock_balances_cursor");
+    let balanced: i64 = snapshot.fetch_one(balanced, |row| row.try_get(0)).await?;
+    let levels = snapshot.fetch_all(select.bind(products).bind(balanced), read).await?;
+    snapshot.commit().await.map(|()| levels)
 }

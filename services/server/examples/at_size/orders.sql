@@ -1,0 +1,6 @@
+-- The last tenth of the orders.
+insert into orders (id, user_id, status, total_minor, currency, payment_token, created_at)
+    select nth_order(n), nth_order(n), 'delivered', 100, 'EUR', 'tok_ok', now() - interval '1 day'
+    from generate_series(:rows / 10 * 9, :rows - 1) as n;
+insert into order_lines (order_id, position, product_id, quantity, price_minor)
+    select nth_order(n), 1, sold(n), 1, 100 from generate_series(:rows / 10 * 9, :rows - 1) as n;
