@@ -27,7 +27,7 @@ sub vcl_recv {
   }
   # These answers are the same for all but staff, and the service is not told who asks.
   # Merchants' lists tell a customer that the role is missing, not the token.
-  if (req.url !~ "^/api/v1/(products/(all|[^/?]+/history)|vouchers)"
+  if (req.url !~ "^/api/v1/(products/(all|export|imports|[^/?]+/history)|vouchers)"
       && req.http.x-edge-cache == "anonymous" && (!req.http.x-shop-role || req.http.x-shop-role == "customer")) {
     unset req.http.authorization;
     unset req.http.cookie;
@@ -36,6 +36,10 @@ sub vcl_recv {
   }
   if (req.http.x-edge-cache == "off" || req.http.authorization || req.http.cookie) {
     return (pass);
+  }
+  # Of what is cached, only lists read their query.
+  if (req.restarts == 0 && req.http.x-edge-service == "product" && req.url !~ "^/api/v1/products(/suggestions)?\?") {
+    set req.url = regsub(req.url, "\?.*", "");
   }
   return (hash);
 }
@@ -54,9 +58,6 @@ sub begin {
   }
   if (req.http.x-edge-service != "product") {
     set req.backend_hint = others;
-  } elsif (req.url !~ "^/api/v1/(products(/all|/suggestions|/[^/]+/history)?|vouchers)\?") {
-    # Only lists read their query.
-    set req.url = regsub(req.url, "\?.*", "");
   }
   set req.http.x-edge-step = "look";
   set req.http.x-forwarded-for = req.http.x-real-ip;

@@ -11,7 +11,7 @@ use axum::response::{AppendHeaders, IntoResponse};
 use futures::future::try_join_all;
 use k8s_openapi::api::core::v1::Pod;
 use kube::ResourceExt;
-use serde_json::json;
+use serde_json::{Value, json};
 use shop_contract::api::PRODUCTS;
 use shop_contract::database::CATALOG;
 use shop_contract::event::PRODUCT_CHANGED;
@@ -176,6 +176,16 @@ async fn products(shop: &Shop, gateway: &Pod) {
             .find_map(|line| line.strip_prefix("etag: "))
             .context("no tag")?;
         has(gateway, call, &format!("if-none-match: {tag}"), &["304 ", HIT]).await
+    })
+    .await;
+    eventually(SOON, "merchants' routes are passed on as they came", || async {
+        let document: Value = serde_json::from_str(include_str!("../../../../services/product/openapi.json"))?;
+        let paths = document["paths"].as_object().into_iter().flatten();
+        for (path, _) in paths.filter(|(_, methods)| methods["get"]["security"].is_array()) {
+            let call = format!("GET {}", path.replace("{id}", &id.to_string()));
+            has(gateway, &call, &token, &["403 Forbidden"]).await?;
+        }
+        anyhow::Ok(())
     })
     .await;
     eventually(SOON, "its change is seen", || async {
