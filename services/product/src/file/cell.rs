@@ -65,8 +65,13 @@ pub fn grams(cell: &str) -> Option<i32> {
     grams.map(|it| it.round() as i32)
 }
 
+/// A spreadsheet saves them in its own language.
 pub fn boolean(cell: &str) -> Option<bool> {
-    cell.to_ascii_lowercase().parse().ok()
+    match &*cell.to_ascii_lowercase() {
+        "true" | "wahr" | "vrai" | "verdadero" | "verdadeiro" | "vero" | "waar" => Some(true),
+        "false" | "falsch" | "faux" | "falso" | "onwaar" => Some(false),
+        _ => None,
+    }
 }
 
 /// Descriptions are HTML in a file, and plain text in the shop. One without tags keeps its white space.

@@ -4,6 +4,7 @@ use super::{Column, Entry, File, NAMES, Row, cell, pointer};
 use csv::{ErrorKind, ReaderBuilder, StringRecord};
 use shop_contract::problem::FieldError;
 use std::collections::{BTreeMap, HashMap};
+use std::io::Read;
 
 /// A file is held in memory.
 const MAX_ROWS: usize = 20_000;
@@ -18,10 +19,20 @@ pub fn read(bytes: &[u8]) -> Result<File, Vec<FieldError>> {
     let text = std::str::from_utf8(bytes).ok().filter(|text| !text.contains('\0'));
     let text = text.ok_or_else(|| refusal("", "must be text in UTF-8: save it as `CSV UTF-8`"))?;
     let text = text.trim_start_matches('\u{feff}').trim_start();
+    // Excel's hint at the delimiter.
+    let text = text
+        .strip_prefix("sep=")
+        .and_then(|rest| rest.get(1..))
+        .map_or(text, str::trim_start);
     let first_line = text.split(['\r', '\n']).next().unwrap_or_default();
     let count = |delimiter: &u8| first_line.matches(char::from(*delimiter)).count();
     let delimiter = [b'\t', b';', b','].into_iter().max_by_key(count).unwrap_or(b',');
-    let mut reader = ReaderBuilder::new().delimiter(delimiter).from_reader(text.as_bytes());
+    // The reader lets the end of the file close a quote. This last line is a comment, unless it becomes part of a cell.
+    let marked = text.as_bytes().chain(&b"\n\0\n"[..]);
+    let mut reader = ReaderBuilder::new()
+        .delimiter(delimiter)
+        .comment(Some(0))
+        .from_reader(marked);
     let names = reader
         .headers()
         .map_err(|error| refusal("/1", &error.to_string()))?
@@ -30,6 +41,9 @@ pub fn read(bytes: &[u8]) -> Result<File, Vec<FieldError>> {
     for (number, record) in (2..).zip(reader.records()) {
         match record.map_err(csv::Error::into_kind) {
             _ if number > MAX_ROWS + 1 => return Err(refusal("", &format!("has more than {MAX_ROWS} rows: split it"))),
+            Ok(record) if record.as_slice().ends_with("\0\n") => {
+                return Err(refusal(&format!("/{number}"), "has a quote that is never closed"));
+            }
             Ok(record) => reading.add(number, &record),
             Err(ErrorKind::UnequalLengths { len, .. }) => {
                 let detail = format!(

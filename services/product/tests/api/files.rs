@@ -174,6 +174,7 @@ async fn a_sheet_that_was_filtered_filled_down_or_sorted_loses_nothing() {
         "Handle,Title,Status,Vendor,SKU\nshirt,Linen Shirt,,,LS-L\n",
         "Handle,Image Src,Image Position\nshirt,https://example.com/1.jpg,1\n",
         "Handle,SKU,Price\nshirt,LS-L,25\n",
+        "sep=;\r\nHandle;SKU;Requires shipping\r\nshirt;LS-L;\"WAHR\"",
     ] {
         assert_eq!(imported(&shop, "overwrite=true", file).await, "1 unchanged", "{file}");
     }
@@ -246,6 +247,7 @@ async fn a_file_that_is_wrong_as_a_whole_is_refused() {
         (b"Name,Cost\na,1\n", "/1"),
         (b"Title,SKU,Variant SKU\na,1,2\n", "/1"),
         (b"Title,Price\na,1\n\"b,1\nc,1\n", "/3"),
+        (b"Title,Price,Description\na,1,\"open\nb,2,text\n", "/2"),
         (b"Title,Price\na,1\n,2\n", "/3/URL handle"),
         (b"Title,SKU\na,1\nb,1\n", "/3/SKU"),
     ] {
