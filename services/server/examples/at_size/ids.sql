@@ -1,6 +1,9 @@
 -- As in a shop.
 alter role current_user set jit = off;
 set jit = off;
+-- Filling takes long. The pool may connect again meanwhile.
+do $$ begin execute format('alter role current_user in database %I set statement_timeout = 0', current_database()); end $$;
+set statement_timeout = 0;
 
 -- The n-th of :rows orders, evenly over the 20 days before :now, and the n-th product as `shop-server seed` numbers them.
 create function nth_order(n bigint) returns uuid immutable
