@@ -190,8 +190,9 @@ async fn restore_each(shop: &Shop, restores: u64, bought: &Mutex<Vec<Bought>>) -
     while bought.lock().unwrap().len() < 20 {
         sleep(Duration::from_secs(1)).await;
     }
-    // Later points are made while a copy starts, which takes the processors of a small machine.
-    let (point, time) = next_point(shop, Timestamp::now() + 4 * BLUR).await;
+    // The first point is made among backups and later ones while a copy starts, which takes the processors of a small machine.
+    let (_, first) = next_point(shop, Timestamp::now()).await;
+    let (point, time) = next_point(shop, first + 4 * BLUR).await;
     sleep(Duration::from_secs(10)).await;
     let so_far = bought.lock().unwrap().clone();
     eprintln!("{point}, undisturbed: {}", cost_of(shop, &so_far, time).await);
