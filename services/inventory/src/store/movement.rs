@@ -50,10 +50,9 @@ pub async fn append_change(
 
 /// A product's movements, newest first, older than `before`.
 pub async fn list(pool: &Pool, product: Uuid, before: Option<i64>, limit: i64) -> Result<Vec<Entry>, StoreError> {
-    // With `product_id = $1` the planner may walk all movements by their ids, for a best seller of last year too.
     let query = sqlx::query(
         "select id, order_id, kind, quantity, created_at from stock_movements \
-         where product_id >= $1 and (product_id, id) < ($1, $2) order by product_id desc, id desc limit $3",
+         where product_id = $1 and id < $2 order by id desc limit $3",
     );
     let query = query.bind(product).bind(before.unwrap_or(i64::MAX)).bind(limit);
     let read = |row: &PgRow| {
