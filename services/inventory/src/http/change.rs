@@ -3,8 +3,8 @@
 
 use crate::http::stock::{MERCHANTS, no_stock};
 use crate::router::AppState;
-use crate::store::IDEMPOTENCY;
 use crate::store::change::{Change, ChangeOutcome, MAX_UNITS, apply};
+use crate::store::{IDEMPOTENCY, slot};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
@@ -106,6 +106,10 @@ async fn apply_once(
 }
 
 async fn write(pool: &Pool, change: &Change, ticket: Option<&Ticket>) -> Result<Response, ApiError> {
+    if change.kind == MovementKind::Restocked && !slot::can_be_stocked(pool, change.product).await? {
+        let detail = format!("{} is neither a variant nor a product without variants", change.product);
+        return Err(ApiError::not_found(detail));
+    }
     let mut transaction = pool.begin().await?;
     let outcome = apply(&mut transaction, change).await?;
     let body = view(change, outcome)?;

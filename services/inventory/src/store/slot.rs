@@ -122,3 +122,12 @@ pub async fn products_without_stock(pool: &Pool, after: Uuid, limit: i64) -> Res
     pool.fetch_all(query.bind(after).bind(limit), |row| row.try_get(0))
         .await
 }
+
+/// Whether the catalogue has it as a variant, or as a product without variants.
+pub async fn can_be_stocked(pool: &Pool, product: Uuid) -> Result<bool, StoreError> {
+    let query = sqlx::query(
+        "select exists (select from product_items where id = $1) \
+         or exists (select from products where id = $1 and variants = '[]' and deleted_at is null)",
+    );
+    pool.fetch_one(query.bind(product), |row| row.try_get(0)).await
+}

@@ -25,7 +25,7 @@ async fn slots(shop: &Shop, product: Uuid) -> i64 {
 #[tokio::test]
 async fn a_restock_happens_once_and_slots_grow_with_the_stock() {
     let shop = Shop::start().await;
-    let product = Uuid::now_v7();
+    let product = shop.new_product().await;
     let first = change(&shop, product, "restocks", "one", json!({"quantity": 10})).await;
     assert_eq!(
         (first.status, &first.body["on_hand"], slots(&shop, product).await),
@@ -81,7 +81,7 @@ async fn a_restock_ends_though_its_client_left() {
 #[tokio::test]
 async fn restocks_of_a_new_product_at_the_same_time_all_count() {
     let shop = Shop::start().await;
-    let product = Uuid::now_v7();
+    let product = shop.new_product().await;
     let keys: Vec<String> = (0..8).map(|number| format!("key-{number}")).collect();
     let all = keys
         .iter()

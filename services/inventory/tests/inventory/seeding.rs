@@ -5,19 +5,9 @@ use crate::shop::Shop;
 use shop_inventory::job::seed::{seed_catalogue, set_products};
 use uuid::Uuid;
 
-impl Shop {
-    /// The catalogue's table, as far as it is read here.
-    async fn create_catalogue(&self) {
-        let create =
-            "create table products (id uuid primary key default gen_random_uuid(), published boolean not null)";
-        self.pool.execute(create).await.unwrap();
-    }
-}
-
 #[tokio::test]
 async fn seeding_again_adds_only_what_is_missing() {
     let shop = Shop::start().await;
-    shop.create_catalogue().await;
     for (new, total) in [(20, 20), (5_010, 5_030)] {
         let insert = sqlx::query("insert into products (published) select true from generate_series(1, $1)");
         shop.pool.execute(insert.bind(new)).await.unwrap();
@@ -31,7 +21,6 @@ async fn seeding_again_adds_only_what_is_missing() {
 #[tokio::test]
 async fn named_products_are_set_and_only_published_ones_are_seeded() {
     let shop = Shop::start().await;
-    shop.create_catalogue().await;
     let (known, new, published, hidden) = (
         shop.product(10, 1).await,
         Uuid::now_v7(),

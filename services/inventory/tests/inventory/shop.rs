@@ -26,6 +26,9 @@ use uuid::Uuid;
 const SEED: &str = "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=";
 const RESERVATIONS: &str = "/internal/v1/reservations";
 const TIER: &str = "postgres/catalog";
+/// As far as it is read here.
+const CATALOGUE: &str = "create table product_items (id uuid); create table products (id uuid primary key default gen_random_uuid(), \
+    published boolean not null, variants jsonb default '[]', deleted_at timestamptz)";
 
 pub struct Shop {
     pub app: Router,
@@ -48,6 +51,7 @@ impl Shop {
     pub async fn start_with(replica: Option<Pool>) -> Self {
         let database = OneDatabase::start(&[(migrator, MIGRATIONS_TABLE)]).await.unwrap();
         let pool = database.pool(TIER);
+        pool.execute(CATALOGUE).await.unwrap();
         let state = AppState {
             pool: pool.clone(),
             reads: Reads::new(pool.clone(), replica),
@@ -68,9 +72,15 @@ impl Shop {
         batcher(&self.database.pool(TIER))
     }
 
+    /// One that never had stock.
+    pub async fn new_product(&self) -> Uuid {
+        let insert = sqlx::query_scalar("insert into product_items values ($1) returning id").bind(Uuid::now_v7());
+        insert.fetch_one(self.pool.executor()).await.unwrap()
+    }
+
     /// A new product with so many units in so many slots.
     pub async fn product(&self, units: i32, slots: i16) -> Uuid {
-        let product = Uuid::now_v7();
+        let product = self.new_product().await;
         slot::seed(&self.pool, &[product], units, slots).await.unwrap();
         product
     }

@@ -3,9 +3,9 @@
 
 use crate::progress::Progress;
 use crate::state::{Input, Next, next};
-use crate::store::TABLES;
 use crate::store::change::{StatusChange, lock, write};
 use crate::store::row::StoredOrder;
+use crate::store::{TABLES, cart};
 use futures::future::join_all;
 use shop_contract::api::order::OrderActor;
 use shop_contract::event::{ORDER_WORK, PAYMENT_CAPTURED, PAYMENT_DECLINED, PaymentEvent, STOCK_REJECTED, StockEvent};
@@ -78,6 +78,8 @@ async fn apply(shard: &Shard, notices: &[Notice], progress: &Progress) -> Result
     }
     let changes = changes(locked, &notices, Time::now());
     write(&mut transaction, &changes).await?;
+    let failed = changes.iter().filter(|change| change.to.reason().is_some());
+    cart::refill(&mut transaction, &Vec::from_iter(failed.map(|it| it.order.order.id))).await?;
     transaction.commit().await?;
     changes.iter().for_each(|change| progress.changed(change));
     tracing::debug!(

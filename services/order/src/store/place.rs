@@ -55,8 +55,8 @@ with ticket as (
     where owner = $2 and key = $8 and token = $9 and exists (select from ticket)
     and ($12::uuid[] is null or exists (select from cart)) returning 1
 ), placed as (
-    insert into orders (id, user_id, total_minor, currency, synthetic, created_at, payment_token, ship_to, charges)
-    select $1, $2, $3, $4, $5, $6::timestamptz, $7, $15, $16
+    insert into orders (id, user_id, total_minor, currency, synthetic, created_at, payment_token, ship_to, charges, from_cart)
+    select $1, $2, $3, $4, $5, $6::timestamptz, $7, $15, $16, $12::uuid[] is not null
     where ($8::text is null or exists (select from answer)) and ($12::uuid[] is null or exists (select from cart))
     returning id
 ), lines as (

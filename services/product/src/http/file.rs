@@ -48,9 +48,10 @@ pub async fn import(
     if !options.currency.as_deref().is_none_or(currency::exists) {
         return Err(query_error(format!("currency: {}", currency::RULE)));
     }
-    // `curl -d` would send another type, and strip the line breaks.
+    // `curl -d` would send another type, and strip the line breaks. A browser calls CSV by the name of Excel, where that is installed.
+    let is_csv = |kind: String| kind.starts_with("text/csv") || kind == "application/vnd.ms-excel";
     let kind = headers.get(header::CONTENT_TYPE).and_then(|it| it.to_str().ok());
-    if !kind.is_some_and(|kind| kind.to_ascii_lowercase().starts_with("text/csv")) {
+    if !kind.map(str::to_ascii_lowercase).is_some_and(is_csv) {
         let detail = "send the file itself as the body, with `content-type: text/csv`";
         return Err(ApiError::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "media-type", detail));
     }

@@ -267,6 +267,10 @@ async fn limits(gateway: &Pod, (_, token): &(Uuid, String)) -> Result<()> {
         are_limited(&[a], "POST /api/v1/sessions", token).await?,
         "a log-in with a token"
     );
+    ensure!(
+        are_limited(&[b.as_str(); 6], "POST /api/v1/users/guests", "").await?,
+        "guests"
+    );
     let change = "PUT /api/v1/users/me/password";
     ensure!(are_limited(&[c, c], change, token).await?, "changes of a password");
     ensure!(!are_limited(&[d, d, d, d], "GET /healthz", "").await?, "a health check");

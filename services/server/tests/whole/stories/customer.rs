@@ -77,16 +77,15 @@ async fn a_customers_month() -> anyhow::Result<()> {
     ada.sees(cart, json!({"total_minor": 11098})).await;
     ada.does("POST orders", checkout(3593, json!({"voucher": "welcome"})), json!({"status": 409, "total_minor": 11098})).await;
 
-    // A declined card does not use up the voucher.
-    let paid = |token| checkout(8995, json!({"lines": one(kettle), "voucher": "welcome", "payment_token": token}));
-    let declined = ada.does("POST orders", paid("tok_declined"), json!({})).await;
+    // A declined card uses up neither the voucher nor the cart.
+    let declined = ada.does("POST orders", checkout(11098, json!({"voucher": "welcome", "payment_token": "tok_declined"})), json!({})).await;
     ada.sees(&format!("orders/{}", id(&declined)), json!({"status": "cancelled"})).await;
     let sold = json!({"charges": {"subtotal_minor": 11598, "voucher": "WELCOME", "tax_minor": 1538, "tax_country": "DE"}, "lines": [
         {"name": "Book", "discount_minor": 112, "tax_rate_ppm": 70_000, "tax_minor": 163, "total_minor": 2486},
         {"name": "Kettle", "discount_minor": 388, "tax_rate_ppm": 190_000, "tax_minor": 1375, "total_minor": 8612}]});
     let order = id(&ada.does("POST orders", checkout(11098, json!({"voucher": "welcome"})), sold.clone()).await);
     ada.sees(&format!("payments?order_id={order}"), json!({"items": [{"status": "captured", "amount_minor": 11098}]})).await;
-    ada.does("POST orders", paid("tok_ok"), refused("/voucher")).await;
+    ada.does("POST orders", checkout(8995, json!({"lines": one(kettle), "voucher": "welcome"})), refused("/voucher")).await;
 
     // A present to Dubai: no postal code, another currency, and tax on top.
     let dubai = json!({"recipient": "Bo", "line1": "Tower 1", "city": "Dubai", "country": "AE"});

@@ -21,6 +21,7 @@ async fn a_merchants_week() -> anyhow::Result<()> {
     let (path, large) = (format!("products/{}", id(&shirt)), id(&shirt["variants"][0]));
     let (edit, set_price) = (format!("PATCH {path}"), format!("PUT {path}/price"));
     colleague.does("POST products", new, refused("/variants/0/sku")).await;
+    merchant.0.restock(id(&shirt), 5).await.expect_err("its sizes have the stock");
     merchant.0.restock(large, 5).await?;
     merchant.sees(&path, json!({"status": "draft"})).await;
     customer.sees(&path, json!({"status": 404})).await;
