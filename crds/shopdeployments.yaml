@@ -233,7 +233,9 @@ spec:
                 description: "The mail server for mails to customers; default: none, mails are then kept and marked as not sent."
                 properties:
                   from:
-                    description: The sender of every mail, such as `Shop <orders@example.com>`.
+                    description: >-
+                      The sender of every mail, such as `Shop <orders@example.com>`. Mails call the
+                      shop by this name.
                     maxLength: 320
                     minLength: 3
                     pattern: ^[^@\r\n]*[^@\s<]@[^@\s]+$
@@ -267,6 +269,11 @@ spec:
                     required:
                     - name
                     type: object
+                  storefrontUrl:
+                    description: "Where links in mails lead, such as `https://shop.example.com`; default: none, and a mail shows a token to be copied."
+                    maxLength: 512
+                    pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
+                    type: string
                   tls:
                     default: starttls
                     description: |-
@@ -1979,6 +1986,40 @@ spec:
                   they are sized for. Limits, and requests that are written below, stay as they are. Default false. A change
                   restarts every pod, one at a time.
                 type: boolean
+              payment:
+                description: "Who takes the money; default: the test provider, where everything is free. A change replaces the pods of `payment` gradually."
+                properties:
+                  provider:
+                    description: "`stripe`, or `test`, where whoever sends the token `tok_ok` has paid."
+                    enum:
+                    - test
+                    - stripe
+                    type: string
+                  secretRef:
+                    description: |-
+                      With `stripe`: a Secret of the shop's namespace with the keys `stripe-key` and `stripe-webhook-secret`. New values in it are
+                      read when pods of `payment` start.
+                    properties:
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  url:
+                    description: "Of a proxy or a stand-in; default: `https://api.stripe.com`."
+                    maxLength: 512
+                    pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
+                    type: string
+                required:
+                - provider
+                type: object
+                x-kubernetes-validations:
+                - message: the provider stripe needs a secretRef, and test takes none
+                  rule: (self.provider == 'stripe') == has(self.secretRef)
               pods:
                 description: |-
                   Which nodes all pods of the shop run on, and labels and annotations they carry; default: any node. The sections
@@ -2339,7 +2380,7 @@ spec:
                         maxItems: 256
                         type: array
                       loginsPerMinute:
-                        description: "Of each address, with changes of passwords: 1 to 60000; default 10."
+                        description: "Of each address, with resets and changes of credentials: 1 to 60000; default 10."
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -4911,6 +4952,16 @@ spec:
                 - fieldPath: .shards
                   message: "cannot be changed after creation: moving slots between primaries is not offered yet; create a new shop"
                   rule: "!has(oldSelf.shards) || !has(self.shards) || self.shards == oldSelf.shards"
+              repairsPerHour:
+                description: |-
+                  Orders that reconciliation may repair in an hour, 0 to 60000; default 100. Further ones wait, and an alert fires. With 0 it only
+                  reports. A change replaces its pods.
+                maximum: 65535.0
+                minimum: 0.0
+                type: integer
+                x-kubernetes-validations:
+                - message: must be between 0 and 60000
+                  rule: self >= 0 && self <= 60000
               restoreFrom:
                 description: |-
                   A restore point with which a new shop begins; default: it begins empty. It needs as many shards of `orders` as the
@@ -4951,7 +5002,8 @@ spec:
                   rehearsal:
                     default: false
                     description: |-
-                      For a copy that customers must not hear from: it forgets their webhooks, may have no `email`, and the operator has no
+                      For a copy that customers must not hear from: it forgets their webhooks, may have no `email`, `payment` or `webhooks`,
+                      and the operator has no
                       metrics of its status, and so no alerts. Default false.
                     type: boolean
                   store:
@@ -5780,6 +5832,76 @@ spec:
                     self.all(name, !(name in ['user', 'product', 'order', 'inventory', 'payment',
                     'recommendation', 'reconciliation']) || (!has(self[name].port) &&
                     !has(self[name].route)))
+              staffLogin:
+                description: "An OpenID Connect provider at which staff log in; default: none. A change replaces the pods of `user` gradually."
+                properties:
+                  clientId:
+                    description: Of a confidential client.
+                    maxLength: 256
+                    minLength: 1
+                    type: string
+                  groupsClaim:
+                    description: "The claim of the ID token that lists groups; default: `groups`."
+                    maxLength: 256
+                    type: string
+                  issuer:
+                    description: Exactly as its tokens name it, such as `https://login.example.com/realms/staff`.
+                    maxLength: 512
+                    pattern: ^https://[A-Za-z0-9.:-]+(/[A-Za-z0-9._~/-]*)?$
+                    type: string
+                  redirectUrl:
+                    description: The page of your back office that people come back to.
+                    maxLength: 512
+                    pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
+                    type: string
+                  roles:
+                    description: The first whose group somebody is in counts. Who is in none is refused.
+                    items:
+                      properties:
+                        group:
+                          description: As the claim has it.
+                          maxLength: 256
+                          minLength: 1
+                          type: string
+                        role:
+                          description: "`merchant`, `support` or `admin`."
+                          enum:
+                          - merchant
+                          - support
+                          - admin
+                          type: string
+                      required:
+                      - group
+                      - role
+                      type: object
+                    maxItems: 32
+                    minItems: 1
+                    type: array
+                  scopes:
+                    description: "Separated by spaces; default: `openid email profile`."
+                    maxLength: 256
+                    type: string
+                  secretRef:
+                    description: >-
+                      A Secret of the shop's namespace with the key `oidc-client-secret`, and with
+                      `ca.crt` if the issuer's authority is not public.
+                    properties:
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                required:
+                - clientId
+                - issuer
+                - redirectUrl
+                - roles
+                - secretRef
+                type: object
               storage:
                 description: "Buckets for files; default: none, and no object store."
                 properties:
@@ -6242,6 +6364,64 @@ spec:
                     - name
                     type: object
                 type: object
+              webhooks:
+                description: |-
+                  At most 8 systems of the merchant that are told of orders, returns, refunds and disputes; default: none. A change replaces the
+                  pods of `user` gradually.
+                items:
+                  properties:
+                    events:
+                      description: "Default: all."
+                      items:
+                        enum:
+                        - order.placed
+                        - order.confirmed
+                        - order.shipped
+                        - order.cancelled
+                        - order.lines_cancelled
+                        - order.return_requested
+                        - order.return_refused
+                        - order.returned
+                        - payment.refunded
+                        - payment.disputed
+                        type: string
+                      maxItems: 32
+                      type: array
+                    name:
+                      description: Lower-case letters, digits and `-`. What waits to be delivered is kept under it.
+                      maxLength: 40
+                      minLength: 1
+                      pattern: ^[a-z0-9][a-z0-9-]*$
+                      type: string
+                    secretRef:
+                      description: >-
+                        A Secret of the shop's namespace whose key `signing-secret` is `whsec_` and at
+                        least 24 bytes in base64.
+                      properties:
+                        name:
+                          description: Name of the Secret.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    url:
+                      description: It may be in the cluster.
+                      maxLength: 512
+                      pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
+                      type: string
+                  required:
+                  - name
+                  - secretRef
+                  - url
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
             type: object
             x-kubernetes-validations:
             - fieldPath: .policies.services
@@ -6252,6 +6432,8 @@ spec:
             - fieldPath: .policies.rateLimit
               message: "needs the customers' addresses, or all who have not logged in would share one limit: set spec.gateway.externalTrafficPolicy to Local, name your proxies in spec.gateway.clientAddress, or set shadowMode"
               rule: "!has(self.policies) || !has(self.policies.rateLimit) || self.policies.rateLimit.shadowMode || has(self.gateway) && (has(self.gateway.clientAddress) || has(self.gateway.externalTrafficPolicy) && self.gateway.externalTrafficPolicy == 'Local')"
+            - message: "without spec.payment everything would be free: if that is meant, set its provider to test"
+              rule: has(self.payment) || !has(oldSelf.payment) || oldSelf.payment.provider == 'test'
           status:
             properties:
               autoscaling:

@@ -14,6 +14,7 @@ use crate::failure::Failure;
 use crate::images::program;
 use crate::place::Place;
 use crate::screen::Step;
+use crate::tools::python;
 use crate::workspace::Workspace;
 
 /// All packages and targets, always: with fewer, cargo would resolve features differently and compile dependencies again.
@@ -64,18 +65,25 @@ pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     step.say("running");
     // Twice what cargo would take: they mostly wait for their servers.
     let threads = 2 * std::thread::available_parallelism().map_or(1, NonZero::get);
-    let envs = [("RUST_TEST_THREADS", threads.to_string().into())];
+    let envs = [stand_ins(place)?, ("RUST_TEST_THREADS", threads.to_string().into())];
     let args = [&EVERYTHING[..], &["--no-fail-fast"]].concat();
     let first = run(place, &args, &envs, &fresh_log(place, "test-unit"))?;
     let again = [&EVERYTHING[..], &["--no-fail-fast", "--", "--exact"]].concat();
-    second_chance(place, step, first, &again, &[], "test-unit")
+    second_chance(place, step, first, &again, &envs[..1], "test-unit")
+}
+
+/// Installs them, and gives the variable by which the stories find them.
+pub fn stand_ins(place: &Place) -> Result<(&'static str, PathBuf)> {
+    let (pins, log) = (place.checkout.join("dev/stand-ins"), place.log("stand-ins"));
+    Ok(("SHOP_STAND_INS", python::ensure(place, "stand-ins", &pins, &log)?))
 }
 
 /// More threads than promises: each waits for its stage, not for a thread.
 const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 18] = [
+pub const LONG: [&str; 19] = [
+    "stories_under_failover",
     "rehearses_restores",
     "restore_point",
     "follows_its_load",

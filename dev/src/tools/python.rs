@@ -37,7 +37,7 @@ pub fn ensure(place: &Place, name: &str, folder: &Path, log: &Path) -> Result<Pa
     })?;
     let mut install = user::command(home.join("bin/python"));
     install.args(["-m", "pip", "install", "--quiet", "--disable-pip-version-check"]);
-    // Nothing is compiled here, and nothing runs that is not the pinned file.
+    // Nothing is built here unless the pins say so.
     install
         .args(["--require-hashes", "--only-binary", ":all:", "--requirement"])
         .arg(&pins);

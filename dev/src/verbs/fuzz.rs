@@ -46,8 +46,8 @@ const ROLES: &[(&str, [&str; 2])] = &[
     ("reconciliation", ["admin", "support"]),
     ("user", [CUSTOMER, "admin"]),
 ];
-/// Without its account everything else would be answered with 404, so this operation is fuzzed last, by one of its own.
-const LOCKS_OUT: &str = "deleteAccount";
+/// After them everything else would be answered with 401, so they are fuzzed last, by an account of their own.
+const LOCKS_OUT: &str = "^(deleteAccount|endSessions|endCurrentSession)$";
 const STOCK: u32 = 1_000_000;
 
 pub fn run(place: &Place, flags: &Fuzz) -> Result<()> {
@@ -180,11 +180,11 @@ impl<'a> Session<'a> {
         let text = std::fs::read(committed).with_context(|| format!("cannot read {}", committed.display()))?;
         let served = served(&self.fuzzer.gateway, &serde_json::from_slice(&text)?)?;
         std::fs::write(&document, served.to_string())?;
-        let locks_out = served.to_string().contains(&format!("\"{LOCKS_OUT}\""));
+        let locks_out = name == "user";
         let mut all = Sent::default();
         for role in roles {
             let args: &[&str] = if locks_out {
-                &["--exclude-operation-id", LOCKS_OUT]
+                &["--exclude-operation-id-regex", LOCKS_OUT]
             } else {
                 &[]
             };
@@ -200,7 +200,7 @@ impl<'a> Session<'a> {
         if locks_out {
             let leaver = Account::new(&self.kube, &self.fuzzer.gateway, CUSTOMER)?;
             let token = leaver.token(&self.fuzzer.gateway)?;
-            let args = &["--include-operation-id", LOCKS_OUT];
+            let args = &["--include-operation-id-regex", LOCKS_OUT];
             let run = Run {
                 name: format!("{name}-leaver"),
                 document: &document,
@@ -208,7 +208,7 @@ impl<'a> Session<'a> {
                 args,
             };
             self.pass(&run, step, &mut all)?;
-            all.operations += 1;
+            all.operations += LOCKS_OUT.split('|').map(|_| 1).sum::<u64>();
         }
         Ok(all)
     }

@@ -62,7 +62,8 @@ pub struct RestoreFrom {
     /// Such as `20270101T120000Z`: from that shop's `status.backup`, or a name in the folder `points` of its path.
     #[schemars(length(max = 16), regex(pattern = r"^[0-9]{8}T[0-9]{6}Z$"))]
     pub point: String,
-    /// For a copy that customers must not hear from: it forgets their webhooks, may have no `email`, and the operator has no
+    /// For a copy that customers must not hear from: it forgets their webhooks, may have no `email`, `payment` or `webhooks`,
+    /// and the operator has no
     /// metrics of its status, and so no alerts. Default false.
     #[serde(default)]
     pub rehearsal: bool,

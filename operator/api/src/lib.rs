@@ -7,6 +7,7 @@ pub mod component;
 pub mod condition;
 mod crd;
 pub mod drill;
+mod integration;
 pub mod maintenance;
 pub mod network;
 pub mod policy;

@@ -19,6 +19,7 @@ pub use crate::component::redis::Redis;
 pub use crate::component::resources::{ResourceList, Resources, Storage};
 pub use crate::component::service::Service;
 pub use crate::component::storage::{ExternalStorage, ObjectStorage, StorageSecretRef};
+pub use crate::integration::{EventWebhook, GroupRole, Payment, PaymentProvider, StaffLogin};
 pub use crate::maintenance::{Day, MaintenanceWindow};
 pub use crate::network::{IssuerRef, NetworkPolicy, Tls};
 pub use crate::policy::{Failover, Policies};
@@ -78,7 +79,7 @@ use std::collections::BTreeMap;
     priority = 1
 ))]
 #[serde(rename_all = "camelCase", default)]
-#[schemars(extend("x-kubernetes-validations" = [rule::policies_have_a_service(), rule::rate_limit_needs_addresses()]))]
+#[schemars(extend("x-kubernetes-validations" = [rule::policies_have_a_service(), rule::rate_limit_needs_addresses(), rule::a_provider_stays()]))]
 pub struct ShopDeploymentSpec {
     /// Who the shop is for. It sizes everything that is not written below; whatever is written below wins.
     /// The sizes, by daily active users (default: small):
@@ -111,6 +112,22 @@ pub struct ShopDeploymentSpec {
     /// The mail server for mails to customers; default: none, mails are then kept and marked as not sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<Email>,
+    /// Who takes the money; default: the test provider, where everything is free. A change replaces the pods of `payment` gradually.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub payment: Option<Payment>,
+    /// An OpenID Connect provider at which staff log in; default: none. A change replaces the pods of `user` gradually.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub staff_login: Option<StaffLogin>,
+    /// At most 8 systems of the merchant that are told of orders, returns, refunds and disputes; default: none. A change replaces the
+    /// pods of `user` gradually.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8), extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
+    pub webhooks: Vec<EventWebhook>,
+    /// Orders that reconciliation may repair in an hour, 0 to 60000; default 100. Further ones wait, and an alert fires. With 0 it only
+    /// reports. A change replaces its pods.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 60000)]))]
+    pub repairs_per_hour: Option<u16>,
     /// Buckets for files; default: none, and no object store.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub storage: Option<ObjectStorage>,
@@ -218,6 +235,10 @@ impl Default for ShopDeploymentSpec {
             rabbitmq: RabbitMq::default(),
             gateway: Gateway::default(),
             email: None,
+            payment: None,
+            staff_login: None,
+            webhooks: Vec::new(),
+            repairs_per_hour: None,
             storage: None,
             backup: None,
             restore_from: None,

@@ -14,7 +14,7 @@ pub struct RateLimit {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub requests_per_minute: Option<u16>,
-    /// Of each address, with changes of passwords: 1 to 60000; default 10.
+    /// Of each address, with resets and changes of credentials: 1 to 60000; default 10.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub logins_per_minute: Option<u16>,

@@ -169,6 +169,7 @@ pub struct Email {
     /// As [`shop_contract::env::SMTP_TLS`] wants it.
     pub tls: &'static str,
     pub from: String,
+    pub storefront_url: Option<String>,
     /// The user's own Secret with the keys `user` and `password`.
     pub secret: Option<String>,
 }

@@ -15,6 +15,7 @@ impl Client {
 
     pub async fn log_in(&self, email: &str, password: &str) -> Result<SessionTokens, Error> {
         let body = LogIn {
+            code: None,
             email: email.to_owned(),
             password: password.to_owned(),
         };

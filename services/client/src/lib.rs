@@ -96,14 +96,15 @@ impl Client {
         self.request(Method::GET, path).read().await
     }
 
-    /// Any call with a body.
+    /// Any call with a body, under an idempotency key.
     pub async fn send<T: DeserializeOwned>(
         &self,
         method: Method,
         path: String,
         body: &impl Serialize,
+        key: Uuid,
     ) -> Result<T, Error> {
-        self.request(method, path).body(body).read().await
+        self.request(method, path).body(body).key(key).read().await
     }
 
     fn request(&self, method: Method, path: impl Into<Cow<'static, str>>) -> Request {

@@ -48,6 +48,20 @@ pub const PRODUCT_URL: &str = "SHOP_PRODUCT_URL";
 pub const INVENTORY_URL: &str = "SHOP_INVENTORY_URL";
 /// The key (HMAC-SHA-256) the payment provider signs its webhooks with. One in each line: all are accepted, the first signs.
 pub const WEBHOOK_SECRET: &str = "SHOP_WEBHOOK_SECRET";
+/// Stripe; without a URL everybody pays at the test provider.
+pub const STRIPE_URL: &str = "SHOP_STRIPE_URL";
+pub const STRIPE_KEY: &str = "SHOP_STRIPE_KEY";
+pub const STRIPE_WEBHOOK_SECRET: &str = "SHOP_STRIPE_WEBHOOK_SECRET";
+/// Set in a copy that was restored for a rehearsal.
+pub const REHEARSAL: &str = "SHOP_REHEARSAL";
+/// `spec.staffLogin` as JSON, and what its Secret has.
+pub const OIDC: &str = "SHOP_OIDC";
+pub const OIDC_SECRET: &str = "SHOP_OIDC_SECRET";
+pub const OIDC_AUTHORITY: &str = "SHOP_OIDC_AUTHORITY";
+/// `spec.webhooks` as JSON. The secret of the first is in `SHOP_WEBHOOKS_0`, and so on.
+pub const WEBHOOKS: &str = "SHOP_WEBHOOKS";
+/// Orders that reconciliation may repair in an hour; default 100.
+pub const REPAIRS_PER_HOUR: &str = "SHOP_REPAIRS_PER_HOUR";
 /// The mail server. Without a host, mails are kept and marked as not sent.
 pub const SMTP_HOST: &str = "SHOP_SMTP_HOST";
 pub const SMTP_PORT: &str = "SHOP_SMTP_PORT";
@@ -58,6 +72,8 @@ pub const SMTP_PASSWORD: &str = "SHOP_SMTP_PASSWORD";
 pub const SMTP_FROM: &str = "SHOP_SMTP_FROM";
 /// PEM certificates of an authority of one's own that signed the mail server's.
 pub const SMTP_AUTHORITY: &str = "SHOP_SMTP_AUTHORITY";
+/// Where links in mails lead: a base URL. Without it mails show tokens.
+pub const STOREFRONT_URL: &str = "SHOP_STOREFRONT_URL";
 /// Ed25519: the 32-byte seed (base64) that signs access tokens; only `user` has it.
 pub const TOKEN_SEED: &str = "SHOP_TOKEN_SEED";
 /// Ed25519: the public keys (base64) that check them, comma-separated: a new key is added to every verifier before it

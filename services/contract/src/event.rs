@@ -6,8 +6,10 @@
 //! inventory releases. Each service has its own state machine and accepts its events in any order and more than once.
 //! See docs/decisions/order-saga.md.
 
-use crate::api::order::{Charges, SoldLine};
-use crate::api::{CancelReason, PricedLine};
+use crate::api::fulfillment::Tracking;
+use crate::api::order::{Charges, PackingLine, SoldLine};
+use crate::api::payment::DisputeStatus;
+use crate::api::{CancelReason, OrderLine, PricedLine};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -57,33 +59,59 @@ pub const DELAYS: &[Delay] = &[
 ];
 
 pub const USER_REGISTERED: &str = "user.registered";
+pub const USER_LOGGED_OUT: &str = "user.logged_out";
+pub const USER_MERGED: &str = "user.merged";
+pub const USER_DELETED: &str = "user.deleted";
 pub const PRODUCT_CHANGED: &str = "product.changed";
 pub const ORDER_PLACED: &str = "order.placed";
 pub const ORDER_CONFIRMED: &str = "order.confirmed";
 pub const ORDER_SHIPPED: &str = "order.shipped";
 pub const ORDER_CANCELLED: &str = "order.cancelled";
+pub const ORDER_LINES_CANCELLED: &str = "order.lines_cancelled";
+pub const ORDER_RETURN_REQUESTED: &str = "order.return_requested";
+pub const ORDER_RETURN_REFUSED: &str = "order.return_refused";
+pub const ORDER_RETURNED: &str = "order.returned";
+pub const ORDER_CREDITED: &str = "order.credited";
+pub const PAYMENT_AUTHENTICATION_REQUIRED: &str = "payment.authentication_required";
 pub const PAYMENT_AUTHORIZED: &str = "payment.authorized";
 pub const PAYMENT_DECLINED: &str = "payment.declined";
 pub const PAYMENT_CAPTURED: &str = "payment.captured";
 pub const PAYMENT_REFUNDED: &str = "payment.refunded";
+pub const PAYMENT_DISPUTED: &str = "payment.disputed";
 pub const STOCK_CLAIMED: &str = "stock.claimed";
 pub const STOCK_REJECTED: &str = "stock.rejected";
 
 pub const ORDER_WORK: Queue = Queue {
     name: "order.work",
-    routing_keys: &[PAYMENT_DECLINED, PAYMENT_CAPTURED, STOCK_REJECTED],
+    routing_keys: &[
+        PAYMENT_DECLINED,
+        PAYMENT_AUTHENTICATION_REQUIRED,
+        PAYMENT_CAPTURED,
+        PAYMENT_REFUNDED,
+        PAYMENT_DISPUTED,
+        STOCK_REJECTED,
+        USER_MERGED,
+        USER_DELETED,
+    ],
     dead_letters: "order.work.dead",
     delivery_limit: 20,
 };
 pub const PAYMENT_WORK: Queue = Queue {
     name: "payment.work",
-    routing_keys: &[ORDER_PLACED, STOCK_CLAIMED, ORDER_CANCELLED],
+    routing_keys: &[
+        ORDER_PLACED,
+        STOCK_CLAIMED,
+        ORDER_CANCELLED,
+        ORDER_CREDITED,
+        USER_MERGED,
+        USER_LOGGED_OUT,
+    ],
     dead_letters: "payment.work.dead",
     delivery_limit: 20,
 };
 pub const INVENTORY_WORK: Queue = Queue {
     name: "inventory.work",
-    routing_keys: &[PAYMENT_AUTHORIZED, ORDER_CANCELLED],
+    routing_keys: &[PAYMENT_AUTHORIZED, ORDER_CANCELLED, ORDER_CREDITED],
     dead_letters: "inventory.work.dead",
     delivery_limit: 20,
 };
@@ -100,6 +128,10 @@ pub const EMAIL_WORK: Queue = Queue {
         ORDER_CONFIRMED,
         ORDER_SHIPPED,
         ORDER_CANCELLED,
+        ORDER_LINES_CANCELLED,
+        ORDER_RETURN_REQUESTED,
+        ORDER_RETURN_REFUSED,
+        ORDER_RETURNED,
         PAYMENT_REFUNDED,
     ],
     dead_letters: "email.work.dead",
@@ -107,19 +139,36 @@ pub const EMAIL_WORK: Queue = Queue {
 };
 pub const NOTIFICATION_WORK: Queue = Queue {
     name: "notification.work",
-    routing_keys: &[ORDER_PLACED, ORDER_CONFIRMED, ORDER_SHIPPED, ORDER_CANCELLED],
+    routing_keys: &[
+        ORDER_PLACED,
+        ORDER_CONFIRMED,
+        ORDER_SHIPPED,
+        ORDER_CANCELLED,
+        ORDER_LINES_CANCELLED,
+        ORDER_RETURN_REQUESTED,
+        ORDER_RETURN_REFUSED,
+        ORDER_RETURNED,
+        PAYMENT_REFUNDED,
+        PAYMENT_DISPUTED,
+    ],
     dead_letters: "notification.work.dead",
     delivery_limit: 20,
 };
 pub const ANALYTICS_WORK: Queue = Queue {
     name: "analytics.work",
-    routing_keys: &[USER_REGISTERED, ORDER_PLACED, ORDER_CONFIRMED, ORDER_CANCELLED],
+    routing_keys: &[
+        USER_REGISTERED,
+        ORDER_PLACED,
+        ORDER_CONFIRMED,
+        ORDER_CANCELLED,
+        PAYMENT_REFUNDED,
+    ],
     dead_letters: "analytics.work.dead",
     delivery_limit: 20,
 };
 pub const RECOMMENDATION_WORK: Queue = Queue {
     name: "recommendation.work",
-    routing_keys: &[ORDER_CONFIRMED],
+    routing_keys: &[ORDER_CONFIRMED, USER_DELETED],
     dead_letters: "recommendation.work.dead",
     delivery_limit: 20,
 };
@@ -142,6 +191,17 @@ pub struct UserRegistered {
     pub synthetic: bool,
 }
 
+/// `user.logged_out`, `user.merged`, `user.deleted`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccountEvent {
+    pub event_id: Uuid,
+    pub user_id: Uuid,
+    /// Of `user.logged_out`: ended, while their access tokens have not expired.
+    pub sessions: Vec<Uuid>,
+    /// Of `user.merged`: what was theirs is the account's. They lie in its shard.
+    pub guests: Vec<Uuid>,
+}
+
 /// `product.changed`: created, edited or removed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProductChanged {
@@ -149,7 +209,7 @@ pub struct ProductChanged {
     pub product_id: Uuid,
 }
 
-/// `order.placed`, `order.confirmed`, `order.shipped`, `order.cancelled`: durable in the customer's shard.
+/// `order.…` but for `order.credited`: durable in the customer's shard.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderEvent {
     pub event_id: Uuid,
@@ -161,6 +221,9 @@ pub struct OrderEvent {
     /// Of `order.confirmed`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub receipt: Option<Receipt>,
+    /// Of a shipment, a return or cancelled lines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub part: Option<OrderPart>,
     /// Of `order.placed`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub payment_token: Option<String>,
@@ -182,7 +245,29 @@ pub struct Receipt {
     pub charges: Charges,
 }
 
-/// `payment.authorized`, `payment.declined`, `payment.captured`, `payment.refunded`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderPart {
+    pub id: Uuid,
+    pub lines: Vec<PackingLine>,
+    pub tracking: Option<Tracking>,
+    /// Granted for these lines.
+    pub credited_minor: i64,
+    pub more_to_ship: bool,
+}
+
+/// `order.credited`. It has sums, not differences, so that it may come late or twice, or be made again from the order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CreditEvent {
+    pub event_id: Uuid,
+    pub order_id: Uuid,
+    pub user_id: Uuid,
+    /// For all cancelled lines and returns so far.
+    pub credited_minor: i64,
+    /// The units that stay out of stock.
+    pub kept: Vec<OrderLine>,
+}
+
+/// `payment.…`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PaymentEvent {
     pub event_id: Uuid,
@@ -191,6 +276,11 @@ pub struct PaymentEvent {
     pub user_id: Uuid,
     pub amount_minor: i64,
     pub currency: String,
+    /// All refunds so far.
+    #[serde(default)]
+    pub refunded_minor: i64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dispute: Option<DisputeStatus>,
     /// Why it was declined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,

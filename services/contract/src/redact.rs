@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 
 const PATTERN: &str = r#"(?x)
       [^[:space:]<]+ (?:@|%40) [^[:space:]>"]+              # a mail address, or a URL with a password
-    | (?:tok_|whsec_|eyJ|\$argon2) [[:word:].,$+/=-]+       # a payment token, webhook secret, JWT or password hash
+    | (?:tok_|pm_|[sr]k_(?:live|test)_|whsec_|eyJ|\$argon2) [[:word:].,$+/=-]+       # a payment token, webhook secret, JWT or password hash
     | [[:word:]-]{100,}                                     # a refresh token
     | (?<uuid> [[:xdigit:]]{8} (?:-[[:xdigit:]]{4}){3} -[[:xdigit:]]{12} )
     | (?<digits> (?-u:\b) [0-9] (?:[\ -]?[0-9]){11,18} (?-u:\b) )

@@ -25,6 +25,10 @@ pub enum Uses {
     Inventory,
     WebhookSecret,
     Smtp,
+    PaymentProvider,
+    StaffLogin,
+    Webhooks,
+    Repairs,
 }
 
 pub const USER: BuiltIn = BuiltIn {
@@ -41,6 +45,8 @@ pub const USER: BuiltIn = BuiltIn {
         Uses::TokenSeed,
         Uses::TokenPublicKey,
         Uses::Smtp,
+        Uses::StaffLogin,
+        Uses::Webhooks,
     ],
     workers: &["work"],
 };
@@ -81,6 +87,7 @@ pub const PAYMENT: BuiltIn = BuiltIn {
         Uses::RabbitMq,
         Uses::TokenPublicKey,
         Uses::WebhookSecret,
+        Uses::PaymentProvider,
     ],
     workers: &["work"],
 };
@@ -94,7 +101,13 @@ pub const RECOMMENDATION: BuiltIn = BuiltIn {
 pub const RECONCILIATION: BuiltIn = BuiltIn {
     name: "reconciliation",
     routes: &["/api/v1/reconciliation"],
-    uses: &[Uses::Orders, Uses::Catalog, Uses::Payments, Uses::TokenPublicKey],
+    uses: &[
+        Uses::Orders,
+        Uses::Catalog,
+        Uses::Payments,
+        Uses::TokenPublicKey,
+        Uses::Repairs,
+    ],
     workers: &["work"],
 };
 pub const ALL: &[BuiltIn] = &[USER, PRODUCT, ORDER, INVENTORY, PAYMENT, RECOMMENDATION, RECONCILIATION];

@@ -2,7 +2,7 @@
 //! all locked. Out: the reservations, movements and slots to write, and an outcome per command. Pure. Commands may come
 //! twice and in any order; the result is the same.
 
-use crate::reservation::{Line, Reservation, State};
+use crate::reservation::{Allocation, Line, Reservation, State};
 use crate::stock_slots::{MAX_SLOTS, SlotKey, StockSlots};
 use shop_contract::api::inventory::MovementKind;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,6 +16,8 @@ pub enum Command {
     Claim { order: Uuid, lines: Vec<Line> },
     /// The order was cancelled.
     Cancel { order: Uuid },
+    /// All but these lines go back into stock.
+    Keep { order: Uuid, lines: Vec<Line> },
     /// The order was not placed, as far as is known.
     Release { order: Uuid },
     /// The reservation is due, as the caller has checked.
@@ -30,7 +32,7 @@ pub enum Outcome {
     Claimed,
     /// Paid, but there is nothing to sell, or the order was cancelled.
     Rejected,
-    /// The order holds nothing any more.
+    /// The order no longer holds what it was to give up.
     Released,
     /// The reservation stays as it was.
     Unchanged(Reservation),
@@ -63,6 +65,7 @@ impl Command {
         match self {
             Self::Reserve { order, .. }
             | Self::Claim { order, .. }
+            | Self::Keep { order, .. }
             | Self::Cancel { order }
             | Self::Release { order }
             | Self::Expire { order } => *order,
@@ -81,6 +84,7 @@ pub fn slots_to_lock(commands: &[Command], existing: &BTreeMap<Uuid, Reservation
         Command::Reserve { order, lines } | Command::Claim { order, lines } if !holds(order) => Some(lines),
         Command::Reserve { .. }
         | Command::Claim { .. }
+        | Command::Keep { .. }
         | Command::Cancel { .. }
         | Command::Release { .. }
         | Command::Expire { .. } => None,
@@ -129,10 +133,11 @@ impl Decision {
             (Command::Claim { order, lines }, None) => self.sell(Reservation::new(*order, State::Expired), lines),
             (Command::Cancel { order }, None) => (Some(Reservation::new(*order, State::Tombstone)), Outcome::Released),
             (Command::Release { order }, None) => (Some(Reservation::new(*order, State::Expired)), Outcome::Released),
-            (Command::Expire { .. }, None) => (None, Outcome::NotFound),
+            (Command::Expire { .. } | Command::Keep { .. }, None) => (None, Outcome::NotFound),
             (Command::Reserve { .. }, Some(current)) => (None, Outcome::Unchanged(current)),
             (Command::Claim { lines, .. }, Some(current)) => self.claim(current, lines),
             (Command::Cancel { .. }, Some(current)) => self.cancel(current),
+            (Command::Keep { lines, .. }, Some(current)) => self.keep(current, lines),
             (Command::Release { .. }, Some(current)) => self.release(current),
             (Command::Expire { .. }, Some(current)) => self.expire(current),
         }
@@ -189,6 +194,27 @@ impl Decision {
             State::Released | State::Rejected | State::Tombstone => return (None, Outcome::Released),
         }
         (Some(current.in_state(State::Released)), Outcome::Released)
+    }
+
+    fn keep(&mut self, mut current: Reservation, lines: &[Line]) -> Step {
+        if current.state != State::Claimed {
+            return (None, Outcome::Unchanged(current));
+        }
+        let mut wanted = BTreeMap::from_iter(lines.iter().map(|line| (line.product, line.quantity)));
+        let mut back = Reservation::new(current.order, State::Released);
+        current.allocations.retain_mut(|part| {
+            let wanted = wanted.entry(part.product).or_default();
+            let quantity = part.quantity - *wanted;
+            if quantity > 0 {
+                back.allocations.push(Allocation { quantity, ..*part });
+                part.quantity = *wanted;
+            }
+            *wanted -= part.quantity;
+            part.quantity > 0
+        });
+        self.slots.put_back(&back.allocations);
+        self.record(&back, MovementKind::Returned);
+        (Some(current), Outcome::Released)
     }
 
     /// As if it had expired, so that an order that was placed all the same can still be paid.

@@ -163,6 +163,7 @@ impl Checkout {
             charges: priced.charges,
             cancel_reason: None,
             ship_to: self.body.ship_to.clone(),
+            record: Default::default(),
             // The id's own time, so that both lie in the same month.
             created_at: Time::of_id(id).unwrap_or_else(Time::now).to_string(),
         }
@@ -248,6 +249,7 @@ impl Checkout {
             currency: order.currency.clone(),
             lines: order.lines.iter().map(Into::into).collect(),
             receipt: None,
+            part: None,
             payment_token: Some(self.body.payment_token.clone()),
             cancel_reason: None,
             synthetic: self.synthetic,

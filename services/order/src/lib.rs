@@ -5,6 +5,7 @@
 pub mod checkout;
 pub mod circuit_breaker;
 pub mod config;
+pub mod fulfillment;
 pub mod http;
 pub mod job;
 pub mod lines;

@@ -3,20 +3,25 @@
 
 use shop_contract::card::looks_like_card;
 
-const PREFIX: &str = "tok_";
+/// Of the test provider, and of Stripe.
+const PREFIXES: [&str; 2] = ["tok_", "pm_"];
 const MAX_LENGTH: usize = 60;
 
 pub const CARD: &str = "card numbers are refused: send the token the payment provider's form gave you";
 pub const NO_CARD: &str = "looks like a card number: those are refused everywhere";
-pub const FORM: &str = "must be `tok_` and then 1 to 60 of a-z, 0-9 and _, as the payment provider's form gave it";
+pub const FORM: &str =
+    "must be `pm_` or `tok_` and then 1 to 60 letters, digits and _, as the payment provider's form gave it";
 
 /// The rule a token breaks.
 pub fn violation(token: &str) -> Option<&'static str> {
     if looks_like_card(token) {
         return Some(CARD);
     }
-    let rest = token.strip_prefix(PREFIX).unwrap_or_default();
-    let allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'_';
+    let rest = PREFIXES
+        .iter()
+        .find_map(|it| token.strip_prefix(it))
+        .unwrap_or_default();
+    let allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
     let valid = (1..=MAX_LENGTH).contains(&rest.len()) && rest.bytes().all(allowed);
     (!valid).then_some(FORM)
 }
@@ -30,7 +35,7 @@ mod tests {
         let longest = format!("tok_{}", "a".repeat(60));
         for token in [
             "tok_ok",
-            "tok_1",
+            "pm_1NvXyzAbc",
             "tok_a_b_9",
             "tok_12345678901",
             "tok_1234_5678_901a",
@@ -44,7 +49,7 @@ mod tests {
     fn other_texts_do_not() {
         let long = format!("tok_{}", "a".repeat(61));
         for token in [
-            "", "tok_", "tok", "ok", "TOK_OK", "tok_Ok", "tok_o k", "tok_ö", " tok_ok", "tok_ok\n", &long,
+            "", "tok_", "tok", "ok", "TOK_OK", "tok_o k", "tok_ö", " tok_ok", "tok_ok\n", &long,
         ] {
             assert_eq!(violation(token), Some(FORM), "{token}");
         }

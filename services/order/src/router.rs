@@ -1,12 +1,13 @@
 //! The routes of this service, what their handlers share, and the OpenAPI description.
 
 use crate::config::ApiConfig;
-use crate::http::{cart, change, fulfillment, place, read};
+use crate::http::{cart, change, fulfillment, part, place, read};
 use crate::outbox_limit::OutboxLimit;
 use crate::prices::Prices;
 use crate::progress::Progress;
 use crate::service_client::ServiceClient;
 use crate::stock::Stock;
+use crate::store::account::is_logged_in;
 use crate::unpaid_limit::UnpaidLimit;
 use axum::Router;
 use axum::extract::{FromRef, Request, State};
@@ -50,12 +51,15 @@ impl AppState {
             .build()?;
         let service = |tier, url: &str| ServiceClient::new(client.clone(), tier, url, timeout);
         Ok(Self {
-            shards,
+            shards: shards.clone(),
             prices: Prices::new(service("service/product", &config.product_url), registry)?,
             stock: Stock::new(service("service/inventory", &config.inventory_url)),
             outbox: OutboxLimit::default(),
             progress: Progress::new(registry)?,
-            verifier: config.verifier.clone(),
+            verifier: config
+                .verifier
+                .clone()
+                .checking_sessions(move |user, session| is_logged_in(shards.clone(), user, session)),
             synthetic_key: SyntheticKey::new(config.synthetic_key.expose()),
         })
     }
@@ -94,7 +98,13 @@ fn described() -> (Router<AppState>, Document) {
         .routes(routes!(read::show))
         .routes(routes!(read::history))
         .routes(routes!(change::cancel))
+        .routes(routes!(change::pack))
         .routes(routes!(change::ship))
+        .routes(routes!(part::ship))
+        .routes(routes!(part::cancel))
+        .routes(routes!(part::request_return))
+        .routes(routes!(part::receive_return))
+        .routes(routes!(part::refuse_return))
         .routes(routes!(change::deliver))
         .routes(routes!(fulfillment::list))
         .routes(routes!(fulfillment::show))

@@ -9,19 +9,24 @@ use shop_contract::api::{CancelReason, OrderStatus};
 pub enum State {
     Placed,
     Confirmed,
+    Packing,
     Shipped,
     Delivered,
     Cancelled(CancelReason),
 }
 
-/// The first three are events of other services, the others commands of people.
+/// The first four are events of other services, the others commands of people.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Input {
     PaymentCaptured,
     PaymentDeclined,
     StockRejected,
+    /// In full.
+    Refunded,
     CancelByCustomer,
     CancelBySupport,
+    Pack,
+    /// The last of it.
     Ship,
     Deliver,
 }
@@ -39,21 +44,30 @@ pub fn next(state: State, input: Input) -> Next {
     match input {
         Input::PaymentCaptured => match state {
             State::Placed => Next::To(State::Confirmed),
-            State::Confirmed | State::Shipped | State::Delivered | State::Cancelled(_) => Next::Unchanged,
+            State::Confirmed | State::Packing | State::Shipped | State::Delivered | State::Cancelled(_) => {
+                Next::Unchanged
+            }
         },
         Input::PaymentDeclined => cancel(state, CancelReason::PaymentDeclined, Next::Unchanged),
         Input::StockRejected => cancel(state, CancelReason::OutOfStock, Next::Unchanged),
+        Input::Refunded => cancel(state, CancelReason::Refunded, Next::Unchanged),
+        Input::CancelByCustomer if state == State::Packing => Next::Refused,
         Input::CancelByCustomer => cancel(state, CancelReason::Customer, Next::Refused),
         Input::CancelBySupport => cancel(state, CancelReason::Support, Next::Refused),
+        Input::Pack => match state {
+            State::Confirmed => Next::To(State::Packing),
+            State::Packing => Next::Unchanged,
+            State::Placed | State::Shipped | State::Delivered | State::Cancelled(_) => Next::Refused,
+        },
         Input::Ship => match state {
-            State::Confirmed => Next::To(State::Shipped),
+            State::Confirmed | State::Packing => Next::To(State::Shipped),
             State::Shipped | State::Delivered => Next::Unchanged,
             State::Placed | State::Cancelled(_) => Next::Refused,
         },
         Input::Deliver => match state {
             State::Shipped => Next::To(State::Delivered),
             State::Delivered => Next::Unchanged,
-            State::Placed | State::Confirmed | State::Cancelled(_) => Next::Refused,
+            State::Placed | State::Confirmed | State::Packing | State::Cancelled(_) => Next::Refused,
         },
     }
 }
@@ -61,7 +75,7 @@ pub fn next(state: State, input: Input) -> Next {
 /// The first reason stays. `too_late` is the answer once the order was shipped.
 fn cancel(state: State, reason: CancelReason, too_late: Next) -> Next {
     match state {
-        State::Placed | State::Confirmed => Next::To(State::Cancelled(reason)),
+        State::Placed | State::Confirmed | State::Packing => Next::To(State::Cancelled(reason)),
         State::Cancelled(_) => Next::Unchanged,
         State::Shipped | State::Delivered => too_late,
     }
@@ -73,11 +87,11 @@ impl State {
         match (status, reason) {
             (OrderStatus::Placed, None) => Some(Self::Placed),
             (OrderStatus::Confirmed, None) => Some(Self::Confirmed),
+            (OrderStatus::Packing, None) => Some(Self::Packing),
             (OrderStatus::Shipped, None) => Some(Self::Shipped),
             (OrderStatus::Delivered, None) => Some(Self::Delivered),
             (OrderStatus::Cancelled, Some(reason)) => Some(Self::Cancelled(reason)),
-            (OrderStatus::Placed | OrderStatus::Confirmed | OrderStatus::Shipped | OrderStatus::Delivered, Some(_))
-            | (OrderStatus::Cancelled, None) => None,
+            (_, Some(_)) | (OrderStatus::Cancelled, None) => None,
         }
     }
 
@@ -85,6 +99,7 @@ impl State {
         match self {
             Self::Placed => OrderStatus::Placed,
             Self::Confirmed => OrderStatus::Confirmed,
+            Self::Packing => OrderStatus::Packing,
             Self::Shipped => OrderStatus::Shipped,
             Self::Delivered => OrderStatus::Delivered,
             Self::Cancelled(_) => OrderStatus::Cancelled,
@@ -94,7 +109,7 @@ impl State {
     pub fn reason(self) -> Option<CancelReason> {
         match self {
             Self::Cancelled(reason) => Some(reason),
-            Self::Placed | Self::Confirmed | Self::Shipped | Self::Delivered => None,
+            Self::Placed | Self::Confirmed | Self::Packing | Self::Shipped | Self::Delivered => None,
         }
     }
 }

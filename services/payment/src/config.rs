@@ -1,6 +1,6 @@
 //! The settings of `payment`, read from the environment the operator sets.
 
-use crate::provider::TestSettings;
+use crate::provider::{StripeSettings, TestSettings};
 use shop_contract::env;
 use shop_kit_config::{Env, Secret};
 use shop_kit_events::Broker;
@@ -21,6 +21,7 @@ pub struct ApiConfig {
     pub payments: DatabaseSettings,
     pub verifier: Verifier,
     pub webhook_secret: Secret,
+    pub stripe_webhook_secret: Option<Secret>,
 }
 
 #[derive(Clone)]
@@ -29,6 +30,8 @@ pub struct WorkConfig {
     pub broker: Broker,
     pub webhook_secret: Secret,
     pub test_provider: TestSettings,
+    pub stripe: Option<StripeSettings>,
+    pub is_rehearsal: bool,
 }
 
 impl ApiConfig {
@@ -38,6 +41,10 @@ impl ApiConfig {
         Some(Self {
             payments: payments?,
             verifier: verifier?,
+            stripe_webhook_secret: match env.optional(env::STRIPE_URL) {
+                Some(_) => Some(env.secret(env::STRIPE_WEBHOOK_SECRET)?),
+                None => None,
+            },
             webhook_secret: webhook_secret?,
         })
     }
@@ -52,6 +59,14 @@ impl WorkConfig {
             broker: broker?,
             webhook_secret: webhook_secret?,
             test_provider: test_provider?,
+            is_rehearsal: env.optional(env::REHEARSAL).is_some(),
+            stripe: match env.optional(env::STRIPE_URL) {
+                Some(url) => Some(StripeSettings {
+                    url,
+                    key: env.secret(env::STRIPE_KEY)?,
+                }),
+                None => None,
+            },
         })
     }
 }

@@ -2,7 +2,7 @@
 //! payments, events and refunds, which one transaction writes, and calls to the provider, which are made after its commit.
 
 use crate::TABLES;
-use crate::machine::{Input, Operation, Verdict};
+use crate::machine::{Input, Operation, Phase, Verdict};
 use crate::provider::{Charge, Key};
 use crate::store::payment::Payment;
 use crate::store::{refund, write};
@@ -45,7 +45,13 @@ impl Effects {
     /// `lease` is how long nobody else makes the call that may follow.
     pub fn apply(&mut self, payment: &mut Payment, input: Input, lease: Duration) {
         let before = payment.state;
-        let next = before.next(input);
+        let mut next = before.next(input);
+        let leads_to_a_charge =
+            matches!(next.state.phase, Phase::Authorizing | Phase::Authorized) || next.call == Some(Operation::Capture);
+        if input == Input::Expired || (leads_to_a_charge && payment.is_overdue()) {
+            next = before.next(Input::Expired);
+            payment.reason = Some("it was not paid within 15 minutes".to_owned());
+        }
         payment.state = next.state;
         if before != next.state {
             self.changed.insert(payment.id);
@@ -105,7 +111,7 @@ impl Effects {
         Ok(self.after_commit)
     }
 
-    fn publish(&mut self, payment: &Payment, kind: &'static str, amount_minor: i64) {
+    pub fn publish(&mut self, payment: &Payment, kind: &'static str, amount_minor: i64) {
         let event = PaymentEvent {
             event_id: Uuid::now_v7(),
             payment_id: payment.id,
@@ -113,6 +119,8 @@ impl Effects {
             user_id: payment.user_id,
             amount_minor,
             currency: payment.currency.clone(),
+            refunded_minor: payment.refunded_minor,
+            dispute: payment.dispute,
             reason: payment.reason.clone(),
             lines: payment.lines.clone(),
             synthetic: payment.synthetic,

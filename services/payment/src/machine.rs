@@ -63,6 +63,10 @@ pub enum Input {
     Placed,
     Claimed,
     Cancelled,
+    /// Its stock is no longer reserved.
+    Expired,
+    /// It cannot be voided: it was captured in the dashboard, or by the shop that this one is restored from.
+    FoundCaptured,
     Answered(Operation, Verdict),
 }
 
@@ -107,6 +111,18 @@ impl State {
                 self.cancelled = true;
                 self.proceed(None)
             }
+            Input::FoundCaptured if self.phase == Phase::Voiding => Self {
+                cancelled: true,
+                ..self
+            }
+            .enter(Phase::Refunding, None),
+            Input::FoundCaptured => self.stay(None),
+            Input::Expired => match self.phase {
+                Phase::New => self.enter(Phase::Declined, Some(PAYMENT_DECLINED)),
+                // A call without an answer may have taken effect.
+                Phase::Authorizing | Phase::Authorized => self.enter(Phase::Voiding, Some(PAYMENT_DECLINED)),
+                _ => self.stay(None),
+            },
             Input::Answered(operation, verdict) => self.answered(operation, verdict),
         }
     }

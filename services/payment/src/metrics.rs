@@ -6,7 +6,14 @@ use shop_contract::event::{PAYMENT_CAPTURED, PAYMENT_REFUNDED, PaymentEvent};
 use shop_kit_telemetry::counters;
 
 /// The kinds of events without `payment.`.
-const OUTCOMES: [&str; 4] = ["authorized", "declined", "captured", "refunded"];
+const OUTCOMES: [&str; 6] = [
+    "authentication_required",
+    "authorized",
+    "declined",
+    "captured",
+    "refunded",
+    "disputed",
+];
 /// A currency is not known before its first sale.
 const CURRENCIES: [&str; 0] = [];
 

@@ -18,6 +18,7 @@ pub struct AppState {
     pub payments: Pool,
     pub verifier: Verifier,
     pub webhook_secret: Secret,
+    pub stripe_webhook_secret: Option<Secret>,
     pub metrics: PaymentMetrics,
 }
 
@@ -35,7 +36,9 @@ fn described() -> (Router<AppState>, Document) {
     let (routes, api) = OpenApiRouter::new()
         .routes(routes!(payment::list))
         .routes(routes!(payment::show))
+        .routes(routes!(payment::resume))
         .routes(routes!(refund::create))
+        .routes(routes!(webhook::from_stripe))
         .routes(routes!(webhook::receive))
         .split_for_parts();
     (routes, document("payment", api))

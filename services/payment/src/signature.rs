@@ -40,7 +40,13 @@ pub fn check(secret: &str, header: &str, now: u64, body: &[u8]) -> Result<(), Si
     if time.abs_diff(now) > TOLERANCE_SECONDS {
         return Err(SignatureError::Time);
     }
-    let expected = Vec::from_iter(secret.lines().map(|secret| mac(secret, time, body)));
+    let expected = Vec::from_iter(
+        secret
+            .lines()
+            .map(str::trim)
+            .filter(|it| !it.is_empty())
+            .map(|secret| mac(secret, time, body)),
+    );
     let holds = |tag: &Vec<u8>| expected.iter().any(|mac| mac.clone().verify_slice(tag).is_ok());
     if tags.iter().any(holds) {
         Ok(())

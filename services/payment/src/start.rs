@@ -4,8 +4,9 @@ use crate::config::{ApiConfig, WorkConfig};
 use crate::job::calls::{CallSettings, Calls};
 use crate::job::work::Worker;
 use crate::metrics::PaymentMetrics;
-use crate::provider::TestProvider;
+use crate::provider::{Providers, Stripe, TestProvider};
 use crate::router::{AppState, router};
+use crate::store::account::is_logged_in;
 use crate::{MIGRATIONS_TABLE, migrator};
 use axum::Router;
 use futures::FutureExt;
@@ -13,15 +14,20 @@ use futures::future::BoxFuture;
 use prometheus::Registry;
 use shop_kit_events::EventMetrics;
 use shop_kit_postgres::DatabaseSettings;
+use std::time::Duration;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 pub fn api(config: ApiConfig, registry: &Registry, _stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<Router>> {
     async move {
+        let pool = config.payments.pool();
         Ok(router(AppState {
-            payments: config.payments.pool(),
-            verifier: config.verifier,
+            payments: pool.clone(),
+            verifier: config
+                .verifier
+                .checking_sessions(move |_, session| is_logged_in(pool.clone(), session)),
             webhook_secret: config.webhook_secret,
+            stripe_webhook_secret: config.stripe_webhook_secret,
             metrics: PaymentMetrics::new(registry)?,
         }))
     }
@@ -32,8 +38,17 @@ pub fn api(config: ApiConfig, registry: &Registry, _stop: CancellationToken) -> 
 pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<()>> {
     async move {
         let pool = config.payments.pool();
-        let provider = TestProvider::new(pool.clone(), config.test_provider);
-        let (calls, answers) = Calls::new(provider, CallSettings::default(), registry)?;
+        let providers = Providers {
+            is_rehearsal: config.is_rehearsal,
+            test: TestProvider::new(pool.clone(), config.test_provider),
+            stripe: config.stripe.map(|it| Stripe::new(it, pool.clone())).transpose()?,
+        };
+        let mut settings = CallSettings::default();
+        if providers.stripe.is_some() {
+            // It waits for a bank. Less than the lease.
+            settings.timeout = Duration::from_secs(12);
+        }
+        let (calls, answers) = Calls::new(providers, settings, registry)?;
         let worker = Worker {
             pool,
             broker: config.broker,

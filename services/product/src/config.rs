@@ -7,7 +7,7 @@ use shop_kit_postgres::DatabaseSettings;
 use shop_kit_tls::Tls;
 use shop_kit_token::Verifier;
 
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct ApiConfig {
     pub catalog: DatabaseSettings,
     /// None: nothing is cached.

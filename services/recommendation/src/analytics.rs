@@ -4,7 +4,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use shop_contract::api::CancelReason;
-use shop_contract::event::OrderEvent;
+use shop_contract::event::{OrderEvent, PaymentEvent};
 use std::collections::BTreeMap;
 
 const HOUR: i64 = 3600;
@@ -25,6 +25,7 @@ pub struct SalesSum {
     pub orders: i64,
     pub items: i64,
     pub revenue_minor: i64,
+    pub refunded_minor: i64,
 }
 
 /// Keys begin with the hour, as the second since 1970 at which it began.
@@ -40,6 +41,11 @@ impl HourlySums {
     pub fn add_step(&mut self, at: Timestamp, step: FunnelStep, reason: Option<CancelReason>) {
         let reason = reason.map(|reason| reason.to_string()).unwrap_or_default();
         *self.funnel.entry((hour_of(at), step, reason)).or_default() += 1;
+    }
+
+    pub fn add_refund(&mut self, at: Timestamp, refund: &PaymentEvent) {
+        let sum = self.sales.entry((hour_of(at), refund.currency.clone())).or_default();
+        sum.refunded_minor += refund.amount_minor;
     }
 
     pub fn add_sale(&mut self, at: Timestamp, order: &OrderEvent) {

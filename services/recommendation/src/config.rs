@@ -5,7 +5,7 @@ use shop_kit_events::Broker;
 use shop_kit_postgres::DatabaseSettings;
 use shop_kit_token::Verifier;
 
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct ApiConfig {
     pub catalog: DatabaseSettings,
     pub verifier: Verifier,

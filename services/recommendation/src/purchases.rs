@@ -72,6 +72,7 @@ mod tests {
             lines: products.iter().map(line).collect(),
             payment_token: None,
             receipt: None,
+            part: None,
             cancel_reason: None,
             synthetic: false,
             placed_at: String::new(),

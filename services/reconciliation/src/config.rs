@@ -1,5 +1,7 @@
 //! The settings of `reconciliation`, read from the environment the operator sets.
 
+use crate::check::Limits;
+use shop_contract::env::REPAIRS_PER_HOUR;
 use shop_kit_config::Env;
 use shop_kit_postgres::{DatabaseSettings, OrdersSettings};
 use shop_kit_token::Verifier;
@@ -12,6 +14,7 @@ pub struct ApiConfig {
 
 #[derive(Clone)]
 pub struct WorkConfig {
+    pub limits: Limits,
     pub orders: OrdersSettings,
     pub catalog: DatabaseSettings,
     pub payments: DatabaseSettings,
@@ -32,6 +35,10 @@ impl WorkConfig {
         let (orders, catalog) = (OrdersSettings::read(env), DatabaseSettings::catalog(env));
         let payments = DatabaseSettings::payments(env);
         Some(Self {
+            limits: Limits {
+                repairs_per_hour: env.parsed_or(REPAIRS_PER_HOUR, Limits::default().repairs_per_hour)?,
+                ..Limits::default()
+            },
             orders: orders?,
             catalog: catalog?,
             payments: payments?,

@@ -2,6 +2,8 @@
 
 use crate::check::Limits;
 use serde::{Deserialize, Serialize};
+use shop_contract::api::fulfillment::OrderRecord;
+use shop_contract::api::payment::DisputeStatus;
 use shop_contract::api::{CancelReason, OrderStatus, PricedLine};
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -46,6 +48,8 @@ pub struct OrderRow {
     pub status_seconds: i64,
     pub lines: Vec<PricedLine>,
     #[serde(skip)]
+    pub record: OrderRecord,
+    #[serde(skip)]
     pub payment_token: String,
 }
 
@@ -53,8 +57,10 @@ pub struct OrderRow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PaymentState {
-    /// The provider has not been asked yet, or has not answered.
-    #[serde(alias = "new", alias = "authorizing", alias = "capturing", alias = "voiding")]
+    /// It has not heard that its order was placed.
+    New,
+    /// The provider has not answered.
+    #[serde(alias = "authorizing", alias = "capturing", alias = "voiding")]
     Pending,
     Authorized,
     Declined,
@@ -77,6 +83,9 @@ pub struct PaymentRow {
     pub refunded_minor: i64,
     /// A refund is under way: the provider may have done it already.
     pub refunding: bool,
+    /// Of the order's credits, those it has heard of.
+    pub credited_minor: i64,
+    pub dispute: Option<DisputeStatus>,
     /// It has heard that its order is.
     pub cancelled: bool,
     pub reason: Option<String>,
@@ -163,7 +172,9 @@ impl OrderFacts {
             Seen::Known(order) => order.status == OrderStatus::Placed || order.status_seconds < limits.order_seconds,
             Seen::Absent | Seen::Detached | Seen::Unknown(_) => false,
         };
-        let in_progress = |payment: &PaymentRow| payment.refunding || payment.state == PaymentState::Pending;
+        let in_progress = |payment: &PaymentRow| {
+            payment.refunding || matches!(payment.state, PaymentState::New | PaymentState::Pending)
+        };
         order || self.payment.as_ref().is_some_and(in_progress)
     }
 
@@ -176,19 +187,23 @@ impl OrderFacts {
 }
 
 impl OrderRow {
-    /// Units ordered, by product.
+    /// Units ordered and not put back into stock, by product.
     pub fn quantities(&self) -> BTreeMap<Uuid, i64> {
         let mut quantities = BTreeMap::new();
         for line in &self.lines {
-            *quantities.entry(line.product_id).or_default() += i64::from(line.quantity);
+            *quantities.entry(line.product_id).or_default() +=
+                i64::from(line.quantity) - i64::from(self.record.restocked(line.product_id));
         }
+        quantities.retain(|_, units| *units > 0);
         quantities
     }
 
     /// What the customer should have paid in the end, after `refunded` was given back.
     pub fn due_minor(&self, refunded: i64) -> i64 {
         match self.status {
-            OrderStatus::Confirmed | OrderStatus::Shipped | OrderStatus::Delivered => self.total_minor - refunded,
+            OrderStatus::Confirmed | OrderStatus::Packing | OrderStatus::Shipped | OrderStatus::Delivered => {
+                self.total_minor - refunded
+            }
             OrderStatus::Placed | OrderStatus::Cancelled => 0,
         }
     }

@@ -28,7 +28,7 @@ pub fn api(config: ApiConfig, _registry: &Registry, _stop: CancellationToken) ->
 pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<()>> {
     async move {
         let metrics = ReconciliationMetrics::new(registry)?;
-        run_worker(sources(&config, stop.clone())?, metrics, stop).await;
+        run_worker(sources(&config, stop.clone())?, config.limits, metrics, stop).await;
         Ok(())
     }
     .boxed()

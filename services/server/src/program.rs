@@ -14,7 +14,7 @@ use shop_reconciliation::check::Limits;
 use shop_reconciliation::config::WorkConfig;
 use shop_reconciliation::job::lost_orders::{self, LostOrders};
 use shop_reconciliation::job::report::Report;
-use shop_user::grant;
+use shop_user::{commands, mail};
 use std::process::ExitCode;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -56,13 +56,25 @@ enum Verb {
         #[arg(long, default_value_t = 300)]
         deadline: u64,
     },
-    /// Give an account a role; it holds when its access token is renewed, within 15 minutes
+    /// Give an account a role, which its next access token has
     Grant {
         #[arg(long)]
         email: String,
         /// customer, merchant, support or admin
         #[arg(long, value_parser = str::parse::<Role>)]
         role: Role,
+    },
+    /// Unlock an account, remove its password and second factor, and print the token of a password reset
+    Recover {
+        #[arg(long)]
+        email: String,
+    },
+    /// Print a mail with invented data, or all of them
+    PreviewMail {
+        /// Such as order.confirmed
+        kind: Option<String>,
+        #[arg(long, requires = "kind")]
+        html: bool,
     },
     /// List events that no worker could handle, requeue or drop them
     #[command(subcommand)]
@@ -115,6 +127,8 @@ async fn run(verb: Verb) -> ExitCode {
             finish(migrate(service, Instant::now() + Duration::from_secs(deadline)).await)
         }
         Verb::Grant { email, role } => finish(grant_role(&email, role).await),
+        Verb::Recover { email } => finish(recover(&email).await),
+        Verb::PreviewMail { kind, html } => finish(preview_mail(kind.as_deref(), html)),
         Verb::DeadLetters(verb) => finish(handle_dead_letters(verb).await),
         Verb::LostOrders(verb) => finish(handle_lost_orders(verb).await),
         Verb::Seed(seed) => finish(fill(seed).await),
@@ -198,8 +212,28 @@ async fn grant_role(email: &str, role: Role) -> anyhow::Result<()> {
     let (own, orders) = settings(OrdersSettings::read)?;
     logs(&own)?;
     let shards = orders.open(CancellationToken::new())?;
-    grant::grant(&shards, email, role).await?;
+    if !commands::grant(&shards, email, role).await?.email_verified {
+        eprintln!("warning: the address is not verified, so make sure that its owner has registered it");
+    }
     println!("{email} has the role {role:?} now");
+    Ok(())
+}
+
+async fn recover(email: &str) -> anyhow::Result<()> {
+    let (_, orders) = settings(OrdersSettings::read)?;
+    println!(
+        "{}",
+        commands::recover(&orders.open(CancellationToken::new())?, email).await?
+    );
+    Ok(())
+}
+
+fn preview_mail(kind: Option<&str>, html: bool) -> anyhow::Result<()> {
+    let (_, settings) = settings(mail::MailSettings::read)?;
+    print!(
+        "{}",
+        mail::preview(&settings.letterhead, kind, html).map_err(anyhow::Error::msg)?
+    );
     Ok(())
 }
 

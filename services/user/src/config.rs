@@ -1,7 +1,8 @@
 //! The settings of `user`, read from the environment the operator sets. The API and the worker need different ones.
 
 use crate::mail::MailSettings;
-use crate::webhook::WebhookRules;
+use crate::oidc::Oidc;
+use crate::webhook::{Endpoint, WebhookRules};
 use shop_contract::env;
 use shop_kit_config::{Env, Secret};
 use shop_kit_events::Broker;
@@ -12,8 +13,10 @@ use shop_kit_token::{Signer, Verifier};
 pub struct ApiConfig {
     pub orders: OrdersSettings,
     pub signer: Signer,
+    pub oidc: Option<Oidc>,
     pub verifier: Verifier,
     pub synthetic_key: Secret,
+    pub mail: MailSettings,
     pub webhooks: WebhookRules,
 }
 
@@ -21,6 +24,7 @@ pub struct ApiConfig {
 pub struct WorkConfig {
     pub orders: OrdersSettings,
     pub broker: Broker,
+    pub endpoints: Vec<Endpoint>,
     pub mail: MailSettings,
     pub webhooks: WebhookRules,
 }
@@ -28,7 +32,7 @@ pub struct WorkConfig {
 impl ApiConfig {
     pub fn read(env: &Env) -> Option<Self> {
         let (orders, synthetic_key) = (OrdersSettings::read(env), env.secret(env::SYNTHETIC_KEY));
-        let webhooks = WebhookRules::read(env);
+        let (mail, webhooks) = (MailSettings::read(env), WebhookRules::read(env));
         let signer = env.secret(env::TOKEN_SEED).and_then(|seeds| {
             Signer::from_seed(seeds.expose())
                 .map_err(|error| env.problem(env::TOKEN_SEED, error))
@@ -45,7 +49,9 @@ impl ApiConfig {
             orders: orders?,
             verifier: others.map_or(own.clone(), |others| own.and(&others)),
             signer,
+            oidc: Oidc::read(env)?,
             synthetic_key: synthetic_key?,
+            mail: mail?,
             webhooks: webhooks?,
         })
     }
@@ -58,6 +64,7 @@ impl WorkConfig {
         Some(Self {
             orders: orders?,
             broker: broker?,
+            endpoints: Endpoint::read_all(env)?,
             mail: mail?,
             webhooks: webhooks?,
         })

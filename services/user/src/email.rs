@@ -1,18 +1,19 @@
 //! E-mail addresses: one spelling per mailbox, as far as that is known without the mail server. Pure.
 
 use shop_contract::probe::SYNTHETIC_EMAIL_DOMAIN;
+use unicode_normalization::UnicodeNormalization;
 
 /// Longest address SMTP can carry (RFC 5321, 4.5.3.1.3).
 const LONGEST: usize = 254;
 const LONGEST_LOCAL: usize = 64;
 
-/// A trimmed, lower-cased address that could exist.
+/// An address that could exist: trimmed, in lower case and NFC, with its domain in Unicode (UTS 46).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Email(String);
 
 impl Email {
     pub fn parse(text: &str) -> Result<Self, &'static str> {
-        let text = text.trim().to_lowercase();
+        let text: String = text.trim().to_lowercase().nfc().collect();
         if text.len() > LONGEST {
             return Err("is longer than 254 bytes");
         }
@@ -24,11 +25,13 @@ impl Email {
         if local.is_empty() || local.len() > LONGEST_LOCAL {
             return Err("must have 1 to 64 bytes before the @");
         }
-        let labels_are_right = domain.contains('.') && domain.split('.').all(|label| !label.is_empty());
+        let (domain, mapped) = idna::domain_to_unicode(domain);
+        let labels_are_right =
+            mapped.is_ok() && domain.contains('.') && domain.split('.').all(|label| !label.is_empty());
         if !labels_are_right {
             return Err("must have a domain such as example.com after the @");
         }
-        Ok(Self(text))
+        Ok(Self(format!("{local}@{domain}")))
     }
 
     pub fn as_str(&self) -> &str {

@@ -3,15 +3,18 @@
 //! environment: everything gets what it needs as arguments.
 
 pub mod account;
+pub mod commands;
 pub mod config;
 pub mod email;
-pub mod grant;
 pub mod http;
 pub mod job;
+pub mod link;
 pub mod mail;
+pub mod oidc;
 pub mod password;
 pub mod refresh_token;
 pub mod router;
+pub mod second_factor;
 pub mod start;
 pub mod store;
 pub mod webhook;

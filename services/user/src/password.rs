@@ -9,6 +9,7 @@ use shop_kit_http::ApiError;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
+use unicode_normalization::UnicodeNormalization;
 
 /// KiB, passes, lanes (OWASP Password Storage Cheat Sheet).
 const COST: (u32, u32, u32) = (19 * 1024, 2, 1);
@@ -16,6 +17,8 @@ const COST: (u32, u32, u32) = (19 * 1024, 2, 1);
 const MAX_CONCURRENT: usize = 4;
 /// Of guests and deleted accounts. No password has it.
 pub const NO_HASH: &str = "-";
+/// Of staff who log in at an identity provider.
+pub const ELSEWHERE: &str = "oidc";
 const TIER: &str = "service/user";
 
 /// Cloning shares the limit.
@@ -40,7 +43,7 @@ impl Passwords {
         self.run(move || {
             let salt = SaltString::generate(&mut OsRng);
             argon2()?
-                .hash_password(password.as_bytes(), &salt)
+                .hash_password(normalised(&password).as_bytes(), &salt)
                 .map(|hash| hash.to_string())
         })
         .await
@@ -48,13 +51,16 @@ impl Passwords {
 
     /// Whether the password belongs to the hash. `None` is an unknown customer: never true, and as slow.
     pub async fn verify(&self, password: String, hash: Option<String>) -> Result<bool, ApiError> {
-        let hash = hash.filter(|hash| hash != NO_HASH);
+        let hash = hash.filter(|hash| is_hash(hash));
         let known = hash.is_some();
         let hash = hash.unwrap_or_else(dummy_hash);
         let matches = self
             .run(move || {
                 let hash = PasswordHash::new(&hash)?;
-                Ok(argon2()?.verify_password(password.as_bytes(), &hash).is_ok())
+                let (argon2, normal) = (argon2()?, normalised(&password));
+                let fits = |text: &str| argon2.verify_password(text.as_bytes(), &hash).is_ok();
+                // An old hash is of the password as it was typed.
+                Ok(fits(&normal) || (normal != password && fits(&password)))
             })
             .await?;
         Ok(known && matches)
@@ -81,8 +87,17 @@ impl Passwords {
     }
 }
 
+pub fn is_hash(stored: &str) -> bool {
+    ![NO_HASH, ELSEWHERE].contains(&stored)
+}
+
+/// Keyboards compose letters differently (NIST SP 800-63B, 3.1.1.2).
+fn normalised(password: &str) -> String {
+    password.nfc().collect()
+}
+
 /// A hash no password has, which takes as long to verify as a real one.
-fn dummy_hash() -> String {
+pub fn dummy_hash() -> String {
     let (memory, passes, lanes) = COST;
     let (salt, hash) = ("A".repeat(22), "A".repeat(43));
     format!("$argon2id$v=19$m={memory},t={passes},p={lanes}${salt}${hash}")

@@ -4,7 +4,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use rand::Rng;
+use rand::random;
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
@@ -34,10 +34,10 @@ impl RefreshToken {
         }
     }
 
-    /// The one that replaces this.
-    pub fn next(&self) -> Self {
+    /// The one that replaces this. The shop keeps the salt and the client the token, so it takes both to make it again.
+    pub fn next(&self, salt: &Secret) -> Self {
         Self {
-            own: random(),
+            own: Sha256::digest([*salt, self.own].concat()).into(),
             ..self.clone()
         }
     }
@@ -78,12 +78,6 @@ impl RefreshToken {
     }
 }
 
-fn random() -> Secret {
-    let mut secret = [0; SECRET_BYTES];
-    rand::rng().fill_bytes(&mut secret);
-    secret
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -93,7 +87,7 @@ mod tests {
         let first = RefreshToken::first(Uuid::from_u128(7));
         let read = RefreshToken::parse(&first.text()).unwrap();
         assert!(read == first && read.user == Uuid::from_u128(7));
-        let next = first.next();
+        let next = first.next(&random());
         assert!(next.session == first.session && next.family_hash() == first.family_hash());
         assert!(next.own_hash() != first.own_hash());
     }

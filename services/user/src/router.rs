@@ -1,8 +1,13 @@
 //! The routes of this service and what their handlers share.
 
 use crate::config::ApiConfig;
-use crate::http::{account, address, keys, login, notification, register, session, staff};
+use crate::http::{
+    account, address, email, keys, login, notification, oidc, password, register, second_factor, session, staff,
+};
+use crate::mail::MailSettings;
+use crate::oidc::Oidc;
 use crate::password::Passwords;
+use crate::store;
 use crate::webhook::WebhookRules;
 use axum::Router;
 use axum::extract::FromRef;
@@ -12,6 +17,7 @@ use shop_kit_http::SyntheticKey;
 use shop_kit_http::openapi::{self, Document};
 use shop_kit_postgres::ShardedPool;
 use shop_kit_token::{Signer, Verifier};
+use std::sync::Arc;
 use std::time::Duration;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -21,10 +27,12 @@ pub struct AppState {
     pub shards: ShardedPool,
     pub passwords: Passwords,
     pub signer: Signer,
+    pub oidc: Option<Oidc>,
     pub verifier: Verifier,
     pub synthetic_key: SyntheticKey,
     pub reused: ReusedTokens,
     pub webhooks: WebhookRules,
+    pub mail: Arc<MailSettings>,
 }
 
 /// Counts refresh tokens that were used twice: one was stolen, or a client is wrong.
@@ -43,10 +51,15 @@ impl AppState {
         let reused = IntCounter::new(name, "Refresh tokens that came a second time and ended their session")?;
         registry.register(Box::new(reused.clone()))?;
         Ok(Self {
-            shards,
+            shards: shards.clone(),
+            mail: Arc::new(config.mail.clone()),
             passwords: Passwords::new(timeout),
+            oidc: config.oidc.clone(),
             signer: config.signer.clone(),
-            verifier: config.verifier.clone(),
+            verifier: config
+                .verifier
+                .clone()
+                .checking_sessions(move |user, session| store::session::exists(shards.clone(), user, session)),
             synthetic_key: SyntheticKey::new(config.synthetic_key.expose()),
             reused: ReusedTokens(reused),
             webhooks: config.webhooks,
@@ -56,16 +69,32 @@ impl AppState {
 
 fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
-        .routes(routes!(register::register))
+        .routes(routes!(register::register, staff::find))
         .routes(routes!(account::show, account::edit, account::delete))
-        .routes(routes!(account::change_password))
+        .routes(routes!(account::export))
+        .routes(routes!(password::change))
+        .routes(routes!(password::request_reset))
+        .routes(routes!(password::reset))
+        .routes(routes!(email::change))
+        .routes(routes!(email::send_link))
+        .routes(routes!(email::confirm))
+        .routes(routes!(second_factor::add))
+        .routes(routes!(second_factor::confirm))
+        .routes(routes!(second_factor::remove))
         .routes(routes!(address::list, address::add))
         .routes(routes!(address::show, address::replace, address::remove))
-        .routes(routes!(staff::show))
+        .routes(routes!(staff::show, staff::delete))
+        .routes(routes!(staff::lock, staff::unlock))
+        .routes(routes!(staff::log_out))
+        .routes(routes!(staff::remove_second_factor))
+        .routes(routes!(staff::export))
+        .routes(routes!(staff::recover))
         .routes(routes!(staff::set_role))
         .routes(routes!(login::log_in, session::list, session::end_all))
         .routes(routes!(login::refresh))
         .routes(routes!(login::as_guest))
+        .routes(routes!(oidc::begin))
+        .routes(routes!(oidc::finish))
         .routes(routes!(session::end_current))
         .routes(routes!(session::end))
         .routes(routes!(keys::show))

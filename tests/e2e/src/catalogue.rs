@@ -32,7 +32,7 @@ pub async fn add_product(shop: &Shop, product: Uuid, quantity: u32) -> Result<()
 }
 
 /// A command of the services' program, in a pod of this service or of the one process that has them all.
-async fn run_in_pod(shop: &Shop, service: &str, arguments: &[&str]) -> Result<()> {
+pub async fn run_in_pod(shop: &Shop, service: &str, arguments: &[&str]) -> Result<()> {
     let selector = format!("app.kubernetes.io/component=service,app.kubernetes.io/name in (all-in-one, {service})");
     let ready = shop.ready_pods(&selector).await?;
     let pod = ready.first().with_context(|| format!("no pod of {service} is ready"))?;

@@ -255,6 +255,7 @@ fn promises(round: &Round<'_>) -> Result<String> {
     let envs = [
         ("KUBECONFIG", round.place.kubeconfig()),
         ("SHOP_E2E_SEED", round.seed.to_string().into()),
+        cargo::stand_ins(round.place)?,
         ("SHOP_E2E_KILLS", KILLS.into()),
         ("SHOP_E2E_MINUTES", MINUTES.to_string().into()),
     ];

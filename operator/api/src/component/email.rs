@@ -1,5 +1,6 @@
 //! The section `spec.email`.
 
+use crate::component::observability::BASE_URL;
 use crate::rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -23,9 +24,13 @@ pub struct Email {
     /// the first byte; `none`: in clear text, for a server inside the cluster.
     #[serde(default)]
     pub tls: EmailTls,
-    /// The sender of every mail, such as `Shop <orders@example.com>`.
+    /// The sender of every mail, such as `Shop <orders@example.com>`. Mails call the shop by this name.
     #[schemars(length(min = 3, max = 320), regex(pattern = r"^[^@\r\n]*[^@\s<]@[^@\s]+$"))]
     pub from: String,
+    /// Where links in mails lead, such as `https://shop.example.com`; default: none, and a mail shows a token to be copied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 512), regex(pattern = BASE_URL))]
+    pub storefront_url: Option<String>,
     /// A Secret of the shop's namespace with the keys `user` and `password`; default: the server asks for none. Its key
     /// `ca.crt`, if there, names the authorities (PEM) the server's certificate may be from, besides the public ones. New
     /// values in it are read when pods of `user` start.

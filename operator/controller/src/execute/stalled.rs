@@ -16,7 +16,9 @@ pub fn why_stalled(order: &Order, payment: Option<PaymentStatus>, waited: Durati
         let (tier, why) = match order.cancel_reason {
             Some(CancelReason::PaymentDeclined) => ("service/payment", "its payment was declined"),
             Some(CancelReason::OutOfStock) => ("service/inventory", "its stock was refused"),
-            Some(CancelReason::Customer | CancelReason::Support) | None => ("service/order", "nobody asked for that"),
+            Some(CancelReason::Customer | CancelReason::Support | CancelReason::Refunded) | None => {
+                ("service/order", "nobody asked for that")
+            }
         };
         return failure(tier, format!("was cancelled: {why}"));
     }

@@ -119,7 +119,7 @@ async fn order_in(shop: &Client, map: &ShardMap, key: &str, shard: u16) -> Resul
 async fn confirmed(shop: &Client, order: Uuid) -> Result<(), Failure> {
     let order = shop.wait_for_order(order, CONFIRMED_WITHIN).await?;
     let payment = match order.status {
-        OrderStatus::Confirmed | OrderStatus::Shipped | OrderStatus::Delivered => return Ok(()),
+        OrderStatus::Confirmed | OrderStatus::Packing | OrderStatus::Shipped | OrderStatus::Delivered => return Ok(()),
         OrderStatus::Placed => shop.payment_of(order.id).await?.map(|payment| payment.status),
         OrderStatus::Cancelled => None,
     };

@@ -12,7 +12,7 @@ select json_build_object(
         from order_history where order_id = :id
         union all
         select coalesce(settled_at, created_at), 'mail', concat(kind, ' ', state)
-        from user_mails where object_id = :id
+        from user_mails where object_id = :id or user_id = o.user_id and data ->> 'order_id' = :id
         union all
         select created_at, 'event', kind || case when published_at is null then ' waits in the outbox' else '' end
         from (select * from outbox where id > :since order by id limit 50000) as events where strpos(payload, :id) > 0

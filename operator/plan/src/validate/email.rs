@@ -34,6 +34,7 @@ pub fn email(context: &Context, problems: &mut Problems) -> Option<Email> {
         port: problems.between(&format!("{FIELD}.port"), spec.port, usual_port, (1, 65535)),
         tls,
         from: spec.from.clone(),
+        storefront_url: spec.storefront_url.clone(),
         secret: spec.secret_ref.as_ref().map(|secret| secret.name.clone()),
     })
 }

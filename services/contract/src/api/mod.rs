@@ -1,6 +1,7 @@
 //! Paths and bodies of the public API that more than one program reads or writes.
 
 pub mod address;
+pub mod fulfillment;
 pub mod import;
 pub mod inventory;
 pub mod notification;
@@ -19,6 +20,7 @@ use uuid::Uuid;
 
 pub const USERS: &str = "/api/v1/users";
 pub const GUESTS: &str = "/api/v1/users/guests";
+pub const PASSWORD_RESETS: &str = "/api/v1/users/password-resets";
 pub const SESSIONS: &str = "/api/v1/sessions";
 pub const PRODUCTS: &str = "/api/v1/products";
 pub const PRODUCT_IMPORTS: &str = "/api/v1/products/imports";
@@ -43,7 +45,7 @@ pub const MAX_BODY_BYTES: usize = 64 << 10;
 /// Below [`INTERNAL`].
 pub const RESERVATIONS: &str = "/internal/v1/reservations";
 pub const OFFERS: &str = "/internal/v1/offers";
-/// For so long stock is reserved for an order that is not paid.
+/// For so long stock is reserved for an order that is not paid. It is not charged later.
 pub const RESERVATION_TTL: std::time::Duration = std::time::Duration::from_secs(15 * 60);
 
 /// What an account may do; each route names the roles it serves.
@@ -101,6 +103,9 @@ pub struct RegisterUser {
 pub struct LogIn {
     pub email: String,
     pub password: String,
+    /// With a second factor: from the authenticator app, or a recovery code.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<String>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -187,6 +192,8 @@ pub struct Order {
     pub cancel_reason: Option<CancelReason>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ship_to: Option<PostalAddress>,
+    #[serde(flatten)]
+    pub record: fulfillment::OrderRecord,
     /// RFC 3339.
     pub created_at: String,
 }
@@ -199,6 +206,8 @@ pub enum CancelReason {
     Support,
     PaymentDeclined,
     OutOfStock,
+    /// All of its money went back before it was shipped.
+    Refunded,
 }
 
 /// A line as events carry it.
@@ -217,6 +226,8 @@ pub enum OrderStatus {
     Placed,
     /// Paid, and its stock claimed.
     Confirmed,
+    /// In the hands of the warehouse, and perhaps shipped in part. The customer can no longer cancel it.
+    Packing,
     Shipped,
     Delivered,
     /// By the customer, by support, or because payment or stock failed; `cancel_reason` says which.
@@ -230,6 +241,7 @@ crate::text_enum!(
     inventory::StockLevel,
     inventory::MovementKind,
     order::OrderActor,
+    payment::DisputeStatus,
     payment::PaymentStatus,
     payment::RefundStatus,
     payment::WebhookOutcome,

@@ -8,7 +8,7 @@ use uuid::Uuid;
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Notification {
     pub id: Uuid,
-    /// The event: `order.placed`, `order.confirmed`, `order.shipped` or `order.cancelled`.
+    /// The event, such as `order.shipped` or `payment.refunded`; the first of each kind.
     pub kind: String,
     pub order_id: Uuid,
     /// RFC 3339.

@@ -1,6 +1,7 @@
 //! Bodies of `/api/v1/cart` and of what may be done with an order after it was placed.
 
 use super::address::PostalAddress;
+use super::fulfillment::{Return, Shipment};
 use super::inventory::StockLevel;
 use super::{CancelReason, OrderStatus, PricedLine};
 use crate::problem::FieldError;
@@ -142,7 +143,15 @@ pub struct Fulfillment {
     pub id: Uuid,
     pub number: String,
     pub status: OrderStatus,
+    /// What is left to ship.
     pub lines: Vec<PackingLine>,
+    /// Its payment is disputed: do not pack it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub on_hold: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub shipments: Vec<Shipment>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub returns: Vec<Return>,
     /// Its code; absent if nothing is shipped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shipping_method: Option<String>,

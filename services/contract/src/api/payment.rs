@@ -18,6 +18,14 @@ pub struct Payment {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     pub refunds: Vec<Refund>,
+    /// The provider's id of it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
+    /// While the bank waits for the customer, to whom alone it is shown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub authentication: Option<Authentication>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dispute: Option<Dispute>,
     /// RFC 3339.
     pub created_at: String,
 }
@@ -96,4 +104,35 @@ pub struct PaymentWebhook {
 pub enum WebhookOutcome {
     Done,
     Declined,
+}
+
+/// 3-D Secure. Call `resume` afterwards.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Authentication {
+    /// For the provider's script in the browser, such as `stripe.handleNextAction`.
+    pub client_secret: String,
+}
+
+/// The customer has asked the bank for the money. It is answered at the provider.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Dispute {
+    pub status: DisputeStatus,
+    pub amount_minor: i64,
+    /// In the provider's words.
+    pub reason: String,
+    /// RFC 3339.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub respond_by: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum DisputeStatus {
+    Open,
+    Won,
+    /// It counts as a refund.
+    Lost,
 }

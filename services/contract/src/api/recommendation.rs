@@ -30,7 +30,7 @@ pub enum Reason {
     BestSeller,
 }
 
-/// Confirmed orders by the hour of their confirmation. Money that went back later is not taken off.
+/// Confirmed orders by the hour of their confirmation, and refunds by theirs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Sales {
@@ -53,6 +53,7 @@ pub struct HourlySales {
     /// Pieces sold.
     pub items: i64,
     pub revenue_minor: i64,
+    pub refunded_minor: i64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,6 +63,7 @@ pub struct TotalSales {
     pub orders: i64,
     pub items: i64,
     pub revenue_minor: i64,
+    pub refunded_minor: i64,
 }
 
 /// How many came how far, by the hour in which it happened.

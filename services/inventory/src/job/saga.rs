@@ -7,8 +7,8 @@ use crate::reservation::Line;
 use crate::store::TABLES;
 use crate::store::execute::{conflict, finish, prepare};
 use shop_contract::event::{
-    INVENTORY_WORK, ORDER_CANCELLED, OrderEvent, PAYMENT_AUTHORIZED, PaymentEvent, STOCK_CLAIMED, STOCK_REJECTED,
-    StockEvent,
+    CreditEvent, INVENTORY_WORK, ORDER_CANCELLED, ORDER_CREDITED, OrderEvent, PAYMENT_AUTHORIZED, PaymentEvent,
+    STOCK_CLAIMED, STOCK_REJECTED, StockEvent,
 };
 use shop_kit_events::{HandleError, Handler, Message, Outgoing, append_all, record_new_events};
 use shop_kit_postgres::{Pool, Time};
@@ -62,6 +62,11 @@ fn notice(message: &Message) -> Result<Notice, HandleError> {
             let event: OrderEvent = message.read()?;
             let order = event.order_id;
             (event.user_id, event.synthetic, Command::Cancel { order })
+        }
+        ORDER_CREDITED => {
+            let event: CreditEvent = message.read()?;
+            let (order, lines) = (event.order_id, event.kept.iter().map(Line::from).collect());
+            (event.user_id, false, Command::Keep { order, lines })
         }
         other => return Err(HandleError::Poison(format!("`{other}` does not belong in this queue"))),
     };

@@ -23,13 +23,14 @@ fn command() -> impl Strategy<Value = Command> {
         };
         lines.into_iter().map(product).collect::<Vec<Line>>()
     });
-    (0..ORDERS, 0..5_u8, lines).prop_map(|(order, verb, lines)| {
+    (0..ORDERS, 0..6_u8, lines).prop_map(|(order, verb, lines)| {
         let order = Uuid::from_u128(order);
         match verb {
             0 => Command::Reserve { order, lines },
             1 => Command::Claim { order, lines },
             2 => Command::Cancel { order },
             3 => Command::Release { order },
+            4 => Command::Keep { order, lines },
             _ => Command::Expire { order },
         }
     })

@@ -16,6 +16,8 @@ use tokio_util::sync::CancellationToken;
 const ATTEMPTS: u32 = 5;
 /// Times a message waits for its tier in the shortest delay; after them in the second.
 const SHORT_WAITS: u32 = 5;
+/// After so many waits, about an hour, being too slow counts as its own failure.
+const SLOW_WAITS: u32 = 360;
 /// Before a message is requeued whose copy RabbitMQ did not take.
 const REQUEUE_DELAY: Duration = Duration::from_secs(1);
 
@@ -30,27 +32,7 @@ impl<H: Handler> QueueHandler<H> {
         let (queue, id, kind) = (self.queue.name, message.id, &message.kind);
         let (trace_id, order_id) = Origin::of(envelope.payload).log_fields();
         tracing::warn!(trace_id, order_id, queue, %id, kind, attempt = message.attempt, "not handled: {error}");
-        let Retries { attempts, waits } = Retries::of(&envelope.properties);
-        match error {
-            HandleError::Poison(reason) => Disposition::DeadLetter(reason),
-            HandleError::Failed(reason) if attempts + 1 >= ATTEMPTS => {
-                Disposition::DeadLetter(format!("{} attempts, the last one: {reason}", attempts + 1))
-            }
-            HandleError::Failed(_) => {
-                let retries = Retries {
-                    attempts: attempts + 1,
-                    waits,
-                };
-                delayed(attempts as usize, retries, "no delay is known")
-            }
-            HandleError::Unavailable(reason) => {
-                let retries = Retries {
-                    attempts,
-                    waits: waits.saturating_add(1),
-                };
-                delayed(usize::from(waits >= SHORT_WAITS), retries, &reason)
-            }
-        }
+        decide(error, Retries::of(&envelope.properties))
     }
 
     pub(crate) async fn settle(
@@ -145,5 +127,53 @@ fn delayed(number: usize, retries: Retries, reason: &str) -> Disposition {
     match DELAYS.get(number).or(DELAYS.last()) {
         Some(delay) => Disposition::Retry(delay, retries),
         None => Disposition::DeadLetter(reason.to_owned()),
+    }
+}
+
+fn decide(error: HandleError, Retries { attempts, waits }: Retries) -> Disposition {
+    match error {
+        HandleError::Poison(reason) => Disposition::DeadLetter(reason),
+        HandleError::Failed(reason) if attempts + 1 >= ATTEMPTS => {
+            Disposition::DeadLetter(format!("{} attempts, the last one: {reason}", attempts + 1))
+        }
+        HandleError::Failed(_) => {
+            let retries = Retries {
+                attempts: attempts + 1,
+                waits,
+            };
+            delayed(attempts as usize, retries, "no delay is known")
+        }
+        HandleError::TooSlow(reason) if waits >= SLOW_WAITS => {
+            decide(HandleError::Failed(reason), Retries { attempts, waits })
+        }
+        HandleError::Unavailable(reason) | HandleError::TooSlow(reason) => {
+            let retries = Retries {
+                attempts,
+                waits: waits.saturating_add(1),
+            };
+            delayed(usize::from(waits >= SHORT_WAITS), retries, &reason)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_always_too_slow_is_given_up_and_what_waits_for_its_tier_is_not() {
+        let tries = |error: fn(String) -> HandleError| {
+            let next = |retries: &Retries| match decide(error(String::new()), *retries) {
+                Disposition::Retry(_, retries) => Some(retries),
+                _ => None,
+            };
+            std::iter::successors(Some(Retries { attempts: 0, waits: 0 }), next)
+                .take(1000)
+                .count()
+        };
+        assert_eq!(
+            [tries(HandleError::TooSlow), tries(HandleError::Unavailable)],
+            [365, 1000]
+        );
     }
 }

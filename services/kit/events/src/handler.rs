@@ -20,6 +20,9 @@ pub enum HandleError {
     /// A tier does not answer: not the message's fault, and never counted as such.
     #[error("{0}")]
     Unavailable(String),
+    /// A statement took too long: the tier is overloaded, or this message always asks too much of it.
+    #[error("{0}")]
+    TooSlow(String),
     /// Unexpected; may succeed when tried again.
     #[error("{0}")]
     Failed(String),
@@ -56,7 +59,7 @@ fn without_values(error: &serde_json::Error) -> String {
 impl HandleError {
     pub(crate) fn kind(&self) -> &'static str {
         match self {
-            Self::Unavailable(_) => "unavailable",
+            Self::Unavailable(_) | Self::TooSlow(_) => "unavailable",
             Self::Failed(_) => "failed",
             Self::Poison(_) => "poison",
         }
@@ -65,10 +68,10 @@ impl HandleError {
 
 impl From<StoreError> for HandleError {
     fn from(error: StoreError) -> Self {
-        if error.is_unavailable() {
-            Self::Unavailable(error.to_string())
-        } else {
-            Self::Failed(error.to_string())
+        match error {
+            StoreError::Unavailable { .. } => Self::Unavailable(error.to_string()),
+            StoreError::TimedOut { .. } => Self::TooSlow(error.to_string()),
+            StoreError::Failed { .. } => Self::Failed(error.to_string()),
         }
     }
 }

@@ -42,12 +42,21 @@ pub(crate) async fn attempt(
     let (process, applied) = within(ANSWER_TIMEOUT, prepare(&mut connection, migrator, table)).await?;
     if !applied {
         tokio::select! {
-            done = migrator.run_direct(None, &mut connection, false) => done.map_err(migration_error)?,
+            done = run(&mut connection, migrator) => done.map_err(migration_error)?,
             error = wait_until_lost(primary, credentials, process) => return Err(error),
         }
     }
     within(ANSWER_TIMEOUT, limit(&mut connection, timeouts)).await?;
     connection.close().await
+}
+
+/// Whoever waits for a table's lock has everybody else waiting behind, so that is given up soon and tried again. Not sooner
+/// than `deadlock_timeout`, after which autovacuum gives way. The wait for another migration has no limit.
+async fn run(connection: &mut PgConnection, migrator: &Migrator) -> Result<(), MigrateError> {
+    connection.lock().await?;
+    sqlx::query("set lock_timeout = '2s'").execute(&mut *connection).await?;
+    migrator.run_direct(None, &mut *connection, false).await?;
+    connection.unlock().await
 }
 
 /// Returns the session's process, and whether there is nothing to do. That is known before sqlx takes its lock, which a

@@ -110,3 +110,33 @@ async fn an_earlier_release_starts_while_a_later_one_migrates_and_afterwards() {
     let fixed = Migrator::with_migrations(migrator().iter().cloned().chain([another]).collect());
     run(&database, fixed).await.unwrap();
 }
+
+#[tokio::test]
+async fn a_migration_that_waits_for_a_lock_lets_others_pass() {
+    let database = OneDatabase::start(&[(migrator, TABLE)]).await.unwrap();
+    let pool = database.pool("test");
+    pool.execute("create table busy ()").await.unwrap();
+    let mut forgotten = pool.begin().await.unwrap();
+    forgotten.execute("table busy").await.unwrap();
+    let alter = Migration::new(
+        2,
+        "alter".into(),
+        MigrationType::Simple,
+        "alter table busy add it int".into_sql_str(),
+        false,
+    );
+    let migrator = Migrator::with_migrations(migrator().iter().cloned().chain([alter]).collect());
+    let migration = tokio::spawn(async move { run(&database, migrator).await });
+    while pool
+        .execute("select from pg_locks where relation = 'busy'::regclass and not granted")
+        .await
+        .unwrap()
+        == 0
+    {
+        assert!(!migration.is_finished());
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+    pool.execute("table busy").await.unwrap();
+    forgotten.commit().await.unwrap();
+    migration.await.unwrap().unwrap();
+}

@@ -13,6 +13,17 @@ pub fn http_client(tls: Option<&Tls>) -> reqwest::ClientBuilder {
     reqwest::Client::builder().no_proxy().tls_backend_preconfigured(config)
 }
 
+/// For servers outside the shop, by the proxy of `HTTPS_PROXY` if there is one. It follows no redirect.
+#[allow(clippy::disallowed_methods)]
+pub fn public_http_client(more_authorities: &str) -> std::io::Result<reqwest::Client> {
+    let config = config::public_client_config(more_authorities).map_err(std::io::Error::other)?;
+    let client = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none());
+    client
+        .tls_backend_preconfigured(config)
+        .build()
+        .map_err(std::io::Error::other)
+}
+
 pub fn plain_http_client() -> reqwest::Client {
     http_client(None).build().expect("nothing of it depends on the system")
 }

@@ -65,6 +65,13 @@ pub fn without_authorities() -> ClientConfig {
         .with_no_client_auth()
 }
 
+/// Trusts the public authorities, and those of `more` (PEM).
+pub fn public_client_config(more: &str) -> Result<ClientConfig, Error> {
+    let mut roots = RootCertStore::from_iter(webpki_roots::TLS_SERVER_ROOTS.iter().cloned());
+    certificates(more)?.into_iter().try_for_each(|it| roots.add(it))?;
+    Ok(client().with_root_certificates(roots).with_no_client_auth())
+}
+
 fn client() -> ConfigBuilder<ClientConfig, WantsVerifier> {
     let versions = ClientConfig::builder_with_provider(PROVIDER.clone()).with_safe_default_protocol_versions();
     versions.expect("ring has ciphers for both versions")

@@ -6,8 +6,8 @@
 mod clients;
 mod config;
 
-pub use clients::{http_client, plain_http_client, postgres_options, redis_address, scheme};
-pub use config::signing_key;
+pub use clients::{http_client, plain_http_client, postgres_options, public_http_client, redis_address, scheme};
+pub use config::{public_client_config, signing_key};
 
 use shop_contract::env;
 use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY};

@@ -45,10 +45,17 @@ where
         if !scheme.eq_ignore_ascii_case("bearer") {
             return Err(ApiError::unauthorized("the authorization must be a Bearer token"));
         }
-        let claims = Verifier::from_ref(state).check(token.trim(), now());
+        let verifier = Verifier::from_ref(state);
+        let claims = verifier.check(token.trim(), now());
         let claims = claims.map_err(|error| ApiError::unauthorized(error.to_string()))?;
         if let Some(actor) = parts.extensions.get::<Actor>() {
             actor.is(claims.sub, claims.role);
+        }
+        // The operator's sessions are shorter than their tokens.
+        if let (Some(is_logged_in), Some(session), false) = (&verifier.is_logged_in, claims.sid, claims.synthetic)
+            && !is_logged_in(claims.sub, session).await?
+        {
+            return Err(ApiError::unauthorized("the session has ended: log in again"));
         }
         Ok(Self {
             user: claims.sub,

@@ -7,7 +7,7 @@ use shop_contract::token::{AUDIENCE, ISSUER};
 use std::time::{SystemTime, UNIX_EPOCH};
 use uuid::Uuid;
 
-/// A token cannot be taken back, so it is short; the session behind it can.
+/// Short, because not everybody who takes a token learns that its session has ended.
 pub const LIFETIME_SECONDS: u64 = 15 * 60;
 /// Clocks of two nodes may differ by this much.
 const LEEWAY_SECONDS: u64 = 30;

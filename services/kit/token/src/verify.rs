@@ -6,10 +6,14 @@ use crate::{Claims, Jwk, Jwks, KeyError};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ed25519_dalek::{Signature, VerifyingKey};
+use futures::future::BoxFuture;
+use futures::{FutureExt, TryFutureExt};
 use serde::Deserialize;
 use shop_contract::env;
 use shop_kit_config::Env;
+use shop_kit_http::ApiError;
 use std::sync::Arc;
+use uuid::Uuid;
 
 /// Longer than any token made here.
 const LONGEST: usize = 2048;
@@ -29,12 +33,15 @@ pub enum TokenError {
 }
 
 /// Checks tokens. Cloning shares the keys.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Verifier {
     keys: Arc<[Key]>,
     /// See [`env::TOKENS_SINCE`].
     since: u64,
+    pub(crate) is_logged_in: Option<Arc<SessionCheck>>,
 }
+
+type SessionCheck = dyn Fn(Uuid, Uuid) -> BoxFuture<'static, Result<bool, ApiError>> + Send + Sync;
 
 #[derive(Clone, Debug, PartialEq)]
 struct Key {
@@ -69,6 +76,7 @@ impl Verifier {
         Self {
             keys: keys.collect(),
             since: 0,
+            is_logged_in: None,
         }
     }
 
@@ -78,6 +86,19 @@ impl Verifier {
         Self {
             keys: self.keys.iter().chain(new).cloned().collect(),
             since: self.since.max(other.since),
+            ..self.clone()
+        }
+    }
+
+    /// With it a [`crate::Caller`] is refused as soon as the session has ended. `goes_on` gets the account and the session.
+    pub fn checking_sessions<F, E>(self, goes_on: impl Fn(Uuid, Uuid) -> F + Send + Sync + 'static) -> Self
+    where
+        F: Future<Output = Result<bool, E>> + Send + 'static,
+        E: Into<ApiError>,
+    {
+        Self {
+            is_logged_in: Some(Arc::new(move |user, session| goes_on(user, session).err_into().boxed())),
+            ..self
         }
     }
 

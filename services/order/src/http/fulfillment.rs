@@ -2,6 +2,7 @@
 //! what was paid.
 
 use crate::SERVICE;
+use crate::fulfillment::{left_to_ship, named};
 use crate::http::change::FULFILLMENT;
 use crate::http::read::find_by_number;
 use crate::router::AppState;
@@ -12,7 +13,8 @@ use crate::store::row::StoredOrder;
 use axum::Json;
 use axum::extract::State;
 use serde::Deserialize;
-use shop_contract::api::order::{Fulfillment, PackingLine};
+use shop_contract::api::order::Fulfillment;
+use shop_contract::api::payment::DisputeStatus;
 use shop_contract::api::{FULFILLMENTS, Page};
 use shop_kit_http::{ApiError, PageQuery, Path, Query, page};
 use shop_kit_token::Caller;
@@ -23,7 +25,7 @@ use uuid::Uuid;
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub struct Listing {
-    /// Orders to be shipped (`confirmed`, the default) or in transit (`shipped`).
+    /// Orders to be packed (`confirmed`, the default), being packed, in transit (`shipped`), or with an open return.
     #[param(inline)]
     status: Option<FulfillmentStatus>,
     /// The order with this number, also a delivered one, whatever the other parameters say.
@@ -36,7 +38,7 @@ pub struct Listing {
     limit: Option<i64>,
 }
 
-/// List orders of all customers that are to be shipped or are in transit, oldest first.
+/// List orders of all customers that the warehouse has to do with, as they were paid.
 #[utoipa::path(
     get,
     path = FULFILLMENTS,
@@ -67,11 +69,12 @@ pub async fn list(
         cursor: listing.cursor,
         limit: listing.limit,
     };
-    let (limit, after) = (paging.limit()?, paging.position::<Uuid>()?);
+    let (limit, after) = (paging.limit()?, paging.position()?);
     let status = listing.status.unwrap_or_default();
     let orders = fulfillment::list(&state.shards, status, after, limit + 1).await?;
-    let items: Result<Vec<Fulfillment>, ApiError> = orders.into_iter().map(view).collect();
-    page(items?, limit, |last: &Fulfillment| last.id).map(Json)
+    let Page { items, next_cursor } = page(orders, limit, fulfillment::position)?;
+    let items = items.into_iter().map(view).collect::<Result<_, _>>()?;
+    Ok(Json(Page { items, next_cursor }))
 }
 
 /// Show an order that is to be shipped, is in transit or was delivered.
@@ -101,21 +104,19 @@ fn view(stored: StoredOrder) -> Result<Fulfillment, ApiError> {
     let state = stored.state.ok_or_else(unknown)?;
     let order = stored.order;
     match state {
-        OrderState::Confirmed | OrderState::Shipped | OrderState::Delivered => {}
+        OrderState::Confirmed | OrderState::Packing | OrderState::Shipped | OrderState::Delivered => {}
         OrderState::Placed | OrderState::Cancelled(_) => return Err(not_found(order.id)),
     }
-    let lines = order.lines.into_iter().map(|line| PackingLine {
-        name: line.name,
-        sku: line.sku,
-        product_id: line.product_id,
-        quantity: line.quantity,
-    });
+    let lines = named(&order, &left_to_ship(&order, state));
     Ok(Fulfillment {
         id: order.id,
         number: order.number,
         shipping_method: order.charges.shipping.map(|it| it.code),
         status: state.status(),
-        lines: lines.collect(),
+        lines,
+        on_hold: order.record.dispute == Some(DisputeStatus::Open),
+        shipments: order.record.shipments,
+        returns: order.record.returns,
         ship_to: order.ship_to,
         created_at: order.created_at,
     })

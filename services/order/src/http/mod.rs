@@ -3,5 +3,6 @@
 pub mod cart;
 pub mod change;
 pub mod fulfillment;
+pub mod part;
 pub mod place;
 pub mod read;

@@ -1,5 +1,6 @@
 //! What the worker runs.
 
+mod accounts;
 pub mod partitions;
 pub mod saga;
 pub mod sweep;

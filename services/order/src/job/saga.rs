@@ -1,16 +1,22 @@
 //! The order's part of the saga: events of payment and inventory change the status of orders. A batch of events is one
 //! transaction per shard, with the same few statements whatever its size.
 
+use super::accounts;
+use crate::fulfillment::Action;
 use crate::progress::Progress;
-use crate::state::{Input, Next, next};
-use crate::store::change::{StatusChange, lock, write};
+use crate::state::Input;
+use crate::store::change::{Changes, lock};
 use crate::store::row::StoredOrder;
 use crate::store::{TABLES, cart};
 use futures::future::join_all;
+use shop_contract::api::CancelReason::{OutOfStock, PaymentDeclined};
 use shop_contract::api::order::OrderActor;
-use shop_contract::event::{ORDER_WORK, PAYMENT_CAPTURED, PAYMENT_DECLINED, PaymentEvent, STOCK_REJECTED, StockEvent};
+use shop_contract::event::{
+    ORDER_WORK, PAYMENT_AUTHENTICATION_REQUIRED, PAYMENT_CAPTURED, PAYMENT_DECLINED, PAYMENT_DISPUTED,
+    PAYMENT_REFUNDED, PaymentEvent, STOCK_REJECTED, StockEvent,
+};
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
-use shop_kit_postgres::{Shard, ShardedPool, Time};
+use shop_kit_postgres::{Shard, ShardedPool};
 use std::collections::{BTreeMap, HashSet};
 use uuid::Uuid;
 
@@ -20,17 +26,21 @@ pub struct Saga {
 }
 
 /// An event, as far as it concerns an order.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 struct Notice {
     event: Uuid,
     user: Uuid,
     order: Uuid,
-    input: Input,
+    action: Action,
 }
 
 impl Handler for Saga {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
-        let notices: Result<Vec<Notice>, HandleError> = batch.iter().map(notice).collect();
+        let (of_accounts, of_orders): (Vec<_>, Vec<_>) = batch.iter().partition(|it| accounts::takes(it));
+        for message in of_accounts {
+            accounts::handle(&self.shards, message).await?;
+        }
+        let notices: Result<Vec<Notice>, HandleError> = of_orders.into_iter().map(notice).collect();
         let by_shard = self.shards.group_by_user(notices?, |notice| notice.user)?;
         let handled = by_shard
             .iter()
@@ -40,16 +50,21 @@ impl Handler for Saga {
 }
 
 fn notice(message: &Message) -> Result<Notice, HandleError> {
-    let payment = |input| -> Result<_, HandleError> {
+    let payment = |action: fn(PaymentEvent) -> Action| -> Result<_, HandleError> {
         let event: PaymentEvent = message.read()?;
-        Ok((event.user_id, event.order_id, input))
+        Ok((event.user_id, event.order_id, action(event)))
     };
-    let (user, order, input) = match message.kind.as_str() {
-        PAYMENT_CAPTURED => payment(Input::PaymentCaptured)?,
-        PAYMENT_DECLINED => payment(Input::PaymentDeclined)?,
+    let (user, order, action) = match message.kind.as_str() {
+        PAYMENT_CAPTURED => payment(|_| Action::Move(Input::PaymentCaptured))?,
+        PAYMENT_DECLINED => payment(|_| Action::Move(Input::PaymentDeclined))?,
+        PAYMENT_AUTHENTICATION_REQUIRED => payment(|_| Action::AwaitAuthentication)?,
+        PAYMENT_REFUNDED | PAYMENT_DISPUTED => payment(|it| Action::Reversed {
+            refunded_minor: it.refunded_minor,
+            dispute: it.dispute,
+        })?,
         STOCK_REJECTED => {
             let event: StockEvent = message.read()?;
-            (event.user_id, event.order_id, Input::StockRejected)
+            (event.user_id, event.order_id, Action::Move(Input::StockRejected))
         }
         other => return Err(HandleError::Poison(format!("`{other}` does not belong in this queue"))),
     };
@@ -57,7 +72,7 @@ fn notice(message: &Message) -> Result<Notice, HandleError> {
         event: message.id,
         user,
         order,
-        input,
+        action,
     })
 }
 
@@ -76,9 +91,12 @@ async fn apply(shard: &Shard, notices: &[Notice], progress: &Progress) -> Result
     if let Some(unknown) = locked.iter().find(|stored| stored.state.is_none()) {
         return Err(HandleError::Unavailable(unknown.unknown_state()));
     }
-    let changes = changes(locked, &notices, Time::now());
-    write(&mut transaction, &changes).await?;
-    let failed = changes.iter().filter(|change| change.to.reason().is_some());
+    let changes = changes(locked, &notices);
+    changes.write(&mut transaction).await?;
+    let changes = changes.statuses;
+    let failed = changes
+        .iter()
+        .filter(|change| matches!(change.to.reason(), Some(PaymentDeclined | OutOfStock)));
     cart::refill(&mut transaction, &Vec::from_iter(failed.map(|it| it.order.order.id))).await?;
     transaction.commit().await?;
     changes.iter().for_each(|change| progress.changed(change));
@@ -91,31 +109,21 @@ async fn apply(shard: &Shard, notices: &[Notice], progress: &Progress) -> Result
     Ok(())
 }
 
-/// What the events change, one after another. Pure. An event about an order that does not exist (a deleted test order, a
-/// detached month) changes nothing.
-fn changes(locked: Vec<StoredOrder>, notices: &[&Notice], at: Time) -> Vec<StatusChange> {
+/// What the events change, one after another. An event about an order that does not exist (a deleted test order, a
+/// detached month) or comes too late changes nothing.
+fn changes(locked: Vec<StoredOrder>, notices: &[&Notice]) -> Changes {
     let mut orders: BTreeMap<Uuid, StoredOrder> = locked.into_iter().map(|stored| (stored.order.id, stored)).collect();
-    let mut changes = Vec::new();
+    let mut changes = Changes::default();
     for notice in notices {
-        let Some(stored) = orders.get_mut(&notice.order) else {
-            continue;
+        let by = match notice.action {
+            Action::Move(Input::StockRejected) => OrderActor::Inventory,
+            _ => OrderActor::Payment,
         };
-        let Some(Next::To(state)) = stored.state.map(|state| next(state, notice.input)) else {
-            continue;
-        };
-        *stored = stored.in_state(state);
-        let by_inventory = notice.input == Input::StockRejected;
-        changes.push(StatusChange {
-            order: stored.clone(),
-            to: state,
-            by: if by_inventory {
-                OrderActor::Inventory
-            } else {
-                OrderActor::Payment
-            },
-            actor: None,
-            at,
-        });
+        if let Some(stored) = orders.get_mut(&notice.order)
+            && let Ok(after) = changes.apply(stored, notice.action.clone(), by, None)
+        {
+            *stored = after;
+        }
     }
     changes
 }

@@ -1,9 +1,9 @@
-//! Every minute, in every shard: deletes the operator's test orders and old idempotency keys, maintains the partitions and
+//! Every minute, in every shard: deletes the operator's test orders, old idempotency keys and what deleted accounts left, maintains the partitions and
 //! updates the metrics of orders.
 
 use crate::job::partitions::{maintain, months_ahead};
 use crate::metrics::OrderMetrics;
-use crate::store::{IDEMPOTENCY, order};
+use crate::store::{IDEMPOTENCY, account, order};
 use futures::future::join_all;
 use jiff::Timestamp;
 use shop_kit_postgres::{Shard, ShardedPool, StoreError};
@@ -30,6 +30,7 @@ pub async fn sweep(shard: &Shard, now: Timestamp, keep_months: Option<u32>, metr
     let pool = &shard.pool;
     let orders = order::delete_synthetic(pool).await.map(drop);
     let keys = shop_kit_idempotency::purge(pool, IDEMPOTENCY).await.map(drop);
+    let erased = account::erase_deleted(pool).await;
     let months = maintain(pool, now, keep_months).await;
     let ahead = match months {
         Ok(ahead) => Some(ahead),
@@ -39,7 +40,7 @@ pub async fn sweep(shard: &Shard, now: Timestamp, keep_months: Option<u32>, metr
     metrics.set_months_ahead(shard.index, ahead);
     let unpaid = order::count_unpaid(pool).await;
     metrics.set_unpaid(shard.index, unpaid.as_ref().ok());
-    [orders, keys, months.map(drop), unpaid.map(drop)]
+    [orders, keys, erased, months.map(drop), unpaid.map(drop)]
         .into_iter()
         .filter_map(Result::err)
         .collect()

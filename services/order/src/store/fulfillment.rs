@@ -2,8 +2,9 @@
 
 use crate::store::row::{COLUMNS, StoredOrder, read};
 use futures::future::try_join_all;
+use jiff::Timestamp;
 use serde::Deserialize;
-use shop_kit_postgres::{Shard, ShardedPool, StoreError};
+use shop_kit_postgres::{Shard, ShardedPool, StoreError, Time};
 use sqlx::AssertSqlSafe;
 use utoipa::ToSchema;
 use uuid::Uuid;
@@ -11,25 +12,35 @@ use uuid::Uuid;
 #[derive(Clone, Copy, Debug, Default, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum FulfillmentStatus {
-    /// To be shipped.
+    /// To be packed.
     #[default]
     Confirmed,
+    Packing,
     /// In transit.
     Shipped,
+    /// With a return that is not decided.
+    Returning,
 }
 
-/// Oldest first, newer than `after`. An id carries its time, so the shards' pages merge into one list. Every shard has to
+/// When an order was paid, and its id.
+pub type Position = (Timestamp, Uuid);
+
+pub fn position(stored: &StoredOrder) -> Position {
+    (stored.paid_at.0, stored.order.id)
+}
+
+/// In the order in which they were paid. Every shard has to
 /// answer: a client that continued from a page without one of them would never see its orders.
 pub async fn list(
     shards: &ShardedPool,
     status: FulfillmentStatus,
-    after: Option<Uuid>,
+    after: Option<Position>,
     limit: i64,
 ) -> Result<Vec<StoredOrder>, StoreError> {
     let shards = shards.all();
     let pages = try_join_all(shards.iter().map(|shard| list_shard(shard, status, after, limit))).await?;
     let mut orders: Vec<StoredOrder> = pages.into_iter().flatten().collect();
-    orders.sort_unstable_by_key(|stored| stored.order.id);
+    orders.sort_unstable_by_key(position);
     orders.truncate(usize::try_from(limit).unwrap_or_default());
     Ok(orders)
 }
@@ -37,18 +48,23 @@ pub async fn list(
 async fn list_shard(
     shard: &Shard,
     status: FulfillmentStatus,
-    after: Option<Uuid>,
+    after: Option<Position>,
     limit: i64,
 ) -> Result<Vec<StoredOrder>, StoreError> {
     // Not a parameter: the planner has to see that a partial index fits.
     let condition = match status {
         FulfillmentStatus::Confirmed => "status = 'confirmed'",
+        FulfillmentStatus::Packing => "status = 'packing'",
+        FulfillmentStatus::Returning => "has_open_return",
         FulfillmentStatus::Shipped => "status = 'shipped'",
     };
     let statement = format!(
-        "select {COLUMNS} from orders where {condition} and id > $1 and not synthetic order by orders.id limit $2"
+        "select {COLUMNS} from orders where {condition} and (coalesce(confirmed_at, created_at), id) > ($1, $2) \
+         and not synthetic order by paid_at, orders.id limit $3"
     );
     let query = sqlx::query(AssertSqlSafe(statement));
-    let query = query.bind(after.unwrap_or_default()).bind(limit);
+    // Also what a forged cursor says must be a time for PostgreSQL.
+    let (paid_at, id) = after.unwrap_or_default().max(Position::default());
+    let query = query.bind(Time(paid_at)).bind(id).bind(limit);
     shard.pool.fetch_all(query, |row| read(row, shard.index)).await
 }

@@ -1,5 +1,6 @@
 //! SQL of this service, one file per noun. Reads go to the primary too: customers see what they have just done.
 
+pub mod account;
 pub mod cart;
 pub mod change;
 pub mod fulfillment;

@@ -102,7 +102,7 @@ pub struct HistoryEntry {
 pub async fn history(shard: &Shard, id: Uuid) -> Result<Vec<HistoryEntry>, StoreError> {
     let query = sqlx::query(
         "select status, cancel_reason, actor, at from order_history where order_id = $1 \
-         order by array_position(array['confirmed', 'shipped', 'delivered', 'cancelled'], status)",
+         order by array_position(array['confirmed', 'packing', 'shipped', 'delivered', 'cancelled'], status)",
     );
     let read = |row: &sqlx::postgres::PgRow| {
         Ok(HistoryEntry {
@@ -118,14 +118,16 @@ pub async fn history(shard: &Shard, id: Uuid) -> Result<Vec<HistoryEntry>, Store
 /// Ages of orders, the values of a metric's label.
 pub const AGES: [&str; 4] = ["under_1m", "under_5m", "under_15m", "over_15m"];
 
-/// How many orders wait for their payment, by age in the order of [`AGES`]. Test orders do not count.
+/// How many orders wait for their payment, by age in the order of [`AGES`]. Test orders do not count, nor those that
+/// may still be waiting for their customer.
 pub async fn count_unpaid(pool: &Pool) -> Result<[i64; 4], StoreError> {
     let query = sqlx::query(
         "select count(*) filter (where age < interval '1 minute'), \
          count(*) filter (where age >= interval '1 minute' and age < interval '5 minutes'), \
          count(*) filter (where age >= interval '5 minutes' and age < interval '15 minutes'), \
          count(*) filter (where age >= interval '15 minutes') \
-         from (select now() - created_at as age from orders where status = 'placed' and not synthetic) as unpaid",
+         from (select now() - created_at as age from orders where status = 'placed' and not synthetic \
+         and not (record ? 'authentication_required' and created_at > now() - interval '18 minutes')) as unpaid",
     );
     let read = |row: &sqlx::postgres::PgRow| Ok([row.try_get(0)?, row.try_get(1)?, row.try_get(2)?, row.try_get(3)?]);
     pool.fetch_one(query, read).await

@@ -3,6 +3,7 @@
 use crate::state::State;
 use serde::Serialize;
 use shop_contract::api::address::PostalAddress;
+use shop_contract::api::fulfillment::OrderRecord;
 use shop_contract::api::order::{Charges, ShippingCharge, SoldLine};
 use shop_contract::order_number;
 use shop_kit_postgres::Time;
@@ -16,7 +17,7 @@ const HELD_AFTER_SECONDS: i64 = 30;
 
 /// Of the table `orders`, for [`read`].
 pub const COLUMNS: &str = "id, user_id, status, cancel_reason, total_minor, currency, synthetic, ship_to, created_at, \
-     charges, (select coalesce(json_agg(line order by position), '[]') from ( \
+     record, coalesce(confirmed_at, created_at) as paid_at, charges, (select coalesce(json_agg(line order by position), '[]') from ( \
          select position, product_id, variant_of, coalesce(nullif(name, ''), product_id::text) as name, sku, quantity, \
          price_minor, discount_minor, tax_rate_ppm, tax_minor, \
          coalesce(total_minor, quantity * price_minor) as total_minor from order_lines where order_id = orders.id) as line) as lines";
@@ -27,6 +28,8 @@ pub struct StoredOrder {
     /// `None` for a status or reason that only a later version of this service knows.
     pub state: Option<State>,
     pub synthetic: bool,
+    /// Until it is, when it was placed.
+    pub paid_at: Time,
 }
 
 /// The contract's `Order`, with `status` and `cancel_reason` as they are stored. During a rolling update both versions
@@ -48,6 +51,8 @@ pub struct OrderView {
     pub cancel_reason: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ship_to: Option<PostalAddress>,
+    #[serde(flatten)]
+    pub record: OrderRecord,
     pub created_at: String,
 }
 
@@ -57,6 +62,7 @@ impl StoredOrder {
         let mut moved = self.clone();
         moved.state = Some(state);
         moved.order.held &= state == State::Placed;
+        moved.order.record.authentication_required &= state == State::Placed;
         moved.order.status = state.status().to_string();
         moved.order.cancel_reason = state.reason().map(|reason| reason.to_string());
         moved
@@ -89,16 +95,22 @@ pub fn read(row: &PgRow, shard: u16) -> sqlx::Result<StoredOrder> {
             ..Charges::default()
         },
     };
+    let Json(mut record): Json<OrderRecord> = row.try_get("record")?;
+    record.authentication_required &= state == Some(State::Placed);
     let age = Time::now().0.duration_since(created_at.0);
     Ok(StoredOrder {
         state,
         synthetic: row.try_get("synthetic")?,
+        paid_at: row.try_get("paid_at")?,
         order: OrderView {
             id: row.try_get("id")?,
             number: order_number::of(row.try_get("id")?),
             user_id: row.try_get("user_id")?,
             status,
-            held: state == Some(State::Placed) && age.as_secs() >= HELD_AFTER_SECONDS,
+            held: state == Some(State::Placed)
+                && age.as_secs() >= HELD_AFTER_SECONDS
+                && !record.authentication_required,
+            record,
             total_minor: row.try_get("total_minor")?,
             currency: row.try_get("currency")?,
             shard,

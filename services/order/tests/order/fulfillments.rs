@@ -167,3 +167,15 @@ async fn an_order_keeps_the_address_it_is_shipped_to() {
     let fulfillment = shop.as_merchant(&format!("{LIST}/{id}")).await;
     assert_eq!(fulfillment.body["ship_to"], kept);
 }
+
+#[tokio::test]
+async fn an_order_that_is_paid_late_is_packed_late() {
+    let shop = Shop::start().await;
+    let user = shop.two.user_in(0);
+    let (slow, fast) = (shop.order(user).await, shop.confirmed_order(user).await);
+    shop.saga()
+        .handle(&[payment(PAYMENT_CAPTURED, user, slow)])
+        .await
+        .unwrap();
+    assert_eq!(shop.fulfillments("").await, [fast, slow]);
+}

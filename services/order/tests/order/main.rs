@@ -11,6 +11,7 @@ mod keys;
 mod lost_connection;
 mod months;
 mod orders;
+mod parts;
 mod policies;
 mod proxy;
 mod quotes;

@@ -79,6 +79,7 @@ impl Shop {
             }],
             cancel_reason: None,
             ship_to: None,
+            record: Default::default(),
             created_at: Time::of_id(id).unwrap().to_string(),
         };
         let new = NewOrder {
@@ -237,7 +238,7 @@ async fn old_months_are_detached_by_policy_and_stay_as_tables() {
         200,
         "it is not old enough"
     );
-    for status in ["confirmed", "shipped"] {
+    for status in ["confirmed", "packing", "shipped"] {
         shop.set(old, status).await;
         maintain(&pool, later, Some(2)).await.unwrap();
         let shown = shop.get(user, &format!("/api/v1/orders/{old}")).await.status;

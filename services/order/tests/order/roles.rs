@@ -32,7 +32,10 @@ fn expected(operation: &str) -> ([u16; 4], [u16; 4]) {
         "placeOrder" => ([201; 4], [201; 4]),
         "deleteCart" | "deleteCartLine" => ([204; 4], [204; 4]),
         "showOrder" | "showOrderHistory" | "cancelOrder" => (EVERYBODY, SUPPORT),
-        "shipOrder" | "deliverOrder" | "listFulfillments" | "showFulfillment" => (FULFILLMENT, FULFILLMENT),
+        "packOrder" | "addShipment" | "cancelLines" | "shipOrder" | "deliverOrder" | "listFulfillments"
+        | "showFulfillment" => (FULFILLMENT, FULFILLMENT),
+        "requestReturn" => (EVERYBODY, [404, 200, 200, 200]),
+        "receiveReturn" | "refuseReturn" => ([403, 404, 404, 404], [403, 404, 404, 404]),
         other => panic!("{other} is not in this table"),
     }
 }
@@ -49,27 +52,36 @@ async fn every_route_serves_the_roles_it_names() {
         let body = match id.as_str() {
             "placeOrder" => Some(of(json!([line(KETTLE, 1)]))),
             "putCartLine" => Some(json!({"quantity": 1})),
+            "addShipment" | "cancelLines" => Some(json!({"lines": [line(KETTLE, 1)]})),
+            "requestReturn" => Some(json!({"lines": [line(KETTLE, 1)], "reason": "unwanted"})),
+            "receiveReturn" => Some(json!({"restock": true})),
             _ => None,
         };
         for (index, role) in Role::ALL.into_iter().enumerate() {
             let caller = shop.two.user_in(0);
             for (whose, status) in [(caller, own[index]), (owner, other[index])] {
                 let order = shop.order_for(whose, &id).await;
-                let path = operation.path.replace("{id}", &order.to_string());
+                let path = operation
+                    .path
+                    .replace("{id}", &order.to_string())
+                    .replace("{return_id}", &order.to_string());
                 let path = path.replace("{product_id}", &KETTLE.to_string());
                 let answer = call(
                     &shop.app,
                     operation.method,
                     &path,
                     &bearer(caller, role),
-                    &[],
+                    &[("idempotency-key", &order.to_string())],
                     body.as_ref(),
                 )
                 .await;
                 assert_eq!(answer.status, status, "{id} as {role:?} of {whose}: {answer:?}");
             }
         }
-        let path = operation.path.replace("{id}", &Uuid::now_v7().to_string());
+        let path = operation
+            .path
+            .replace("{id}", &Uuid::now_v7().to_string())
+            .replace("{return_id}", "1");
         let path = path.replace("{product_id}", &KETTLE.to_string());
         for token in ["", "Basic eDp5", "Bearer x", "Bearer eyJhbGciOiJub25lIn0.e30."] {
             let answer = call(&shop.app, operation.method, &path, token, &[], body.as_ref()).await;
@@ -83,7 +95,7 @@ impl Shop {
     /// An order in the state this operation is for.
     async fn order_for(&self, user: Uuid, operation: &str) -> Uuid {
         let order = self.confirmed_order(user).await;
-        if operation == "deliverOrder" {
+        if ["deliverOrder", "requestReturn"].contains(&operation) {
             let path = format!("/api/v1/orders/{order}/ship");
             let shipped = call(&self.app, "POST", &path, &bearer(user, Role::Admin), &[], None).await;
             assert_eq!(shipped.status, 200, "{shipped:?}");

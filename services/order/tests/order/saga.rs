@@ -20,6 +20,8 @@ pub fn payment(kind: &str, user: Uuid, order: Uuid) -> Message {
         user_id: user,
         amount_minor: 250,
         currency: "EUR".to_owned(),
+        refunded_minor: 0,
+        dispute: None,
         reason: None,
         lines: Vec::new(),
         synthetic: false,

@@ -4,9 +4,14 @@ use proptest::prelude::*;
 use shop_contract::api::CancelReason;
 use shop_order::state::{Input, Next, State, next};
 
-const EVENTS: [Input; 3] = [Input::PaymentCaptured, Input::PaymentDeclined, Input::StockRejected];
+const EVENTS: [Input; 4] = [
+    Input::Refunded,
+    Input::PaymentCaptured,
+    Input::PaymentDeclined,
+    Input::StockRejected,
+];
 const CANCELS: [Input; 2] = [Input::CancelByCustomer, Input::CancelBySupport];
-const SENDING: [Input; 2] = [Input::Ship, Input::Deliver];
+const SENDING: [Input; 3] = [Input::Pack, Input::Ship, Input::Deliver];
 
 fn any_step() -> impl Strategy<Value = Input> {
     prop::sample::select([EVENTS.as_slice(), &CANCELS, &SENDING].concat())
@@ -28,9 +33,10 @@ fn rank(state: State) -> u8 {
     match state {
         State::Placed => 0,
         State::Confirmed => 1,
-        State::Shipped => 2,
-        State::Delivered => 3,
-        State::Cancelled(_) => 4,
+        State::Packing => 2,
+        State::Shipped => 3,
+        State::Delivered => 4,
+        State::Cancelled(_) => 5,
     }
 }
 

@@ -3,11 +3,13 @@
 use super::no_payment;
 use crate::router::AppState;
 use crate::store::view::{self, Filter};
+use crate::store::write;
 use axum::Json;
 use axum::extract::State;
+use axum::http::StatusCode;
 use serde::Deserialize;
 use shop_contract::api::payment::Payment;
-use shop_contract::api::{Page, Role};
+use shop_contract::api::{PAYMENTS, Page, Role};
 use shop_kit_http::{ApiError, PageQuery, Path, Query, page};
 use shop_kit_token::Caller;
 use uuid::Uuid;
@@ -18,6 +20,10 @@ use uuid::Uuid;
 pub struct ListQuery {
     /// Only the payment of this order.
     order_id: Option<Uuid>,
+    /// Only those of this customer; ignored unless support asks.
+    user_id: Option<Uuid>,
+    /// With true, only those that are or were disputed.
+    disputed: Option<bool>,
     /// `next_cursor` of the page before.
     #[param(max_length = 512)]
     cursor: Option<String>,
@@ -47,9 +53,11 @@ pub async fn list(
     };
     let (limit, before) = (page_query.limit()?, page_query.position::<Uuid>()?);
     let filter = Filter {
-        user: visible_to(caller),
+        user: visible_to(caller).or(query.user_id),
         order: query.order_id,
         id: None,
+        only_disputed: query.disputed.unwrap_or_default(),
+        reader: caller.user,
     };
     let found = view::list(&state.payments, filter, before, limit + 1).await?;
     page(found, limit, |last| last.id).map(Json)
@@ -72,11 +80,36 @@ pub async fn show(
 ) -> Result<Json<view::Payment>, ApiError> {
     let filter = Filter {
         user: visible_to(caller),
-        order: None,
         id: Some(id),
+        reader: caller.user,
+        ..Filter::default()
     };
     let found = view::list(&state.payments, filter, None, 1).await?.pop();
     found.map(Json).ok_or_else(|| no_payment(id))
+}
+
+/// I am back from my bank: ask the provider now, not within 30 seconds.
+#[utoipa::path(
+    post, context_path = PAYMENTS, path = "/{id}/resume", operation_id = "resumePayment", tag = "payments",
+    security(("bearer" = [])), params(("id" = Uuid, Path)),
+    responses((status = 202, description = "The order shows what comes of it"))
+)]
+pub async fn resume(
+    State(state): State<AppState>,
+    caller: Caller,
+    Path(id): Path<Uuid>,
+) -> Result<StatusCode, ApiError> {
+    let own = Filter {
+        user: Some(caller.user),
+        id: Some(id),
+        ..Filter::default()
+    };
+    view::list(&state.payments, own, None, 1)
+        .await?
+        .pop()
+        .ok_or_else(|| no_payment(id))?;
+    write::resume(&state.payments, id).await?;
+    Ok(StatusCode::ACCEPTED)
 }
 
 /// The customer whose payments the caller may see; `None` means all.

@@ -10,7 +10,7 @@ use crate::store::{payment, write};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use shop_contract::api::payment::{Refund, RefundStatus, RequestRefund};
+use shop_contract::api::payment::{DisputeStatus, Refund, RefundStatus, RequestRefund};
 use shop_contract::api::{PAYMENTS, Role};
 use shop_contract::problem::FieldError;
 use shop_kit_http::{ApiError, Json, Path};
@@ -38,7 +38,7 @@ const MAX_REASON: usize = 200;
     request_body = RequestRefund,
     responses(
         (status = 201, description = "The refund, which the provider has not confirmed yet", body = Refund, headers(("location" = String))),
-        (status = 409, description = "Nothing was captured, or all of it is or was refunded")
+        (status = 409, description = "Nothing was captured, it is disputed, or all of it is or was refunded")
     ),
     security(("bearer" = []))
 )]
@@ -103,6 +103,9 @@ async fn refundable_minor(transaction: &mut Transaction, id: Uuid) -> Result<i64
     let payment = locked.known.pop().ok_or_else(|| no_payment(id))?;
     Scope::current().set_order(payment.order_id);
     match payment.state.phase {
+        Phase::Captured if payment.dispute == Some(DisputeStatus::Open) => {
+            Err(ApiError::conflict("it is disputed: answer at the provider"))
+        }
         Phase::Captured => {
             let pending = refund::pending_minor(transaction, id).await?;
             Ok(payment.amount_minor - payment.refunded_minor - pending)

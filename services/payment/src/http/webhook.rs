@@ -1,10 +1,13 @@
 //! `POST /api/v1/payments/webhooks`: for the provider, which signs its requests instead of sending a token.
 
 use crate::router::AppState;
+use crate::store::reference;
 use crate::{signature, webhook};
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
+use serde_json::Value;
+use shop_contract::api::PAYMENTS;
 use shop_contract::api::payment::PaymentWebhook;
 use shop_kit_http::ApiError;
 use shop_kit_token::now;
@@ -26,5 +29,35 @@ pub async fn receive(State(state): State<AppState>, headers: HeaderMap, body: By
     let signature = headers.get(signature::HEADER).and_then(|value| value.to_str().ok());
     let (pool, secret) = (&state.payments, &state.webhook_secret);
     webhook::receive(pool, secret, &state.metrics, signature, now(), &body).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// For Stripe. An event only says which payment to ask about, so it may come twice, late, or in any version.
+#[utoipa::path(
+    post, context_path = PAYMENTS, path = "/webhooks/stripe", operation_id = "receiveStripeWebhook", tag = "payments",
+    params(("stripe-signature" = String, Header)), request_body = Value,
+    responses(
+        (status = 204, description = "Received, also if it concerns nobody here"),
+        (status = 401, description = "The signature is invalid, or the shop has no Stripe")
+    )
+)]
+pub async fn from_stripe(
+    State(state): State<AppState>,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Result<StatusCode, ApiError> {
+    let header = headers.get("stripe-signature").and_then(|value| value.to_str().ok());
+    let signed = state.stripe_webhook_secret.as_ref().zip(header);
+    if signed.is_none_or(|(secret, header)| signature::check(secret.expose(), header, now(), &body).is_err()) {
+        let detail = "`stripe-signature` is missing, over 5 minutes old, or not made with the secret of `spec.payment`";
+        return Err(ApiError::new(StatusCode::UNAUTHORIZED, "signature", detail));
+    }
+    let event: Value = serde_json::from_slice(&body).unwrap_or_default();
+    let object = &event["data"]["object"];
+    let is_reversal =
+        matches!(object["object"].as_str(), Some("refund" | "dispute")) || event["type"] == "charge.refunded";
+    if let Some(intent) = object["payment_intent"].as_str().or(object["id"].as_str()) {
+        reference::wake(&state.payments, intent, is_reversal).await?;
+    }
     Ok(StatusCode::NO_CONTENT)
 }

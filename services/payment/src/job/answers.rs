@@ -6,7 +6,8 @@ use crate::effects::{AfterCommit, Effects};
 use crate::machine::{Input, Operation, Phase, Verdict};
 use crate::provider::{Key, Outcome};
 use crate::store::payment::{self, Locked, Payment, UnknownState};
-use crate::store::refund;
+use crate::store::{refund, write};
+use shop_contract::event::PAYMENT_AUTHENTICATION_REQUIRED;
 use shop_kit_postgres::{Pool, StoreError, Transaction};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -29,7 +30,7 @@ pub struct RetrySettings {
 impl RetrySettings {
     fn delay(self, outcome: &Outcome, attempts: i32) -> Duration {
         match outcome {
-            Outcome::Pending => backoff::WEBHOOK,
+            Outcome::Pending | Outcome::Authenticate(_) => backoff::WEBHOOK,
             _ => backoff::delay(self.first_delay, attempts, rand::random()),
         }
     }
@@ -62,7 +63,14 @@ pub async fn apply_in(
             (Some(payment), Key::Refund { refund, .. }) => {
                 apply_to_refund(transaction, &mut effects, payment, refund, outcome, retry).await?;
             }
-            (Some(payment), _) => apply_to_payment(&mut effects, payment, key.operation(), outcome, retry),
+            (Some(payment), _) => {
+                if let Outcome::Authenticate(secret) = outcome
+                    && write::await_authentication(transaction, payment.id, secret).await?
+                {
+                    effects.publish(payment, PAYMENT_AUTHENTICATION_REQUIRED, payment.amount_minor);
+                }
+                apply_to_payment(&mut effects, payment, key.operation(), outcome, retry);
+            }
             (None, _) if unknown.iter().any(|unknown| unknown.payment == key.payment()) => {}
             (None, _) => tracing::warn!(%key, "an answer about a payment that does not exist"),
         }
@@ -83,11 +91,15 @@ fn apply_to_payment(
     }
     let verdict = match outcome {
         Outcome::Done => Verdict::Done,
+        Outcome::AlreadyCaptured => return effects.apply(payment, Input::FoundCaptured, retry.lease),
         Outcome::Declined(reason) => {
             payment.reason = Some(reason.clone());
             Verdict::Declined
         }
-        Outcome::Pending | Outcome::Unknown(_) => {
+        _ if operation == Operation::Authorize && payment.is_overdue() => {
+            return effects.apply(payment, Input::Expired, retry.lease);
+        }
+        Outcome::Pending | Outcome::Authenticate(_) | Outcome::Unknown(_) => {
             payment.attempts = payment.attempts.saturating_add(1);
             return effects.retry(payment, retry.delay(outcome, payment.attempts));
         }
@@ -108,7 +120,8 @@ async fn apply_to_refund(
             let Some(amount_minor) = refund::end(transaction, id, None).await? else {
                 return Ok(());
             };
-            payment.refunded_minor += amount_minor;
+            // A bank may take back what was refunded already.
+            payment.refunded_minor = payment.amount_minor.min(payment.refunded_minor + amount_minor);
             effects.refunded(payment, amount_minor);
             if payment.refunded_minor >= payment.amount_minor {
                 effects.apply(payment, Input::Answered(Operation::Refund, Verdict::Done), retry.lease);
@@ -127,7 +140,7 @@ async fn apply_to_refund(
                 effects.delay_refund(payment.id, backoff::DECLINED_REFUND);
             }
         }
-        Outcome::Pending | Outcome::Unknown(_) => {
+        Outcome::Pending | Outcome::Authenticate(_) | Outcome::AlreadyCaptured | Outcome::Unknown(_) => {
             refund::retry(transaction, id, |attempts| retry.delay(outcome, attempts)).await?;
         }
     }

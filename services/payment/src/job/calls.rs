@@ -44,7 +44,7 @@ impl Default for CallSettings {
 
 /// Cloning shares the calls in progress.
 pub struct Calls<P> {
-    provider: Arc<P>,
+    pub(super) provider: Arc<P>,
     pub settings: CallSettings,
     permits: Arc<Semaphore>,
     answers: mpsc::UnboundedSender<Answer>,
@@ -116,13 +116,13 @@ impl<P: Provider> Calls<P> {
         let outcome = tokio::time::timeout(self.settings.timeout, call).await;
         let outcome = outcome.unwrap_or_else(|_| Outcome::Unknown("no answer in time".to_owned()));
         let answer = match &outcome {
-            Outcome::Done => "done",
+            Outcome::Done | Outcome::AlreadyCaptured => "done",
             Outcome::Declined(reason) => {
                 let (trace_id, order_id) = (span.trace_id(), charge.order_id);
                 tracing::info!(trace_id, %order_id, "{operation} declined: {reason}");
                 "declined"
             }
-            Outcome::Pending => "pending",
+            Outcome::Pending | Outcome::Authenticate(_) => "pending",
             Outcome::Unknown(why) => {
                 span.fail("no_answer", why);
                 let (trace_id, order_id) = (span.trace_id(), charge.order_id);

@@ -8,9 +8,12 @@ use crate::job::calls::Calls;
 use crate::machine::{Input, Phase, State};
 use crate::provider::Provider;
 use crate::store::payment::{self, Locked, Payment};
-use crate::store::write;
+use crate::store::{account, refund, write};
 use shop_contract::card::looks_like_card;
-use shop_contract::event::{ORDER_CANCELLED, ORDER_PLACED, OrderEvent, PAYMENT_WORK, STOCK_CLAIMED, StockEvent};
+use shop_contract::event::{
+    CreditEvent, ORDER_CANCELLED, ORDER_CREDITED, ORDER_PLACED, OrderEvent, PAYMENT_WORK, STOCK_CLAIMED, StockEvent,
+    USER_LOGGED_OUT, USER_MERGED,
+};
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
 use shop_kit_postgres::{Pool, Transaction};
 use std::collections::BTreeMap;
@@ -38,9 +41,17 @@ pub struct PaymentInput {
 
 impl<P: Provider> Handler for PaymentHandler<P> {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
-        let inputs: Result<Vec<PaymentInput>, HandleError> = batch.iter().map(PaymentInput::read).collect();
+        let is_rare = |it: &&Message| [ORDER_CREDITED, USER_MERGED, USER_LOGGED_OUT].contains(&it.kind.as_str());
+        let (rare, of_orders): (Vec<_>, Vec<_>) = batch.iter().partition(is_rare);
+        let inputs: Result<Vec<PaymentInput>, HandleError> = of_orders.into_iter().map(PaymentInput::read).collect();
         let calls = apply(&self.pool, &inputs?, self.calls.settings.retry.lease).await?;
         self.calls.start(calls).await;
+        for message in rare {
+            match message.kind.as_str() {
+                ORDER_CREDITED => credit(&self.pool, &message.read()?).await?,
+                _ => account::apply(&self.pool, &message.read()?).await?,
+            }
+        }
         Ok(())
     }
 }
@@ -87,12 +98,20 @@ impl PaymentInput {
             lines: Vec::new(),
             refunded_minor: 0,
             reason: None,
+            dispute: None,
             synthetic: self.synthetic,
             attempts: 0,
             retry_after: Duration::ZERO,
             cause: None,
         }
     }
+}
+
+async fn credit(pool: &Pool, event: &CreditEvent) -> Result<(), HandleError> {
+    let mut transaction = pool.begin().await?;
+    payment::lock_by_order(&mut transaction, &[event.order_id]).await?;
+    refund::insert_credit(&mut transaction, event).await?;
+    Ok(transaction.commit().await?)
 }
 
 /// Writes what the events lead to. Returns the calls to make.
@@ -144,7 +163,7 @@ async fn apply_in(
     for payment in placed.iter().filter_map(|order| known.get(order)) {
         write::complete(transaction, payment).await?;
     }
-    // There is nothing to count: only answers of the provider lead to events.
+    // Only the provider's answers are counted.
     Ok(Some(effects.write(transaction, known.values()).await?.calls))
 }
 

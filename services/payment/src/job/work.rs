@@ -5,6 +5,7 @@ use crate::TABLES;
 use crate::job::calls::{AnswerWriter, Calls};
 use crate::job::events::PaymentHandler;
 use crate::job::retry::retry_due;
+use crate::job::statements;
 use crate::job::sweep::{self, sweep};
 use crate::provider::{Provider, deliver_webhooks};
 use shop_contract::event::PAYMENT_WORK;
@@ -60,6 +61,9 @@ impl<P: Provider> Worker<P> {
             begin,
             answers.run(pool.clone(), calls.clone(), ended),
             run_periodically("webhooks", WEBHOOK_INTERVAL, &stop, webhooks),
+            run_periodically("statements", statements::EVERY, &stop, || statements::read_due(
+                &pool, &calls
+            )),
             run_periodically("sweep", sweep::EVERY, &stop, || sweep(&pool)),
         );
     }

@@ -1,4 +1,4 @@
-//! The test provider's ledger: one row per idempotency key. Each statement stands alone, in no transaction, so that a caller
+//! What providers have done: one row per idempotency key, or per refund or dispute at Stripe. Each statement stands alone, in no transaction, so that a caller
 //! that crashes or rolls back undoes nothing here.
 
 use crate::machine::Operation;
@@ -61,6 +61,34 @@ pub(crate) async fn record(pool: &Pool, entries: &[Entry]) -> Result<HashMap<Str
         Ok((row.try_get("key")?, recorded))
     };
     Ok(pool.fetch_all(upsert, read).await?.into_iter().collect())
+}
+
+/// Copies a line of a real provider's statement. What has failed stays so, also after an answer that comes late.
+pub(crate) async fn copy(
+    pool: &Pool,
+    charge: &Charge,
+    key: &str,
+    operation: Operation,
+    amount_minor: i64,
+    failure: Option<&str>,
+) -> Result<(), StoreError> {
+    let upsert = sqlx::query(
+        "insert into provider_ledger (key, operation, payment_id, order_id, amount_minor, currency, outcome, synthetic) \
+         values ($1, $2, $3, $4, $5, $6, $7, false) on conflict (key) do update set outcome = $7 where $7 = 'declined'",
+    );
+    let upsert = upsert
+        .bind(key)
+        .bind(operation.to_string())
+        .bind(charge.payment_id)
+        .bind(charge.order_id);
+    pool.execute(
+        upsert
+            .bind(amount_minor)
+            .bind(&charge.currency)
+            .bind(outcome(failure).to_string()),
+    )
+    .await
+    .map(drop)
 }
 
 fn outcome(declined: Option<&str>) -> WebhookOutcome {

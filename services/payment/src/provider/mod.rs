@@ -1,8 +1,9 @@
-//! What a payment provider is to this service: one call with an idempotency key and one of four outcomes. A provider may be
+//! What a payment provider is to this service: one call with an idempotency key and its outcome, and a statement. A provider may be
 //! slow, fail or not answer; the same call can always be made again under its key.
 
 mod key;
 mod ledger;
+mod stripe;
 mod test_provider;
 mod token;
 mod webhooks;
@@ -10,10 +11,12 @@ mod writer;
 
 pub use key::Key;
 pub use ledger::remove_old;
+pub use stripe::{Stripe, StripeSettings};
 pub use test_provider::{TestProvider, TestSettings};
 pub use webhooks::deliver_webhooks;
 
 use crate::machine::Operation;
+use shop_contract::api::payment::Dispute;
 use uuid::Uuid;
 
 /// What is to be paid, and with what.
@@ -34,12 +37,84 @@ pub struct Charge {
 pub enum Outcome {
     Done,
     Declined(String),
+    /// To a void.
+    AlreadyCaptured,
     /// A webhook will follow.
     Pending,
+    /// The bank wants to hear from the customer, whose browser needs this secret.
+    Authenticate(String),
     /// It may have been done: call again under the same key.
     Unknown(String),
 }
 
+/// What a provider knows of a captured payment, also of what the shop never asked for.
+#[derive(Debug, Default)]
+pub struct Statement {
+    pub reversals: Vec<Reversal>,
+    /// Refunds that the bank has sent back.
+    pub failed: Vec<Uuid>,
+    pub dispute: Option<Dispute>,
+}
+
+/// Money that has gone back.
+#[derive(Debug)]
+pub struct Reversal {
+    /// The same each time.
+    pub refund: Uuid,
+    pub amount_minor: i64,
+    pub reason: &'static str,
+}
+
+/// Both methods leave in `provider_ledger` what the provider says it has done, for reconciliation.
 pub trait Provider: Send + Sync + 'static {
     fn call(&self, operation: Operation, key: &str, charge: &Charge) -> impl Future<Output = Outcome> + Send;
+
+    fn statement(&self, _charge: &Charge) -> impl Future<Output = Result<Statement, String>> + Send {
+        async { Ok(Statement::default()) }
+    }
+}
+
+/// Those of a shop. A payment stays with the one that its token is from.
+pub struct Providers {
+    pub test: TestProvider,
+    pub stripe: Option<Stripe>,
+    /// In a copy of a shop the test provider finishes what was begun at Stripe.
+    pub is_rehearsal: bool,
+}
+
+const NO_STRIPE: &str = "it was paid at Stripe, which spec.payment no longer names";
+
+impl Provider for Providers {
+    async fn call(&self, operation: Operation, key: &str, charge: &Charge) -> Outcome {
+        let (is_stripes, is_new) = (charge.token.starts_with("pm_"), operation == Operation::Authorize);
+        match &self.stripe {
+            _ if charge.moves_no_money() => self.test.call(operation, key, charge).await,
+            Some(stripe) if is_stripes => stripe.call(operation, key, charge).await,
+            Some(_) if is_new => Outcome::Declined("the token is not one of Stripe's payment methods".to_owned()),
+            None if is_stripes && self.is_rehearsal => {
+                self.test
+                    .call(
+                        operation,
+                        key,
+                        &Charge {
+                            token: "tok_ok".to_owned(),
+                            ..charge.clone()
+                        },
+                    )
+                    .await
+            }
+            None if is_stripes && !is_new => Outcome::Unknown(NO_STRIPE.to_owned()),
+            _ => self.test.call(operation, key, charge).await,
+        }
+    }
+
+    async fn statement(&self, charge: &Charge) -> Result<Statement, String> {
+        self.stripe.as_ref().ok_or(NO_STRIPE)?.statement(charge).await
+    }
+}
+
+impl Charge {
+    fn moves_no_money(&self) -> bool {
+        self.synthetic || self.amount_minor == 0
+    }
 }

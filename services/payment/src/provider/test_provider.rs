@@ -56,7 +56,7 @@ impl TestProvider {
 impl Provider for TestProvider {
     /// A call without an answer never returns: the caller has to stop waiting.
     async fn call(&self, operation: Operation, key: &str, charge: &Charge) -> Outcome {
-        let behaviour = behaviour(&charge.token, charge.synthetic);
+        let behaviour = behaviour(&charge.token, charge.moves_no_money());
         if !charge.synthetic {
             tokio::time::sleep(self.settings.delay + behaviour.delay).await;
         }

@@ -24,13 +24,13 @@ const OK: Behaviour = Behaviour {
     webhooks: 0,
 };
 
-pub(crate) fn behaviour(token: &str, synthetic: bool) -> Behaviour {
+pub(crate) fn behaviour(token: &str, is_free: bool) -> Behaviour {
     let declined = |reason| Behaviour {
         declined: Some(reason),
         ..OK
     };
     match token {
-        _ if synthetic => OK,
+        _ if is_free => OK,
         "tok_ok" => OK,
         "tok_declined" => declined("the card was declined"),
         "tok_slow" => Behaviour {

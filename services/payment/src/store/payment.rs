@@ -3,8 +3,9 @@
 
 use crate::machine::State;
 use crate::provider::Charge;
-use shop_contract::api::PricedLine;
-use shop_kit_postgres::{Pool, StoreError, Transaction, purge, traceparent};
+use shop_contract::api::payment::DisputeStatus;
+use shop_contract::api::{PricedLine, RESERVATION_TTL};
+use shop_kit_postgres::{Pool, StoreError, Time, Transaction, parsed_optional, purge, traceparent};
 use shop_kit_telemetry::trace::SpanContext;
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
@@ -12,8 +13,8 @@ use std::fmt;
 use std::time::Duration;
 use uuid::Uuid;
 
-const COLUMNS: &str = "id, order_id, user_id, state, claimed, cancelled, amount_minor, currency, token, lines, \
-     refunded_minor, reason, synthetic, attempts, traceparent";
+pub(super) const COLUMNS: &str = "id, order_id, user_id, state, claimed, cancelled, amount_minor, currency, token, lines, \
+     refunded_minor, reason, synthetic, attempts, traceparent, dispute ->> 'status' as dispute";
 
 #[derive(Clone, Debug)]
 pub struct Payment {
@@ -27,6 +28,7 @@ pub struct Payment {
     pub lines: Vec<PricedLine>,
     pub refunded_minor: i64,
     pub reason: Option<String>,
+    pub dispute: Option<DisputeStatus>,
     pub synthetic: bool,
     /// Calls without an answer since the state was entered.
     pub attempts: i32,
@@ -60,6 +62,10 @@ impl fmt::Display for UnknownState {
 }
 
 impl Payment {
+    pub fn is_overdue(&self) -> bool {
+        Time::of_id(self.order_id).is_some_and(|placed| placed.0 < Time::now().0 - RESERVATION_TTL)
+    }
+
     pub fn charge(&self) -> Charge {
         Charge {
             payment_id: self.id,
@@ -115,7 +121,7 @@ pub async fn remove_old(pool: &Pool) -> Result<(), StoreError> {
     Ok(())
 }
 
-fn read(row: &PgRow) -> sqlx::Result<Result<Payment, UnknownState>> {
+pub(super) fn read(row: &PgRow) -> sqlx::Result<Result<Payment, UnknownState>> {
     let (payment, state): (Uuid, String) = (row.try_get("id")?, row.try_get("state")?);
     let Ok(phase) = state.parse() else {
         return Ok(Err(UnknownState { payment, state }));
@@ -135,6 +141,7 @@ fn read(row: &PgRow) -> sqlx::Result<Result<Payment, UnknownState>> {
         lines: serde_json::from_str(row.try_get("lines")?).map_err(|error| sqlx::Error::Decode(error.into()))?,
         refunded_minor: row.try_get("refunded_minor")?,
         reason: row.try_get("reason")?,
+        dispute: parsed_optional(row, "dispute")?,
         synthetic: row.try_get("synthetic")?,
         attempts: row.try_get("attempts")?,
         retry_after: Duration::ZERO,

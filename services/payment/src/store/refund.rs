@@ -2,7 +2,8 @@
 //! locked the payment, so the sums hold.
 
 use crate::effects::Call;
-use crate::provider::{Charge, Key};
+use crate::provider::{Charge, Key, Reversal};
+use shop_contract::event::CreditEvent;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction, traceparent};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
@@ -50,6 +51,60 @@ pub async fn insert_remaining(transaction: &mut Transaction, payment: Uuid, dela
     transaction.execute(insert).await.map(drop)
 }
 
+/// Adds a refund of what the order has granted since it was last heard of, as far as there is money left. Its id follows from the
+/// credit, so that a restored shop finds the refund that the original has made.
+pub async fn insert_credit(transaction: &mut Transaction, credit: &CreditEvent) -> Result<(), StoreError> {
+    let insert = sqlx::query(
+        "with owed as (select id, least($3 - credited_minor, amount_minor - refunded_minor - (select coalesce(sum(amount_minor), 0) \
+                 from payment_refunds where payment_id = payments.id and state = 'pending')) as amount \
+             from payments where order_id = $2 and credited_minor < $3 and state in ('captured', 'refunding', 'refunded')), \
+         heard as (update payments set credited_minor = $3 where id = (select id from owed)) \
+         insert into payment_refunds (id, payment_id, amount_minor, reason) \
+         select md5($1)::uuid, id, amount, 'goods were returned or cancelled' from owed where amount > 0 on conflict do nothing",
+    );
+    transaction
+        .execute(
+            insert
+                .bind(format!("{} {}", credit.order_id, credit.credited_minor))
+                .bind(credit.order_id)
+                .bind(credit.credited_minor),
+        )
+        .await
+        .map(drop)
+}
+
+/// Of refunds that were done and have failed since. The money can be refunded anew.
+pub async fn take_back(transaction: &mut Transaction, payment: Uuid, failed: &[Uuid]) -> Result<(), StoreError> {
+    let update = sqlx::query(
+        "with failed as (update payment_refunds set state = 'declined', reason = 'the bank has sent it back' \
+             where payment_id = $1 and id = any($2) and state = 'done' returning amount_minor) \
+         update payments set state = 'captured', refunded_minor = greatest(0, refunded_minor - (select sum(amount_minor) from failed)) \
+         where id = $1 and exists (table failed)",
+    );
+    transaction.execute(update.bind(payment).bind(failed)).await.map(drop)
+}
+
+/// Adds one that the provider reports, unless it is known.
+pub async fn insert_reported(
+    transaction: &mut Transaction,
+    payment: Uuid,
+    reversal: &Reversal,
+) -> Result<(), StoreError> {
+    let insert = sqlx::query(
+        "insert into payment_refunds (id, payment_id, amount_minor, reason) values ($1, $2, $3, $4) on conflict do nothing",
+    );
+    transaction
+        .execute(
+            insert
+                .bind(reversal.refund)
+                .bind(payment)
+                .bind(reversal.amount_minor)
+                .bind(reversal.reason),
+        )
+        .await
+        .map(drop)
+}
+
 /// Ends a pending refund and returns its amount; `None` when it had ended before.
 pub async fn end(
     transaction: &mut Transaction,
@@ -79,12 +134,13 @@ pub async fn retry(
     transaction.execute(update).await.map(drop)
 }
 
-/// The calls of refunds that are due. For the time of `lease` nobody else takes them.
+/// The calls of refunds that are due; no provider takes one during a dispute. For the time of `lease` nobody else takes them.
 pub async fn take_due(pool: &Pool, lease: Duration, limit: i64) -> Result<Vec<Call>, StoreError> {
     let update = sqlx::query(
         "update payment_refunds as refund set due_at = now() + $1 * interval '1 second' from payments as payment \
          where payment.id = refund.payment_id and refund.id = any(array(select id from payment_refunds \
-         where state = 'pending' and due_at <= now() order by due_at limit $2 for update skip locked)) \
+         where state = 'pending' and due_at <= now() \
+         and not exists (select from payments where id = payment_id and dispute ->> 'status' = 'open') order by due_at limit $2 for update skip locked)) \
          returning refund.id, refund.payment_id, refund.amount_minor, payment.order_id, payment.token, \
          payment.currency, payment.synthetic, payment.traceparent",
     );

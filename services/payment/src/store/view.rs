@@ -2,9 +2,10 @@
 //! update, the earlier version also shows the states of the later one.
 
 use serde::Serialize;
+use shop_contract::api::payment::Authentication;
 use shop_kit_postgres::{Pool, StoreError, Time};
-use sqlx::Row;
 use sqlx::postgres::PgRow;
+use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
 
 /// `None` matches every payment.
@@ -13,6 +14,9 @@ pub struct Filter {
     pub user: Option<Uuid>,
     pub order: Option<Uuid>,
     pub id: Option<Uuid>,
+    pub only_disputed: bool,
+    /// Is shown the secrets of own payments.
+    pub reader: Uuid,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -27,6 +31,12 @@ pub struct Payment {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     pub refunds: Vec<Refund>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub authentication: Option<Authentication>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dispute: Option<serde_json::Value>,
     pub created_at: String,
 }
 
@@ -43,20 +53,32 @@ pub struct Refund {
 
 /// Newest first, older than `before`. Leaves out payments whose order was never placed.
 pub async fn list(pool: &Pool, filter: Filter, before: Option<Uuid>, limit: i64) -> Result<Vec<Payment>, StoreError> {
-    let select = sqlx::query(
-        "select id, order_id, user_id, state, amount_minor, refunded_minor, currency, reason, created_at from payments \
+    let disputed = if filter.only_disputed {
+        "and dispute is not null"
+    } else {
+        ""
+    };
+    let select = format!(
+        "select id, order_id, user_id, state, amount_minor, refunded_minor, currency, reason, created_at, reference, dispute, \
+         case when user_id = $6 then client_secret end as client_secret from payments \
          where ($1::uuid is null or user_id = $1) and ($2::uuid is null or order_id = $2) \
-         and ($3::uuid is null or id = $3) and id < $4 and state not in ('new', 'tombstone') order by id desc limit $5",
+         and ($3::uuid is null or id = $3) and id < $4 and state not in ('new', 'tombstone') {disputed} order by id desc limit $5",
     );
-    let select = select.bind(filter.user).bind(filter.order).bind(filter.id);
-    let select = select.bind(before.unwrap_or(Uuid::max())).bind(limit);
+    let select = sqlx::query(AssertSqlSafe(select))
+        .bind(filter.user)
+        .bind(filter.order)
+        .bind(filter.id);
+    let select = select
+        .bind(before.unwrap_or(Uuid::max()))
+        .bind(limit)
+        .bind(filter.reader);
     let mut payments = pool.fetch_all(select, payment).await?;
     let ids: Vec<Uuid> = payments.iter().map(|payment| payment.id).collect();
     if ids.is_empty() {
         return Ok(payments);
     }
     let select = "select id, payment_id, amount_minor, state, reason, created_at from payment_refunds \
-         where payment_id = any($1) order by payment_id, id";
+         where payment_id = any($1) order by created_at, id";
     for refund in pool.fetch_all(sqlx::query(select).bind(ids), refund).await? {
         let payment = payments.iter_mut().find(|payment| payment.id == refund.payment_id);
         payment
@@ -77,6 +99,11 @@ fn payment(row: &PgRow) -> sqlx::Result<Payment> {
         currency: row.try_get("currency")?,
         reason: row.try_get("reason")?,
         refunds: Vec::new(),
+        reference: row.try_get("reference")?,
+        authentication: row
+            .try_get::<Option<_>, _>("client_secret")?
+            .map(|client_secret| Authentication { client_secret }),
+        dispute: row.try_get("dispute")?,
         created_at: row.try_get::<Time, _>("created_at")?.to_string(),
     })
 }

@@ -1,7 +1,7 @@
 //! Writes the payments of a batch, with one statement for the new ones and one for the others.
 
 use crate::store::payment::Payment;
-use shop_kit_postgres::{StoreError, Transaction};
+use shop_kit_postgres::{Pool, StoreError, Transaction};
 use shop_kit_telemetry::trace::SpanContext;
 use uuid::Uuid;
 
@@ -40,6 +40,7 @@ pub async fn update(transaction: &mut Transaction, payments: &[&Payment]) -> Res
     let update = sqlx::query(
         "update payments set state = new.state, claimed = new.claimed, cancelled = new.cancelled, reason = new.reason, \
          refunded_minor = new.refunded_minor, attempts = new.attempts, traceparent = new.traceparent, \
+         client_secret = case when new.state = 'authorizing' and not new.cancelled then client_secret end, \
          due_at = now() + new.retry_after * interval '1 second' \
          from unnest($1::uuid[], $2::text[], $3::boolean[], $4::boolean[], $5::text[], $6::bigint[], $7::integer[], \
          $8::double precision[], $9::text[]) \
@@ -76,6 +77,25 @@ pub async fn set_cause(
     let update = sqlx::query("update payments set traceparent = $2 where id = $1");
     let update = update.bind(payment).bind(cause.map(|span| span.to_string()));
     transaction.execute(update).await.map(drop)
+}
+
+/// False if it was known, or the order is cancelled.
+pub async fn await_authentication(
+    transaction: &mut Transaction,
+    payment: Uuid,
+    secret: &str,
+) -> Result<bool, StoreError> {
+    let update = "update payments set client_secret = $2 where id = $1 and state = 'authorizing' and not cancelled and client_secret is null";
+    Ok(transaction
+        .execute(sqlx::query(update).bind(payment).bind(secret))
+        .await?
+        == 1)
+}
+
+/// Has the provider asked at once. A customer cannot cause more than some dozen calls by it.
+pub async fn resume(pool: &Pool, payment: Uuid) -> Result<(), StoreError> {
+    let update = "update payments set due_at = now() where id = $1 and client_secret is not null and attempts < 40";
+    pool.execute(sqlx::query(update).bind(payment)).await.map(drop)
 }
 
 fn column<'a, T>(payments: &[&'a Payment], of: impl Fn(&'a Payment) -> T) -> Vec<T> {

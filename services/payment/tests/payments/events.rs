@@ -70,6 +70,7 @@ impl Order {
             }],
             payment_token,
             receipt: None,
+            part: None,
             cancel_reason,
             synthetic: self.synthetic,
             placed_at: AT.to_owned(),

@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 mod events;
+mod expiry;
 mod faults;
 mod history;
 mod later;

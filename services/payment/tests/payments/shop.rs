@@ -74,6 +74,7 @@ impl Shop {
             payments: pool.clone(),
             verifier: Signer::from_seed(SEED).unwrap().verifier(),
             webhook_secret: Secret::new(WEBHOOK_SECRET),
+            stripe_webhook_secret: None,
             metrics: PaymentMetrics::new(&Registry::new()).unwrap(),
         };
         let mut layer = HttpLayer::new("payment", Metrics::new("payment").unwrap());

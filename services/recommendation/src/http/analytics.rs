@@ -60,10 +60,12 @@ pub async fn sales(
             orders: 0,
             items: 0,
             revenue_minor: 0,
+            refunded_minor: 0,
         });
         total.orders += hour.orders;
         total.items += hour.items;
         total.revenue_minor += hour.revenue_minor;
+        total.refunded_minor += hour.refunded_minor;
     }
     Ok(Json(Sales {
         totals: totals.into_values().collect(),

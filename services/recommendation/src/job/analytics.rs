@@ -7,7 +7,8 @@ use crate::analytics::{FunnelStep, HourlySums};
 use crate::store::analytics;
 use jiff::Timestamp;
 use shop_contract::event::{
-    ANALYTICS_WORK, ORDER_CANCELLED, ORDER_CONFIRMED, ORDER_PLACED, OrderEvent, USER_REGISTERED, UserRegistered,
+    ANALYTICS_WORK, ORDER_CANCELLED, ORDER_CONFIRMED, ORDER_PLACED, OrderEvent, PAYMENT_REFUNDED, PaymentEvent,
+    USER_REGISTERED, UserRegistered,
 };
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
 use shop_kit_postgres::{Pool, Time};
@@ -27,12 +28,16 @@ struct Reached {
 impl Handler for AnalyticsHandler {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
         let mut steps: BTreeMap<FunnelStep, BTreeMap<Uuid, Reached>> = BTreeMap::new();
+        let mut refunds = BTreeMap::<Uuid, PaymentEvent>::new();
         for message in batch {
-            if let Some((step, id, reached)) = read(message)? {
+            if message.kind == PAYMENT_REFUNDED {
+                refunds.insert(message.id, message.read()?);
+            } else if let Some((step, id, reached)) = read(message)? {
                 steps.entry(step).or_default().entry(id).or_insert(reached);
             }
         }
-        if steps.is_empty() {
+        refunds.retain(|_, it| !it.synthetic);
+        if steps.is_empty() && refunds.is_empty() {
             return Ok(());
         }
         let mut transaction = self.pool.begin().await?;
@@ -43,6 +48,12 @@ impl Handler for AnalyticsHandler {
             let new = record_new_events(&mut transaction, &TABLES, &consumer, &ids).await?;
             for reached in new.iter().filter_map(|id| reached.get(id)) {
                 count(&mut sums, *step, reached);
+            }
+        }
+        if !refunds.is_empty() {
+            let ids = Vec::from_iter(refunds.keys().copied());
+            for id in record_new_events(&mut transaction, &TABLES, ANALYTICS_WORK.name, &ids).await? {
+                sums.add_refund(time(&refunds[&id].at)?, &refunds[&id]);
             }
         }
         analytics::add(&mut transaction, &sums).await?;

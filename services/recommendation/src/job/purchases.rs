@@ -5,7 +5,7 @@ use super::time;
 use crate::TABLES;
 use crate::purchases::PurchaseCounts;
 use crate::store::{pairs, recent, sales};
-use shop_contract::event::{OrderEvent, RECOMMENDATION_WORK};
+use shop_contract::event::{AccountEvent, OrderEvent, RECOMMENDATION_WORK, USER_DELETED};
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
 use shop_kit_postgres::Pool;
 use std::collections::BTreeSet;
@@ -34,6 +34,17 @@ impl Unpruned {
 
 impl Handler for PurchaseHandler {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
+        let (deleted, confirmed): (Vec<_>, Vec<_>) = batch.iter().partition(|it| it.kind == USER_DELETED);
+        self.count(confirmed).await?;
+        for message in deleted {
+            recent::forget(&self.pool, message.read::<AccountEvent>()?.user_id).await?;
+        }
+        Ok(())
+    }
+}
+
+impl PurchaseHandler {
+    async fn count(&self, batch: Vec<&Message>) -> Result<(), HandleError> {
         let mut orders = Vec::with_capacity(batch.len());
         for message in batch {
             let order: OrderEvent = message.read()?;

@@ -12,16 +12,19 @@ pub async fn add(transaction: &mut Transaction, sums: &HourlySums) -> Result<(),
     let orders: Vec<i64> = sums.sales.values().map(|sum| sum.orders).collect();
     let items: Vec<i64> = sums.sales.values().map(|sum| sum.items).collect();
     let revenue_minor: Vec<i64> = sums.sales.values().map(|sum| sum.revenue_minor).collect();
+    let refunded_minor: Vec<i64> = sums.sales.values().map(|sum| sum.refunded_minor).collect();
     let insert = sqlx::query(
-        "insert into analytics_sales as known (hour, currency, orders, items, revenue_minor) \
-         select to_timestamp(hour), currency, orders, items, revenue_minor \
-         from unnest($1::bigint[], $2::text[], $3::bigint[], $4::bigint[], $5::bigint[]) \
-         as new (hour, currency, orders, items, revenue_minor) on conflict (hour, currency) do update set \
+        "insert into analytics_sales as known (hour, currency, orders, items, revenue_minor, refunded_minor) \
+         select to_timestamp(hour), currency, orders, items, revenue_minor, refunded_minor \
+         from unnest($1::bigint[], $2::text[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[]) \
+         as new (hour, currency, orders, items, revenue_minor, refunded_minor) on conflict (hour, currency) do update set \
          orders = known.orders + excluded.orders, items = known.items + excluded.items, \
-         revenue_minor = known.revenue_minor + excluded.revenue_minor",
+         revenue_minor = known.revenue_minor + excluded.revenue_minor, refunded_minor = known.refunded_minor + excluded.refunded_minor",
     );
     let insert = insert.bind(hours).bind(currencies).bind(orders);
-    transaction.execute(insert.bind(items).bind(revenue_minor)).await?;
+    transaction
+        .execute(insert.bind(items).bind(revenue_minor).bind(refunded_minor))
+        .await?;
     add_steps(transaction, sums).await
 }
 
@@ -43,7 +46,7 @@ async fn add_steps(transaction: &mut Transaction, sums: &HourlySums) -> Result<(
 /// The hours between two times in seconds since 1970, the second not included; in their order.
 pub async fn sales(pool: &Pool, from: i64, to: i64) -> Result<Vec<HourlySales>, StoreError> {
     let select = sqlx::query(
-        "select hour, currency, orders, items, revenue_minor from analytics_sales \
+        "select hour, currency, orders, items, revenue_minor, refunded_minor from analytics_sales \
          where hour >= to_timestamp($1) and hour < to_timestamp($2) order by hour, currency",
     );
     let read = |row: &PgRow| {
@@ -53,6 +56,7 @@ pub async fn sales(pool: &Pool, from: i64, to: i64) -> Result<Vec<HourlySales>, 
             orders: row.try_get("orders")?,
             items: row.try_get("items")?,
             revenue_minor: row.try_get("revenue_minor")?,
+            refunded_minor: row.try_get("refunded_minor")?,
         })
     };
     pool.fetch_all(select.bind(from).bind(to), read).await

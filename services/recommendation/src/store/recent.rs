@@ -36,3 +36,8 @@ pub async fn of_user(pool: &Pool, user: Uuid) -> Result<Vec<Uuid>, StoreError> {
     let select = sqlx::query(select).bind(user).bind(MAX_KEPT);
     pool.fetch_all(select, |row| row.try_get("product_id")).await
 }
+
+pub async fn forget(pool: &Pool, user: Uuid) -> Result<(), StoreError> {
+    let query = sqlx::query("delete from recommendation_recent where user_id = $1");
+    pool.execute(query.bind(user)).await.map(drop)
+}

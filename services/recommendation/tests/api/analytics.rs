@@ -46,7 +46,7 @@ async fn sales_are_summed_by_hour_and_currency() {
     let sales = shop
         .merchant("/api/v1/analytics/sales?from=2026-11-24T10:20:00Z&to=2026-11-24T11:10:00Z")
         .await;
-    let hour = |hour: &str, currency: &str, orders: i64| json!({"hour": hour, "currency": currency, "orders": orders, "items": 3 * orders, "revenue_minor": 150 * orders});
+    let hour = |hour: &str, currency: &str, orders: i64| json!({"hour": hour, "currency": currency, "orders": orders, "items": 3 * orders, "refunded_minor": 0, "revenue_minor": 150 * orders});
     let expected = json!([
         hour("2026-11-24T10:00:00Z", "EUR", 2),
         hour("2026-11-24T11:00:00Z", "EUR", 1),
@@ -58,7 +58,7 @@ async fn sales_are_summed_by_hour_and_currency() {
         (&json!("2026-11-24T10:00:00Z"), &json!("2026-11-24T12:00:00Z"))
     );
     let totals = json!([
-        {"currency": "EUR", "orders": 3, "items": 9, "revenue_minor": 450}, {"currency": "USD", "orders": 1, "items": 3, "revenue_minor": 150},
+        {"currency": "EUR", "orders": 3, "items": 9, "refunded_minor": 0, "revenue_minor": 450}, {"currency": "USD", "orders": 1, "items": 3, "refunded_minor": 0, "revenue_minor": 150},
     ]);
     assert_eq!(sales["totals"], totals);
 }

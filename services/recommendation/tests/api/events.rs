@@ -37,7 +37,8 @@ async fn a_confirmed_order_reaches_recommendations_and_analytics() {
             .fetch_optional(shop.pool.executor())
             .await
             .unwrap();
-        let counted = json!([{"currency": "EUR", "orders": 20, "items": 40, "revenue_minor": 4_000}]);
+        let counted =
+            json!([{"currency": "EUR", "orders": 20, "items": 40, "refunded_minor": 0, "revenue_minor": 4_000}]);
         if orders == Some(20) && sales["totals"] == counted {
             break;
         }

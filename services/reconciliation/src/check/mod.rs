@@ -32,6 +32,8 @@ pub struct Limits {
     pub reservation_seconds: i64,
     /// An order that is in no shard is refunded without asking only up to this age.
     pub absent_seconds: i64,
+    /// Orders; with 0 nothing is repaired.
+    pub repairs_per_hour: u16,
 }
 
 impl Default for Limits {
@@ -41,6 +43,7 @@ impl Default for Limits {
             outbox_seconds: 60,
             reservation_seconds: 300,
             absent_seconds: 30 * 24 * 3600,
+            repairs_per_hour: 100,
         }
     }
 }

@@ -3,7 +3,8 @@
 use super::{Finding, Limits, order_object};
 use crate::facts::{OrderFacts, OrderRow, PaymentState, ReservationState, Seen};
 use crate::invariant::Invariant;
-use shop_contract::api::OrderStatus;
+use shop_contract::api::payment::DisputeStatus;
+use shop_contract::api::{OrderStatus, RESERVATION_TTL};
 
 /// `None` when a shard did not answer that may have the order.
 pub fn check_order(facts: &OrderFacts, limits: &Limits) -> Option<Vec<Finding>> {
@@ -22,11 +23,20 @@ pub fn check_order(facts: &OrderFacts, limits: &Limits) -> Option<Vec<Finding>> 
         Seen::Known(order) => {
             match order.status {
                 OrderStatus::Placed => check.placed(order),
-                OrderStatus::Confirmed | OrderStatus::Shipped | OrderStatus::Delivered => check.confirmed(order),
+                OrderStatus::Confirmed | OrderStatus::Packing | OrderStatus::Shipped | OrderStatus::Delivered => {
+                    check.confirmed(order)
+                }
                 OrderStatus::Cancelled => check.cancelled(),
             }
             let is_paid = facts.ledger.net_minor() > 0 || (order.total_minor == 0 && facts.ledger.captures > 0);
-            if order.status != OrderStatus::Cancelled && is_paid {
+            let has_credits = !order.record.returns.is_empty() || !order.record.cancelled_lines.is_empty();
+            // After half a year inventory has forgotten the order, and takes nothing back.
+            let has_stock = if has_credits {
+                facts.reservation.is_some()
+            } else {
+                is_paid
+            };
+            if order.status != OrderStatus::Cancelled && has_stock {
                 check.claimed(order);
             }
         }
@@ -76,7 +86,12 @@ impl Check<'_> {
 
     fn placed(&mut self, order: &OrderRow) {
         let age = self.facts.age_seconds;
-        if age > self.limits.order_seconds {
+        let at_the_bank = if order.record.authentication_required {
+            RESERVATION_TTL.as_secs() as i64
+        } else {
+            0
+        };
+        if age > self.limits.order_seconds + at_the_bank {
             let payment = self.facts.payment.as_ref().map(|payment| payment.state);
             let detail = format!(
                 "placed {age} s ago in shard {}, payment {payment:?}, claimed {:?}",
@@ -101,14 +116,32 @@ impl Check<'_> {
             );
             self.add(Invariant::PaidOnce, detail);
         }
-        // It was cancelled, or lost and refunded, and a restore has brought it back.
-        let is_returned = refunded > 0 && ledger.net_minor() == 0 && self.facts.claimed.is_empty();
+        // It was cancelled, or lost and refunded, and a restore has brought it back; or it has not heard of its refund.
+        let is_returned = refunded > order.record.credited_minor && ledger.net_minor() == 0;
         let is_cancelled = self.facts.payment.as_ref().is_some_and(|it| it.cancelled);
-        if order.status == OrderStatus::Confirmed && (is_returned || is_cancelled) {
+        if matches!(order.status, OrderStatus::Confirmed | OrderStatus::Packing) && (is_returned || is_cancelled) {
             self.add(
                 Invariant::PaidOnce,
                 "confirmed, but its money was returned: cancel it".into(),
             );
+        }
+        if let Some(dispute) = self.facts.payment.as_ref().and_then(|it| it.dispute)
+            && Some(dispute) != order.record.dispute
+        {
+            self.add(
+                Invariant::PaidOnce,
+                format!("its dispute is {dispute}, which the order does not know"),
+            );
+        }
+        let credited = order.record.credited_minor;
+        if let Some(payment) = &self.facts.payment
+            && (payment.credited_minor != credited || (refunded < credited && !payment.refunding))
+        {
+            let detail = format!(
+                "{credited} were granted for returns and cancelled lines; payment has heard of {} and refunded {refunded}",
+                payment.credited_minor
+            );
+            self.add(Invariant::PaidOnce, detail);
         }
         if let Some(payment) = &self.facts.payment
             && payment.currency != order.currency
@@ -128,7 +161,12 @@ impl Check<'_> {
 
     fn cancelled(&mut self) {
         let (ledger, claimed, reserved) = (self.facts.ledger, &self.facts.claimed, self.facts.reserved());
-        if ledger.holds() {
+        let is_disputed = self
+            .facts
+            .payment
+            .as_ref()
+            .is_some_and(|it| it.dispute == Some(DisputeStatus::Open));
+        if ledger.holds() && !is_disputed {
             let detail = format!("cancelled, but not refunded or voided at the provider: {ledger:?}");
             self.add(Invariant::CancelledReleased, detail);
         }

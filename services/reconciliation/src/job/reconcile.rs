@@ -80,15 +80,28 @@ pub async fn reconcile_orders(
     let waiting = record_lost(&sources.payments, &checked, limits).await?;
     // One event per order and check, however many findings it has.
     let mut repaired = HashSet::new();
+    let mut recent = HashSet::new();
+    if !findings.is_empty() {
+        recent.extend(audit::recent(&sources.payments).await?);
+    }
+    let (most, mut withheld) = (usize::from(limits.repairs_per_hour), 0);
     for finding in findings {
-        if let Some(facts) = facts
-            .get(&finding.object)
-            .filter(|facts| !repaired.contains(&finding.object) && !waiting.contains(&facts.id))
-            && repair(sources, finding, facts).await?
-        {
+        let is_open = |facts: &&OrderFacts| !repaired.contains(&finding.object) && !waiting.contains(&facts.id);
+        let Some(facts) = facts.get(&finding.object).filter(is_open) else {
+            continue;
+        };
+        // Lost orders have a limit of their own, and a person's decision beyond it.
+        let has_room = recent.len() < most || recent.contains(&finding.object) || facts.order == Seen::Absent;
+        if most == 0 || !has_room {
+            withheld += 1;
+        } else if repair(sources, finding, facts).await? {
             repaired.insert(&finding.object);
+            recent.insert(finding.object.clone());
             metrics.repaired(finding.invariant);
         }
+    }
+    if withheld > 0 {
+        tracing::warn!("{withheld} findings wait for a person: spec.repairsPerHour ({most}) is reached");
     }
     let repaired = repaired.len();
     Ok((checked, repaired))

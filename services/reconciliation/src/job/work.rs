@@ -15,7 +15,7 @@ const MAX_ROUND: Duration = Duration::from_secs(50);
 /// Longer than a round may take.
 const LEASE_SECONDS: f64 = 60.0;
 
-pub async fn work(sources: Sources, metrics: ReconciliationMetrics, stop: CancellationToken) {
+pub async fn work(sources: Sources, limits: Limits, metrics: ReconciliationMetrics, stop: CancellationToken) {
     let holder = Uuid::now_v7();
     let mut tick = tokio::time::interval(EVERY);
     tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -26,7 +26,7 @@ pub async fn work(sources: Sources, metrics: ReconciliationMetrics, stop: Cancel
         }
         let round = async {
             if lease::acquire(&sources.payments, holder, LEASE_SECONDS).await? {
-                run_round(&sources, &Limits::default(), &metrics, Time::now().0.as_second()).await?;
+                run_round(&sources, &limits, &metrics, Time::now().0.as_second()).await?;
             }
             metrics.update(&sources).await
         };

@@ -2,7 +2,7 @@
 
 use super::snapshot::{fetch_all, snapshot};
 use crate::facts::OrderRow;
-use shop_contract::api::PricedLine;
+use shop_contract::api::{PricedLine, RESERVATION_TTL};
 use shop_kit_postgres::{Shard, StoreError, Time, parsed, parsed_optional};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
@@ -14,7 +14,7 @@ const LATE_BATCH: i64 = 200;
 
 pub(super) async fn read(shard: &Shard, ids: &[Uuid]) -> Result<HashMap<Uuid, OrderRow>, StoreError> {
     let orders = sqlx::query(
-        "select id, user_id, status, total_minor, currency, cancel_reason, payment_token, synthetic, created_at, \
+        "select id, user_id, status, total_minor, currency, cancel_reason, payment_token, synthetic, created_at, record, \
          extract(epoch from now() - coalesce((select max(at) from order_history where order_id = orders.id), created_at))\
          ::bigint as status_seconds \
          from orders where id = any($1)",
@@ -48,6 +48,7 @@ fn order(shard: u16, row: &PgRow) -> sqlx::Result<OrderRow> {
         created_at: row.try_get::<Time, _>("created_at")?.to_string(),
         status_seconds: row.try_get("status_seconds")?,
         lines: Vec::new(),
+        record: row.try_get::<sqlx::types::Json<_>, _>("record")?.0,
     })
 }
 
@@ -81,8 +82,12 @@ pub(super) async fn first_attached(shard: &Shard) -> Result<Uuid, StoreError> {
 pub(super) async fn late(shard: &Shard, seconds: i64) -> Result<Vec<Uuid>, StoreError> {
     let select = sqlx::query(
         "select id from orders where status = 'placed' and not synthetic \
-         and created_at < now() - $1 * interval '1 second' order by id limit $2",
+         and created_at < now() - ($1 + case when record ? 'authentication_required' then $3 else 0 end) * interval '1 second' \
+         order by id limit $2",
     );
-    let select = select.bind(seconds as f64).bind(LATE_BATCH);
+    let select = select
+        .bind(seconds as f64)
+        .bind(LATE_BATCH)
+        .bind(RESERVATION_TTL.as_secs_f64());
     fetch_all(&shard.pool, select, |row| row.try_get("id")).await
 }

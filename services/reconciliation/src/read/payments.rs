@@ -2,7 +2,8 @@
 
 use super::snapshot::{fetch_all, snapshot};
 use crate::facts::{Ledger, PaymentRow};
-use shop_kit_postgres::{Pool, StoreError, parsed};
+use shop_contract::api::payment::DisputeStatus;
+use shop_kit_postgres::{Pool, StoreError, parsed, parsed_optional};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use std::collections::HashMap;
@@ -20,6 +21,7 @@ pub(super) async fn read(pool: &Pool, orders: &[Uuid]) -> Result<Payments, Store
     let now = sqlx::query("select extract(epoch from clock_timestamp())::bigint");
     let rows = sqlx::query(
         "select id, order_id, user_id, state, amount_minor, currency, refunded_minor, reason, lines, synthetic, cancelled, \
+         credited_minor, dispute ->> 'status' as dispute, \
          state = 'refunding' or exists (select from payment_refunds as refund where refund.payment_id = payments.id \
          and refund.state = 'pending') as refunding from payments where order_id = any($1)",
     );
@@ -39,10 +41,17 @@ pub(super) async fn read(pool: &Pool, orders: &[Uuid]) -> Result<Payments, Store
     let rows = snapshot.fetch_all(rows.bind(orders), payment).await?;
     let ledgers = snapshot.fetch_all(ledgers.bind(orders), ledger).await?;
     snapshot.commit().await?;
+    let mut ledgers = HashMap::from_iter(ledgers);
+    // A bank may take back what was refunded already, and nobody can repair that.
+    for (order, _) in rows.iter().filter(|(_, it)| it.dispute == Some(DisputeStatus::Lost)) {
+        ledgers
+            .entry(*order)
+            .and_modify(|it: &mut Ledger| it.refunded_minor = it.refunded_minor.min(it.captured_minor));
+    }
     Ok(Payments {
         now_seconds,
         rows: rows.into_iter().collect(),
-        ledgers: ledgers.into_iter().collect(),
+        ledgers,
     })
 }
 
@@ -55,6 +64,8 @@ fn payment(row: &PgRow) -> sqlx::Result<(Uuid, PaymentRow)> {
         currency: row.try_get("currency")?,
         refunded_minor: row.try_get("refunded_minor")?,
         refunding: row.try_get("refunding")?,
+        credited_minor: row.try_get("credited_minor")?,
+        dispute: parsed_optional(row, "dispute")?,
         cancelled: row.try_get("cancelled")?,
         reason: row.try_get("reason")?,
         lines: serde_json::from_str(row.try_get("lines")?).unwrap_or_default(),

@@ -1,10 +1,10 @@
 //! Builds the event of a repair from facts. Pure: id and time come in.
 
 use crate::facts::{OrderFacts, OrderRow, PaymentRow, Seen};
-use shop_contract::api::CancelReason;
+use shop_contract::api::{CancelReason, OrderLine};
 use shop_contract::event::{
-    ORDER_CANCELLED, ORDER_PLACED, OrderEvent, PAYMENT_AUTHORIZED, PAYMENT_CAPTURED, PAYMENT_DECLINED, PaymentEvent,
-    STOCK_CLAIMED, STOCK_REJECTED, StockEvent,
+    CreditEvent, ORDER_CANCELLED, ORDER_CREDITED, ORDER_PLACED, OrderEvent, PAYMENT_AUTHORIZED, PAYMENT_CAPTURED,
+    PAYMENT_DECLINED, PAYMENT_DISPUTED, PaymentEvent, STOCK_CLAIMED, STOCK_REJECTED, StockEvent,
 };
 use shop_kit_events::Outgoing;
 use uuid::Uuid;
@@ -40,9 +40,23 @@ impl RepairEvent {
                 };
                 (Owner::Order(event.user_id), Outgoing::new(id, kind, &event))
             }
-            PAYMENT_AUTHORIZED | PAYMENT_DECLINED | PAYMENT_CAPTURED => {
+            PAYMENT_AUTHORIZED | PAYMENT_DECLINED | PAYMENT_DISPUTED | PAYMENT_CAPTURED => {
                 let event = payment_event(payment?, order?, facts.id, id, at);
                 (Owner::Payment, Outgoing::new(id, kind, &event))
+            }
+            ORDER_CREDITED => {
+                let line = |(product_id, units)| OrderLine {
+                    product_id,
+                    quantity: units as u32,
+                };
+                let event = CreditEvent {
+                    event_id: id,
+                    order_id: facts.id,
+                    user_id: order?.user,
+                    credited_minor: order?.record.credited_minor,
+                    kept: order?.quantities().into_iter().map(line).collect(),
+                };
+                (Owner::Order(event.user_id), Outgoing::new(id, kind, &event))
             }
             STOCK_CLAIMED | STOCK_REJECTED => {
                 let event = StockEvent {
@@ -71,6 +85,7 @@ fn order_event(kind: &str, order: &OrderRow, order_id: Uuid, event_id: Uuid, at:
         lines: order.lines.clone(),
         payment_token: placed.then(|| order.payment_token.clone()),
         receipt: None,
+        part: None,
         cancel_reason: order.cancel_reason.filter(|_| !placed),
         synthetic: false,
         placed_at: order.created_at.clone(),
@@ -89,6 +104,7 @@ fn event_of_absent_order(payment: &PaymentRow, order_id: Uuid, event_id: Uuid, a
         lines: payment.lines.clone(),
         payment_token: None,
         receipt: None,
+        part: None,
         cancel_reason: Some(CancelReason::Support),
         synthetic: false,
         placed_at: at.to_owned(),
@@ -109,6 +125,8 @@ fn payment_event(payment: &PaymentRow, order: &OrderRow, order_id: Uuid, event_i
         user_id: payment.user,
         amount_minor: payment.amount_minor,
         currency: payment.currency.clone(),
+        refunded_minor: payment.refunded_minor,
+        dispute: payment.dispute,
         reason: payment.reason.clone(),
         lines: lines.clone(),
         synthetic: false,

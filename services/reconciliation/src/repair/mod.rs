@@ -12,8 +12,8 @@ use crate::facts::{OrderFacts, OrderRow, PaymentRow, PaymentState, ReservationSt
 use crate::invariant::Invariant;
 use shop_contract::api::OrderStatus;
 use shop_contract::event::{
-    ORDER_CANCELLED, ORDER_PLACED, PAYMENT_AUTHORIZED, PAYMENT_CAPTURED, PAYMENT_DECLINED, STOCK_CLAIMED,
-    STOCK_REJECTED,
+    ORDER_CANCELLED, ORDER_CREDITED, ORDER_PLACED, PAYMENT_AUTHORIZED, PAYMENT_CAPTURED, PAYMENT_DECLINED,
+    PAYMENT_DISPUTED, STOCK_CLAIMED, STOCK_REJECTED,
 };
 
 /// The kind of event to send, and why.
@@ -39,8 +39,27 @@ pub fn repair_for(invariant: Invariant, facts: &OrderFacts) -> Option<Repair> {
         Invariant::PaidClaimed if facts.claimed.is_empty() => {
             Some((PAYMENT_AUTHORIZED, "paid but not claimed: inventory claims it"))
         }
+        Invariant::PaidClaimed if order.lines.iter().any(|it| order.record.restocked(it.product_id) > 0) => {
+            Some((ORDER_CREDITED, "goods came back: inventory takes them"))
+        }
+        Invariant::PaidOnce
+            if facts
+                .payment
+                .as_ref()
+                .is_some_and(|it| it.credited_minor < order.record.credited_minor) =>
+        {
+            Some((ORDER_CREDITED, "goods came back: payment refunds them"))
+        }
         Invariant::PaidOnce if facts.ledger.captures == 0 && all_claimed(order, facts) => {
             Some((STOCK_CLAIMED, "confirmed but not captured: payment captures it"))
+        }
+        Invariant::PaidOnce
+            if facts
+                .payment
+                .as_ref()
+                .is_some_and(|it| it.dispute != order.record.dispute) =>
+        {
+            Some((PAYMENT_DISPUTED, "the order does not know how its dispute stands"))
         }
         Invariant::CancelledReleased | Invariant::ReservationExpired if cancelled => Some((
             ORDER_CANCELLED,
@@ -73,8 +92,10 @@ fn next_step(order: &OrderRow, facts: &OrderFacts) -> Option<Repair> {
     };
     let reservation = facts.reservation.as_ref().map(|row| row.state);
     match payment.state {
-        PaymentState::Pending => Some((ORDER_PLACED, "the payment is not decided")),
-        PaymentState::Declined => Some((PAYMENT_DECLINED, "declined, but the order does not know it")),
+        PaymentState::New => Some((ORDER_PLACED, "payment does not know the order")),
+        PaymentState::Declined | PaymentState::Voided => {
+            Some((PAYMENT_DECLINED, "declined, but the order does not know it"))
+        }
         PaymentState::Captured => Some((PAYMENT_CAPTURED, "captured, but the order does not know it")),
         PaymentState::Authorized if all_claimed(order, facts) => {
             Some((STOCK_CLAIMED, "claimed, but payment does not know it"))
@@ -83,7 +104,7 @@ fn next_step(order: &OrderRow, facts: &OrderFacts) -> Option<Repair> {
             Some((STOCK_REJECTED, "rejected, but the order does not know it"))
         }
         PaymentState::Authorized => Some((PAYMENT_AUTHORIZED, "authorized, but inventory does not know it")),
-        PaymentState::Voided | PaymentState::Refunded | PaymentState::Cancelled => None,
+        PaymentState::Pending | PaymentState::Refunded | PaymentState::Cancelled => None,
     }
 }
 

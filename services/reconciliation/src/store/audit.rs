@@ -26,6 +26,14 @@ pub async fn insert(pool: &Pool, entry: &NewEntry) -> Result<Uuid, StoreError> {
     Ok(id)
 }
 
+/// The objects that were repaired in the last hour.
+pub async fn recent(pool: &Pool) -> Result<Vec<String>, StoreError> {
+    let since = Time::now().0.as_millisecond().unsigned_abs() - 3_600_000;
+    let first = uuid::Builder::from_unix_timestamp_millis(since, &[0; 10]).into_uuid();
+    let select = sqlx::query("select distinct object from reconciliation_audit where id > $1").bind(first);
+    pool.fetch_all(select, |row| row.try_get(0)).await
+}
+
 pub async fn set_error(pool: &Pool, id: Uuid, error: &str) -> Result<(), StoreError> {
     let update = sqlx::query("update reconciliation_audit set error = $2 where id = $1");
     pool.execute(update.bind(id).bind(error)).await.map(drop)

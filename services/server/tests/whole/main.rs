@@ -3,7 +3,6 @@
 mod collector;
 mod environment;
 mod fits;
-mod mail;
 mod process;
 mod secrets;
 mod sells;

@@ -1,7 +1,6 @@
 //! A whole shop in one process, on real servers of its own: migrated, serving on a loopback port, working.
 
 use crate::environment::{DATABASE_PASSWORD, Servers, environment, token_seed};
-use crate::mail::MailServer;
 use crate::process::{Process, free_address};
 use anyhow::{Context, Result, ensure};
 use shop_client::Client;
@@ -14,8 +13,10 @@ use shop_kit_testbed::{Postgres, Redis};
 use shop_kit_testbroker::TestBroker;
 use shop_kit_testshards::TIMEOUT;
 use shop_kit_token::{Claims, Signer};
+use shop_stories::{MailServer, STOREFRONT};
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::fmt::Debug;
+use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 use uuid::Uuid;
@@ -29,17 +30,22 @@ pub struct Shop {
     /// The passwords and keys in its environment.
     pub secrets: Vec<String>,
     postgres: Postgres,
-    /// What else it needs for as long as it runs.
-    _rest: (MailServer, TempDir),
+    pub mail: MailServer,
+    pub environment: Vec<(&'static str, String)>,
+    _folder: TempDir,
 }
 
 impl Shop {
     /// Without tracing.
     pub async fn open() -> Result<Self> {
-        Self::exporting_to("").await
+        Self::with(&[]).await
     }
 
     pub async fn exporting_to(collector: &str) -> Result<Self> {
+        Self::with(&[(env::OTLP_ENDPOINT, collector)]).await
+    }
+
+    pub async fn with(more: &[(&'static str, &str)]) -> Result<Self> {
         let (postgres, broker, redis) = (
             Postgres::start().await?,
             TestBroker::start().await,
@@ -62,15 +68,26 @@ impl Shop {
             vhost: broker.broker.vhost.clone(),
             own: own.clone(),
         };
-        let (folder, mail) = (tempfile::tempdir()?, MailServer::start().await?);
+        let (folder, mail) = (
+            tempfile::tempdir()?,
+            MailServer::start(Ipv4Addr::LOCALHOST.into()).await,
+        );
         let mut environment = environment(&servers, folder.path());
-        environment.extend(mail.environment());
+        environment.push((env::SMTP_PORT, mail.address.port().to_string()));
         let settings = [
-            (env::OTLP_ENDPOINT, collector),
+            (env::SMTP_HOST, "127.0.0.1"),
+            (env::SMTP_TLS, "none"),
+            (env::SMTP_FROM, "Tea <shop@tea.example>"),
+            (env::STOREFRONT_URL, STOREFRONT),
             (env::LOG, "trace"),
             ("WEBHOOKS_PRIVATE", "allow"),
         ];
-        environment.extend(settings.map(|(name, value)| (name, value.to_owned())));
+        environment.extend(
+            settings
+                .iter()
+                .chain(more)
+                .map(|&(name, value)| (name, value.to_owned())),
+        );
         let (http, url) = (
             shop_kit_tls::http_client(None).timeout(TIMEOUT),
             format!("http://{own}"),
@@ -79,10 +96,12 @@ impl Shop {
             api: Client::new(http.build()?, &url),
             url,
             secrets: secrets(&environment),
-            process: Process::start(environment, folder.path()).await?,
+            process: Process::start(environment.clone(), folder.path()).await?,
             broker,
             postgres,
-            _rest: (mail, folder),
+            mail,
+            environment,
+            _folder: folder,
         })
     }
 

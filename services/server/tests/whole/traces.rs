@@ -37,6 +37,7 @@ order: POST /api/v1/orders
           user: process notification.work
   recommendation: process analytics.work
   user: process notification.work
+ order: select user_sessions
 ";
 const SERVER: &str = "POST /api/v1/orders";
 const PRICES: &str = "GET product";

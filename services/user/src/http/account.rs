@@ -1,14 +1,16 @@
 //! `/api/v1/users/me`: what an account's owner does with it.
 
-use super::no_account;
+use super::{NO_STORE, no_account};
 use crate::account;
 use crate::router::AppState;
-use crate::store::{deletion, session, user};
+use crate::store::{address, deletion, notification, session, user, webhook};
 use axum::extract::State;
 use axum::http::StatusCode;
-use shop_contract::api::USERS;
-use shop_contract::api::user::{Account, ChangePassword, EditAccount};
+use axum::response::IntoResponse;
+use shop_contract::api::user::{Account, AccountExport, EditAccount};
+use shop_contract::api::{CART, ORDERS, PAYMENTS, USERS};
 use shop_kit_http::{ApiError, Json};
+use shop_kit_postgres::Time;
 use shop_kit_token::Caller;
 
 /// My account.
@@ -19,7 +21,7 @@ use shop_kit_token::Caller;
     operation_id = "myAccount",
     tag = "accounts",
     security(("bearer" = [])),
-    responses((status = 200, body = Account), (status = 404, description = "The account was deleted"))
+    responses((status = 200, body = Account))
 )]
 pub async fn show(State(state): State<AppState>, caller: Caller) -> Result<axum::Json<Account>, ApiError> {
     let found = user::find(&state.shards, caller.user).await?;
@@ -35,7 +37,7 @@ pub async fn show(State(state): State<AppState>, caller: Caller) -> Result<axum:
     tag = "accounts",
     security(("bearer" = [])),
     request_body = EditAccount,
-    responses((status = 200, body = Account), (status = 404, description = "The account was deleted"))
+    responses((status = 200, body = Account))
 )]
 pub async fn edit(
     State(state): State<AppState>,
@@ -47,45 +49,32 @@ pub async fn edit(
     edited.map(axum::Json).ok_or_else(no_account)
 }
 
-/// Change my password. Ends all other sessions.
+/// What is kept of me.
 #[utoipa::path(
-    put,
-    context_path = USERS,
-    path = "/me/password",
-    operation_id = "changePassword",
-    tag = "accounts",
+    get, context_path = USERS, path = "/me/export", operation_id = "exportMyAccount", tag = "accounts",
     security(("bearer" = [])),
-    request_body = ChangePassword,
-    responses(
-        (status = 204, description = "Changed"),
-        (status = 404, description = "The account was deleted"),
-        (status = 409, description = "The password was changed by another request at the same time")
-    )
+    responses((status = 200, body = AccountExport))
 )]
-pub async fn change_password(
-    State(state): State<AppState>,
-    caller: Caller,
-    Json(body): Json<ChangePassword>,
-) -> Result<StatusCode, ApiError> {
-    if let Some(problem) = account::password("/new_password", &body.new_password) {
-        return Err(ApiError::invalid(vec![problem]));
-    }
+pub async fn export(State(state): State<AppState>, caller: Caller) -> Result<impl IntoResponse, ApiError> {
     let found = user::find(&state.shards, caller.user).await?.ok_or_else(no_account)?;
-    let old = found.password_hash;
-    if !state.passwords.verify(body.current_password, Some(old.clone())).await? {
-        return Err(ApiError::invalid_field("/current_password", "is not your password"));
-    }
-    let new = state.passwords.hash(body.new_password).await?;
-    let mut transaction = state.shards.of_user(caller.user)?.pool.begin().await?;
-    if !user::change_password(&mut transaction, caller.user, &old, &new).await? {
-        return Err(ApiError::conflict("the password was changed meanwhile"));
-    }
-    session::end_others(&mut transaction, caller.user, caller.session).await?;
-    transaction.commit().await?;
-    Ok(StatusCode::NO_CONTENT)
+    let mut all = collect(&state, found.account).await?;
+    all.more.push(CART.to_owned());
+    Ok((NO_STORE, axum::Json(all)))
 }
 
-/// Delete my account. What names me is removed at once; my orders stay, without a name.
+pub(super) async fn collect(state: &AppState, account: Account) -> Result<AccountExport, ApiError> {
+    let (shards, id) = (&state.shards, account.id);
+    Ok(AccountExport {
+        account,
+        addresses: address::list(shards, id, None, i64::MAX).await?,
+        sessions: session::list(shards, id, None, None, i64::MAX).await?,
+        notifications: notification::list(shards, id, None, i64::MAX).await?,
+        webhook: webhook::find(shards, id).await?,
+        more: [ORDERS, PAYMENTS].map(|path| format!("{path}?user_id={id}")).into(),
+    })
+}
+
+/// Delete my account. My orders stay, and lose their address once they are shipped or cancelled.
 #[utoipa::path(
     delete,
     context_path = USERS,
@@ -93,9 +82,19 @@ pub async fn change_password(
     operation_id = "deleteAccount",
     tag = "accounts",
     security(("bearer" = [])),
-    responses((status = 204, description = "Deleted"), (status = 404, description = "It was deleted before"))
+    responses((status = 204, description = "Deleted"), (status = 403, description = "`log-in-again`: the session began over an hour ago"))
 )]
 pub async fn delete(State(state): State<AppState>, caller: Caller) -> Result<StatusCode, ApiError> {
+    let begun = caller.session.and_then(Time::of_id);
+    if begun.is_some_and(|it| Time::now().0.duration_since(it.0).as_hours() > 0)
+        && !show(State(state.clone()), caller).await?.guest
+    {
+        return Err(ApiError::new(
+            StatusCode::FORBIDDEN,
+            "log-in-again",
+            "this cannot be undone: log in again first",
+        ));
+    }
     if deletion::delete(&state.shards, caller.user).await? {
         return Ok(StatusCode::NO_CONTENT);
     }

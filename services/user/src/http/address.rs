@@ -48,7 +48,6 @@ pub async fn list(
     params(("idempotency-key" = Option<String>, Header, min_length = 1, max_length = 255)),
     responses(
         (status = 201, body = Address, headers(("location" = String))),
-        (status = 404, description = "The account was deleted"),
         (status = 409, description = "There are 20 addresses")
     )
 )]

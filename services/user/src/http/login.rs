@@ -1,17 +1,17 @@
 //! Logging in, and staying logged in. An unknown address and a wrong password get the same answer after the same work:
-//! two look-ups and one hash. Answers hold secrets, so they are never kept for repeated requests: a client that loses
-//! the answer to a refresh has to log in again.
+//! two look-ups and one hash.
 
+use super::{NO_STORE, second_factor};
 use crate::account;
 use crate::email::Email;
 use crate::password::NO_HASH;
 use crate::refresh_token::RefreshToken;
 use crate::router::AppState;
-use crate::store::directory;
 use crate::store::session::{self, LIFETIME_SECONDS as REFRESH_SECONDS};
 use crate::store::user::{self, NewUser, StoredUser};
+use crate::store::{directory, guest};
 use axum::extract::State;
-use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use shop_contract::api::user::{NewGuest, RefreshSession, SessionTokens};
 use shop_contract::api::{GUESTS, LogIn, Role, SESSIONS};
@@ -33,7 +33,9 @@ const LONGEST_AGENT: usize = 200;
     request_body = LogIn,
     responses(
         (status = 200, body = SessionTokens),
-        (status = 401, description = "The e-mail address or the password is wrong")
+        (status = 401, description = "The e-mail address or the password is wrong; `second-factor`: the code is missing or wrong"),
+        (status = 403, description = "`locked`: staff have locked the account"),
+        (status = 429, description = "Too many wrong codes")
     )
 )]
 pub async fn log_in(
@@ -45,15 +47,34 @@ pub async fn log_in(
         return Err(refused());
     }
     let found = match Email::parse(&body.email) {
-        Ok(email) => find(&state, &email).await?,
+        Ok(email) => user::find_by_email(&state.shards, &email).await?,
         Err(_) => None,
     };
     let hash = found.as_ref().map(|found| found.password_hash.clone());
     let matches = state.passwords.verify(body.password, hash).await?;
-    begin_session(&state, &headers, found.filter(|_| matches)).await
+    let found = found.filter(|_| matches).ok_or_else(refused)?;
+    if found.account.second_factor {
+        check_code(&state, found.account.id, body.code.as_deref().unwrap_or_default()).await?;
+    }
+    begin_session(&state, &headers, Some(found), None).await
 }
 
-/// Begin a session without an account. It alone reaches its cart and orders, and it neither takes nor reveals the address.
+async fn check_code(state: &AppState, user: Uuid, code: &str) -> Result<(), ApiError> {
+    let refused = |detail| ApiError::new(StatusCode::UNAUTHORIZED, "second-factor", detail);
+    if code.is_empty() {
+        return Err(refused(
+            "send the `code` of your authenticator app too, or a recovery code",
+        ));
+    }
+    let transaction = state.shards.of_user(user)?.pool.begin().await?;
+    let right = second_factor::check(transaction, user, code).await?;
+    Ok(right
+        .ok_or_else(|| refused("the code is wrong, or was used"))?
+        .commit()
+        .await?)
+}
+
+/// Begin a session without an account. It neither takes nor reveals the address.
 #[utoipa::path(
     post,
     path = GUESTS,
@@ -67,9 +88,10 @@ pub async fn as_guest(
     headers: HeaderMap,
     Json(body): Json<NewGuest>,
 ) -> Result<Response, ApiError> {
+    let email = &Email::parse(&body.email).map_err(|rule| ApiError::invalid_field("/email", rule))?;
     let guest = NewUser {
-        id: Uuid::now_v7(),
-        email: &Email::parse(&body.email).map_err(|rule| ApiError::invalid_field("/email", rule))?,
+        id: directory::new_id(email),
+        email,
         name: &account::name(&body.name).map_err(ApiError::invalid)?,
         password_hash: NO_HASH,
         synthetic: false,
@@ -77,23 +99,32 @@ pub async fn as_guest(
     let mut transaction = state.shards.of_user(guest.id)?.pool.begin().await?;
     user::insert(&mut transaction, &guest).await?;
     transaction.commit().await?;
-    begin_session(&state, &headers, user::find(&state.shards, guest.id).await?).await
+    begin_session(&state, &headers, user::find(&state.shards, guest.id).await?, None).await
 }
 
-async fn begin_session(
+pub(super) async fn begin_session(
     state: &AppState,
     headers: &HeaderMap,
     verified: Option<StoredUser>,
+    max_hours: Option<i32>,
 ) -> Result<Response, ApiError> {
     let found = verified.ok_or_else(refused)?;
+    if found.account.locked {
+        return Err(ApiError::new(
+            StatusCode::FORBIDDEN,
+            "locked",
+            "this account is locked: ask the shop's support",
+        ));
+    }
+    guest::merge_into(&state.shards, &found.account, guest::Which::Idle).await?;
     let token = RefreshToken::first(found.account.id);
-    if !session::begin(&state.shards, &token, agent(headers).as_deref(), &found).await? {
+    if !session::begin(&state.shards, &token, agent(headers).as_deref(), &found, max_hours).await? {
         return Err(refused());
     }
     Ok(tokens(state, &token, found.account.role, found.synthetic))
 }
 
-/// Get a new access token and a new refresh token for a refresh token. One that was used before ends its session.
+/// Get a new access token and a new refresh token for a refresh token. It may be repeated for 30 seconds; later that ends the session.
 #[utoipa::path(
     post,
     context_path = SESSIONS,
@@ -108,9 +139,8 @@ async fn begin_session(
 )]
 pub async fn refresh(State(state): State<AppState>, Json(body): Json<RefreshSession>) -> Result<Response, ApiError> {
     let token = RefreshToken::parse(&body.refresh_token).ok_or_else(ended)?;
-    let next = token.next();
-    if let Some(refreshed) = session::refresh(&state.shards, &token, &next).await? {
-        return Ok(tokens(&state, &next, refreshed.role, refreshed.synthetic));
+    if let Some(refreshed) = session::refresh(&state.shards, &token).await? {
+        return Ok(tokens(&state, &refreshed.token, refreshed.role, refreshed.synthetic));
     }
     if session::end_reused(&state.shards, &token).await? {
         state.reused.0.inc();
@@ -133,16 +163,7 @@ fn tokens(state: &AppState, token: &RefreshToken, role: Role, synthetic: bool) -
         user_id: token.user,
     };
     // RFC 6749, 5.1: tokens must not be cached.
-    let headers = [(header::CACHE_CONTROL, HeaderValue::from_static("no-store"))];
-    (StatusCode::OK, headers, axum::Json(session)).into_response()
-}
-
-/// An address that is not registered takes as long as one that is: an account that does not exist is looked up too.
-async fn find(state: &AppState, email: &Email) -> Result<Option<StoredUser>, ApiError> {
-    let nobody = directory::new_id(email);
-    let id = directory::find(&state.shards, email).await?;
-    let found = user::find(&state.shards, id.unwrap_or(nobody)).await?;
-    Ok(found.filter(|found| found.account.email == email.as_str()))
+    (NO_STORE, axum::Json(session)).into_response()
 }
 
 fn agent(headers: &HeaderMap) -> Option<String> {

@@ -11,7 +11,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use shop_contract::api::user::Account;
-use shop_contract::api::{RegisterUser, Role, USERS};
+use shop_contract::api::{RegisterUser, USERS};
 use shop_contract::event::{USER_REGISTERED, UserRegistered};
 use shop_kit_http::{ApiError, Json, Synthetic, run_to_completion};
 use shop_kit_idempotency::{Begin, IdempotencyKey, Ticket, begin, commit, fingerprint};
@@ -57,7 +57,7 @@ async fn register_once(
         return Err(already_taken());
     }
     let id = new.id.unwrap_or_else(|| directory::new_id(&new.email));
-    let holder = directory::claim(&state.shards, &new.email, id).await?;
+    let holder = directory::claim(&state.shards, new.email.as_str(), id).await?;
     if new.id.is_some_and(|chosen| chosen != holder) {
         return Err(already_taken());
     }
@@ -119,13 +119,13 @@ async fn write(
         id,
         email: new.email.as_str().to_owned(),
         name: new.name.clone(),
-        role: Role::Customer,
         created_at,
+        ..Account::default()
     };
     let location = format!("{USERS}/me");
     commit(transaction, ticket, StatusCode::CREATED, Some(&location), &account).await
 }
 
 fn already_taken() -> ApiError {
-    ApiError::conflict("this e-mail address or id is registered already")
+    ApiError::conflict("this e-mail address is registered already: if it is yours, reset the password")
 }

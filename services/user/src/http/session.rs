@@ -1,5 +1,4 @@
-//! An account's own sessions: listing and ending them. An access token that was issued before stays valid until it
-//! expires, 15 minutes at most.
+//! An account's own sessions: listing and ending them.
 
 use crate::router::AppState;
 use crate::store::session;
@@ -55,7 +54,7 @@ pub async fn end_all(State(state): State<AppState>, caller: Caller) -> Result<St
     operation_id = "endCurrentSession",
     tag = "sessions",
     security(("bearer" = [])),
-    responses((status = 204, description = "The session is ended, or was before"))
+    responses((status = 204, description = "The session is ended"))
 )]
 pub async fn end_current(State(state): State<AppState>, caller: Caller) -> Result<StatusCode, ApiError> {
     if let Some(current) = caller.session {

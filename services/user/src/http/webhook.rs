@@ -1,11 +1,11 @@
 //! `/api/v1/users/me/webhook`: where events of the caller's orders are sent to. One per account.
 
-use super::no_account;
+use super::{NO_STORE, no_account};
 use crate::router::AppState;
 use crate::store::webhook;
 use crate::webhook::new_secret;
 use axum::extract::State;
-use axum::http::{HeaderValue, StatusCode, header};
+use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use shop_contract::api::USERS;
 use shop_contract::api::notification::{NewWebhook, SetWebhook, Webhook};
@@ -36,7 +36,7 @@ pub async fn show(State(state): State<AppState>, caller: Caller) -> Result<axum:
     tag = "notifications",
     security(("bearer" = [])),
     request_body = SetWebhook,
-    responses((status = 200, body = NewWebhook), (status = 404, description = "The account was deleted"))
+    responses((status = 200, body = NewWebhook))
 )]
 pub async fn set(
     State(state): State<AppState>,
@@ -54,9 +54,7 @@ pub async fn set(
     if !webhook::set(&state.shards, caller.user, &new.url, &new.secret).await? {
         return Err(no_account());
     }
-    // A secret is not for caches.
-    let no_store = [(header::CACHE_CONTROL, HeaderValue::from_static("no-store"))];
-    Ok((StatusCode::OK, no_store, axum::Json(new)))
+    Ok((StatusCode::OK, NO_STORE, axum::Json(new)))
 }
 
 /// Remove my webhook; what waits for it is not delivered any more.

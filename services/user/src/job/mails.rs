@@ -4,6 +4,7 @@
 use crate::TABLES;
 use crate::mail::{MailData, MailMetrics};
 use crate::store::mail::{NewMail, add};
+use shop_contract::api::payment::DisputeStatus;
 use shop_contract::event::{EMAIL_WORK, OrderEvent, PAYMENT_REFUNDED, PaymentEvent, USER_REGISTERED, UserRegistered};
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
 use shop_kit_postgres::{Pool, ShardedPool};
@@ -52,7 +53,7 @@ impl Mails {
     }
 }
 
-/// `None` for test orders and test customers.
+/// `None` for test orders, test customers and chargebacks.
 fn mail(message: &Message) -> Result<Option<NewMail>, HandleError> {
     let (object_id, user_id, data, synthetic) = match message.kind.as_str() {
         USER_REGISTERED => {
@@ -61,6 +62,9 @@ fn mail(message: &Message) -> Result<Option<NewMail>, HandleError> {
         }
         PAYMENT_REFUNDED => {
             let event: PaymentEvent = message.read()?;
+            if event.dispute == Some(DisputeStatus::Lost) {
+                return Ok(None);
+            }
             let data = MailData {
                 order_id: Some(event.order_id),
                 amount_minor: event.amount_minor,
@@ -77,9 +81,16 @@ fn mail(message: &Message) -> Result<Option<NewMail>, HandleError> {
                 amount_minor: event.total_minor,
                 currency: event.currency,
                 receipt: event.receipt,
+                part: event.part,
                 cancel_reason: event.cancel_reason,
+                ..MailData::default()
             };
-            (event.order_id, event.user_id, data, event.synthetic)
+            (
+                data.part.as_ref().map_or(event.order_id, |it| it.id),
+                event.user_id,
+                data,
+                event.synthetic,
+            )
         }
         kind => return Err(HandleError::Poison(format!("there is no mail for {kind}"))),
     };

@@ -1,44 +1,64 @@
-//! Events → the customer's feed, and deliveries for the customer's webhook. Both and the note in the inbox are one
+//! Events → the customer's feed, and deliveries for webhooks. Both and the note in the inbox are one
 //! transaction per shard; `webhook::sender` delivers afterwards.
 
 use crate::TABLES;
 use crate::store::notification::{self, NewNotification};
 use crate::store::webhook::{self, NewDelivery};
-use serde_json::json;
-use shop_contract::event::{NOTIFICATION_WORK, OrderEvent};
+use crate::webhook::WebhookSender;
+use serde_json::{Map, Value, json};
+use shop_contract::event::NOTIFICATION_WORK;
+use shop_contract::order_number;
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
 use shop_kit_postgres::{Pool, ShardedPool};
 use shop_kit_telemetry::Scope;
-use std::sync::Arc;
-use tokio::sync::Notify;
 use uuid::Uuid;
 
 pub struct Notifications {
     pub shards: ShardedPool,
-    /// Wakes the webhooks' sender.
-    pub wake: Arc<Notify>,
+    pub senders: Vec<WebhookSender>,
 }
+
+/// Of an order or of its payment.
+#[derive(serde::Deserialize)]
+struct Event {
+    order_id: Uuid,
+    user_id: Uuid,
+    synthetic: bool,
+    at: String,
+    #[serde(flatten)]
+    rest: Map<String, Value>,
+}
+
+/// What a webhook is told of the rest: no address, and nothing about the card.
+const TOLD: [&str; 9] = [
+    "total_minor",
+    "currency",
+    "lines",
+    "receipt",
+    "cancel_reason",
+    "part",
+    "amount_minor",
+    "refunded_minor",
+    "dispute",
+];
 
 impl Handler for Notifications {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
-        let mut events: Vec<(&Message, OrderEvent)> = Vec::new();
+        let mut events: Vec<(&Message, Event)> = Vec::new();
         for message in batch {
-            let event: OrderEvent = message.read()?;
+            let event: Event = message.read()?;
             if !event.synthetic {
                 events.push((message, event));
             }
         }
         for (shard, events) in self.shards.group_by_user(events, |(_, event)| event.user_id)? {
-            if add(&shard.pool, &events).await? > 0 {
-                self.wake.notify_one();
-            }
+            add(&shard.pool, &events, &self.senders).await?;
         }
         Ok(())
     }
 }
 
-/// Returns how many deliveries are new.
-async fn add(pool: &Pool, events: &[(&Message, OrderEvent)]) -> Result<u64, HandleError> {
+async fn add(pool: &Pool, events: &[(&Message, Event)], senders: &[WebhookSender]) -> Result<(), HandleError> {
     let ids: Vec<Uuid> = events.iter().map(|(message, _)| message.id).collect();
     let mut transaction = pool.begin_unless_away().await?;
     let first = record_new_events(&mut transaction, &TABLES, NOTIFICATION_WORK.name, &ids).await?;
@@ -56,19 +76,24 @@ async fn add(pool: &Pool, events: &[(&Message, OrderEvent)]) -> Result<u64, Hand
         body: body(&message.kind, event),
         cause: Scope::current().span_of_event(message.id),
     });
-    let added = webhook::add(&mut transaction, &deliveries.collect::<Vec<_>>()).await?;
+    let (deliveries, mut with_work) = (Vec::from_iter(deliveries), Vec::new());
+    for sender in senders {
+        let added = match &sender.endpoint {
+            Some(endpoint) => webhook::add_for(&mut transaction, endpoint, &deliveries).await?,
+            None => webhook::add(&mut transaction, &deliveries).await?,
+        };
+        with_work.extend((added > 0).then_some(sender));
+    }
     transaction.commit().await?;
-    Ok(added)
+    with_work.iter().for_each(|sender| sender.wake.notify_one());
+    Ok(())
 }
 
-/// What a customer's server receives: nothing about the payment.
-fn body(kind: &str, event: &OrderEvent) -> String {
-    let data = json!({
-        "order_id": event.order_id,
-        "total_minor": event.total_minor,
-        "currency": event.currency,
-        "lines": event.lines,
-        "cancel_reason": event.cancel_reason,
-    });
+fn body(kind: &str, event: &Event) -> String {
+    let mut data = Value::from_iter(
+        TOLD.iter()
+            .filter_map(|key| Some((*key, event.rest.get(*key)?.clone()))),
+    );
+    (data["order_id"], data["order_number"]) = (json!(event.order_id), json!(order_number::of(event.order_id)));
     json!({"type": kind, "timestamp": event.at, "data": data}).to_string()
 }

@@ -1,8 +1,8 @@
-//! Removes what is no longer needed: expired sessions, old mails, notifications, deliveries and kept answers, and the
+//! Removes what is no longer needed: expired sessions and links, old guests, mails, notifications, deliveries and kept answers, and the
 //! directory's entries of deleted accounts. (Old events are removed by their relay.)
 
 use crate::IDEMPOTENCY;
-use crate::store::{deletion, mail, notification, session, webhook};
+use crate::store::{directory, guest, link, mail, notification, session, webhook};
 use futures::future::join_all;
 use shop_kit_postgres::{Pool, ShardedPool, StoreError};
 
@@ -20,5 +20,7 @@ pub async fn sweep(shards: &ShardedPool, pool: &Pool) -> Result<(), StoreError> 
     notification::sweep(pool).await?;
     webhook::sweep(pool).await?;
     shop_kit_idempotency::purge(pool, IDEMPOTENCY).await?;
-    deletion::release_emails(shards, pool).await
+    link::sweep(pool).await?;
+    guest::sweep(pool).await?;
+    directory::settle(shards, pool).await
 }

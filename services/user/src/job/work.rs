@@ -7,7 +7,7 @@ use crate::job::mails::Mails;
 use crate::job::notifications::Notifications;
 use crate::job::sweep::sweep_all;
 use crate::mail::{MailMetrics, MailSender, MailSettings, Smtp};
-use crate::webhook::{WebhookClient, WebhookMetrics, WebhookSender};
+use crate::webhook::{WebhookClient, WebhookMetrics, WebhookRules, WebhookSender};
 use anyhow::anyhow;
 use prometheus::Registry;
 use shop_contract::env;
@@ -45,13 +45,22 @@ pub async fn work(
     });
     let webhook_sender = WebhookSender {
         shards: shards.clone(),
+        endpoint: None,
         client: WebhookClient::new(config.webhooks)?,
         metrics: WebhookMetrics::new(registry)?,
         wake: Arc::default(),
     };
+    let trusted = WebhookClient::new(WebhookRules { allow_private: true })?;
+    let mut senders = Vec::from_iter(config.endpoints.into_iter().map(|endpoint| WebhookSender {
+        endpoint: Some(Arc::new(endpoint)),
+        client: trusted.clone(),
+        wake: Arc::default(),
+        ..webhook_sender.clone()
+    }));
+    senders.push(webhook_sender);
     let notifications = Notifications {
         shards: shards.clone(),
-        wake: webhook_sender.wake.clone(),
+        senders: senders.clone(),
     };
     let mails = Consumer::new(EMAIL_WORK, broker.clone(), mails, stop.clone());
     let notifications = Consumer::new(NOTIFICATION_WORK, broker.clone(), notifications, stop.clone());
@@ -64,7 +73,7 @@ pub async fn work(
                 sender.run(stop.clone()).await;
             }
         },
-        webhook_sender.run(stop.clone()),
+        futures::future::join_all(senders.into_iter().map(|it| it.run(stop.clone()))),
         run_periodically("sweep", SWEEP_INTERVAL, &stop, || sweep_all(&shards)),
     );
     Ok(())
@@ -75,6 +84,6 @@ fn smtp(settings: &MailSettings) -> anyhow::Result<Option<Smtp>> {
         tracing::warn!("{} is not set: mails are kept as `unsent`", env::SMTP_HOST);
         return Ok(None);
     };
-    let smtp = Smtp::new(&settings.shop, server).map_err(|error| anyhow!(error))?;
+    let smtp = Smtp::new(&settings.letterhead, server).map_err(|error| anyhow!(error))?;
     Ok(Some(smtp))
 }

@@ -1,8 +1,10 @@
 //! Sends what waits, shard by shard. Woken when this process has written a mail, and polls every few seconds for mails
 //! of other workers (also those without a mail server), for retries and for what a crashed sender has left.
 
+use super::kind;
 use super::metrics::MailMetrics;
 use super::smtp::{Answer, Smtp, TIMEOUT};
+use crate::store::link;
 use crate::store::mail::{Mail, Outcome, claim, settle};
 use crate::store::unsent::{Requeued, requeue};
 use futures::{StreamExt, stream};
@@ -102,7 +104,11 @@ impl Batch<'_> {
             self.metrics.retried();
             without_server("the server takes none at the moment".to_owned())
         } else {
-            let answer = self.smtp.send(mail).await;
+            let token = match kind::link_of(&mail.kind) {
+                Some(purpose) => Some(link::issue(self.pool, mail.user_id, purpose, &mail.recipient).await?),
+                None => None,
+            };
+            let answer = self.smtp.send(mail, token.as_deref()).await;
             if matches!(answer, Answer::Unavailable(_)) {
                 self.no_server.store(true, Ordering::Relaxed);
             }

@@ -8,9 +8,15 @@ use std::str::FromStr;
 
 #[derive(Clone)]
 pub struct MailSettings {
-    /// The shop's name in mails.
-    pub shop: String,
+    pub letterhead: Letterhead,
     pub server: Option<MailServer>,
+}
+
+#[derive(Clone, Default)]
+pub struct Letterhead {
+    pub shop: String,
+    /// Without a slash at its end.
+    pub storefront_url: Option<String>,
 }
 
 #[derive(Clone)]
@@ -58,12 +64,20 @@ impl FromStr for Tls {
 
 impl MailSettings {
     pub fn read(env: &Env) -> Option<Self> {
-        let shop = env.optional(env::SHOP).unwrap_or_else(|| "shop".to_owned());
         let server = match env.optional(env::SMTP_HOST) {
             None => None,
             Some(host) => Some(MailServer::read(env, host)?),
         };
-        Some(Self { shop, server })
+        let sender = server.as_ref().and_then(|it| it.from.name.clone());
+        let letterhead = Letterhead {
+            shop: sender
+                .or_else(|| env.optional(env::SHOP))
+                .unwrap_or_else(|| "shop".to_owned()),
+            storefront_url: env
+                .optional(env::STOREFRONT_URL)
+                .map(|it| it.trim_end_matches('/').to_owned()),
+        };
+        Some(Self { letterhead, server })
     }
 }
 

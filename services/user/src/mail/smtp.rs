@@ -2,7 +2,7 @@
 //! cannot be reached or does not let us log in is no failure of the mail.
 
 use super::message::message;
-use super::settings::{MailServer, Tls};
+use super::settings::{Letterhead, MailServer, Tls};
 use crate::store::mail::Mail;
 use lettre::message::Mailbox;
 use lettre::transport::smtp::PoolConfig;
@@ -15,8 +15,8 @@ use std::time::Duration;
 /// One mail, connecting included.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(10);
 const CONNECTIONS: u32 = 4;
-/// Replies about this mail: mailbox unavailable, not local, too big, bad name, rejected, unknown parameters.
-const REFUSED: [&str; 6] = ["550", "551", "552", "553", "554", "555"];
+/// The server does not understand a command: that need not be the fault of the mail (RFC 5321, 4.2.3).
+const NOT_UNDERSTOOD: [&str; 4] = ["500", "502", "503", "504"];
 /// Replies to a log-in (RFC 4954): wanted, too weak, wrong, not without encryption; 454 says "not now".
 const LOGIN_REFUSED: [&str; 5] = ["530", "534", "535", "538", "454"];
 
@@ -25,7 +25,7 @@ const LOGIN_REFUSED: [&str; 5] = ["530", "534", "535", "538", "454"];
 pub struct Smtp {
     transport: AsyncSmtpTransport<Tokio1Executor>,
     from: Mailbox,
-    shop: String,
+    letterhead: Letterhead,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +39,7 @@ pub(super) enum Answer {
 }
 
 impl Smtp {
-    pub fn new(shop: &str, server: &MailServer) -> Result<Self, String> {
+    pub fn new(letterhead: &Letterhead, server: &MailServer) -> Result<Self, String> {
         let parameters = || {
             let mut parameters = TlsParameters::builder(server.host.clone());
             if let Some(authority) = &server.authority {
@@ -63,16 +63,17 @@ impl Smtp {
         Ok(Self {
             transport: builder.build(),
             from: server.from.clone(),
-            shop: shop.to_owned(),
+            letterhead: letterhead.clone(),
         })
     }
 
-    pub(super) async fn send(&self, mail: &Mail) -> Answer {
+    /// `token` is that of its link.
+    pub(super) async fn send(&self, mail: &Mail, token: Option<&str>) -> Answer {
         let mut span = Span::start(SpanKind::Client, mail.cause, "send mail")
             .order(mail.data.order_id)
             .with("peer.service", "mail-server")
             .with("mail.kind", &mail.kind);
-        let answer = self.hand_over(mail).await;
+        let answer = self.hand_over(mail, token).await;
         match &answer {
             Answer::Accepted => {}
             Answer::Refused(detail) => span.fail("refused", detail),
@@ -82,8 +83,8 @@ impl Smtp {
         answer
     }
 
-    async fn hand_over(&self, mail: &Mail) -> Answer {
-        let message = match message(&self.shop, &self.from, mail) {
+    async fn hand_over(&self, mail: &Mail, token: Option<&str>) -> Answer {
+        let message = match message(&self.letterhead, &self.from, mail, token) {
             Ok(message) => message,
             Err(detail) => return Answer::Refused(detail),
         };
@@ -103,10 +104,10 @@ impl Smtp {
         if LOGIN_REFUSED.contains(&code.as_str()) {
             // The user is not named: with some providers it is an API token.
             Answer::Unavailable(format!("it does not let the shop in, look at the Secret: {detail}"))
-        } else if error.is_permanent() && REFUSED.contains(&code.as_str()) {
-            Answer::Refused(detail)
-        } else if error.is_transient() && code != "421" {
+        } else if (error.is_transient() && code != "421") || NOT_UNDERSTOOD.contains(&code.as_str()) {
             Answer::Deferred(detail)
+        } else if error.is_permanent() || detail.contains("SMTPUTF8") {
+            Answer::Refused(detail)
         } else {
             Answer::Unavailable(detail)
         }

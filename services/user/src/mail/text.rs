@@ -1,11 +1,14 @@
-//! What a mail says: the same sentences as plain text and as HTML. Pure. Everything that comes from outside is escaped.
+//! What a mail says. Its template gives the subject and paragraphs of plain text, of which `[lines]` is the table of an order and any
+//! other in brackets the label of its link. Two layouts make text and HTML of them. Pure.
 
+use super::Letterhead;
+use super::kind::{TEMPLATES, link_of};
+use minijinja::Environment;
+use minijinja::value::Serde;
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use shop_contract::api::CancelReason;
-use shop_contract::api::order::SoldLine;
-use shop_contract::event::{
-    ORDER_CANCELLED, ORDER_CONFIRMED, ORDER_SHIPPED, PAYMENT_REFUNDED, Receipt, USER_REGISTERED,
-};
+use shop_contract::event::{OrderPart, Receipt};
 use shop_contract::{currency, order_number};
 use uuid::Uuid;
 
@@ -13,201 +16,164 @@ use uuid::Uuid;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MailData {
+    pub account: Option<Uuid>,
     pub order_id: Option<Uuid>,
     pub amount_minor: i64,
     pub currency: String,
     pub receipt: Option<Receipt>,
+    pub part: Option<OrderPart>,
     pub cancel_reason: Option<CancelReason>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Debug)]
 pub(super) struct MailText {
     pub subject: String,
     pub plain: String,
     pub html: String,
 }
 
-/// `None` for an event that has no mail.
-pub(super) fn mail_text(shop: &str, name: &str, kind: &str, data: &MailData) -> Option<MailText> {
-    let (subject, sentences) = sentences(shop, kind, data)?;
-    let greeting = format!("Hello {name},");
-    let lines = data
-        .receipt
+pub(super) fn mail_text(
+    letterhead: &Letterhead,
+    name: &str,
+    kind: &str,
+    data: &MailData,
+    token: Option<&str>,
+) -> Result<MailText, String> {
+    let template = TEMPLATES.iter().find(|(known, _)| *known == kind);
+    let (_, template) = template.ok_or_else(|| format!("there is no mail for {kind}"))?;
+    // A browser sends no fragment, so the token is in no server's log.
+    let page = link_of(kind)
+        .zip(token)
+        .map(|(purpose, token)| format!("{}#token={token}", purpose.name()));
+    let page = page.or(data.order_id.map(|id| format!("orders/{id}")));
+    let url = letterhead
+        .storefront_url
         .as_ref()
-        .map(|it| lines(it, &data.currency))
-        .unwrap_or_default();
-    Some(MailText {
-        subject,
-        plain: plain(shop, &greeting, &sentences, &lines),
-        html: html(shop, &greeting, &sentences, &lines),
-    })
-}
-
-fn sentences(shop: &str, kind: &str, data: &MailData) -> Option<(String, Vec<String>)> {
-    let order = data.order_id.map(order_number::of).unwrap_or_default();
-    let amount = currency::format(data.amount_minor, &data.currency);
-    Some(match kind {
-        USER_REGISTERED => (
-            format!("Welcome to {shop}"),
-            vec![format!(
-                "your account at {shop} is ready. You can log in with this e-mail address."
-            )],
-        ),
-        ORDER_CONFIRMED => (
-            format!("Your order {order} is confirmed"),
-            vec![
-                format!("thank you for your order {order}. It is paid, and we are packing it."),
-                format!("Total: {amount}"),
-            ],
-        ),
-        ORDER_SHIPPED => (
-            format!("Your order {order} is on its way"),
-            vec![format!("your order {order} has left our warehouse.")],
-        ),
-        ORDER_CANCELLED => (
-            format!("Your order {order} is cancelled"),
-            vec![
-                format!("your order {order} is cancelled: {}.", reason_text(data.cancel_reason)),
-                "If it was paid already, you get your money back and another mail from us.".to_owned(),
-            ],
-        ),
-        PAYMENT_REFUNDED => (
-            format!("Your money for order {order} is on its way back"),
-            vec![format!(
-                "we have sent back {amount} for your order {order}. Your bank may need some days."
-            )],
-        ),
-        _ => return None,
-    })
-}
-
-fn reason_text(reason: Option<CancelReason>) -> &'static str {
-    match reason {
-        Some(CancelReason::Customer) | None => "as you wished",
-        Some(CancelReason::Support) => "by our support",
-        Some(CancelReason::PaymentDeclined) => "the payment was declined",
-        Some(CancelReason::OutOfStock) => "something in it is sold out",
-    }
-}
-
-fn lines(Receipt { lines, charges }: &Receipt, currency: &str) -> Vec<String> {
-    let money = |minor| currency::format(minor, currency);
-    let line = |line: &SoldLine| format!("{} × {} at {}", line.quantity, line.name, money(line.price_minor));
-    let voucher = charges
-        .voucher
-        .iter()
-        .map(|code| format!("Voucher {code}: {}", money(-charges.discount_minor)));
-    let shipping = charges
-        .shipping
-        .iter()
-        .map(|it| format!("Shipping ({}): {}", it.name, money(it.price_minor)));
-    let tax = if charges.prices_include_tax {
-        "Included tax"
-    } else {
-        "Tax"
+        .zip(page)
+        .map(|(base, page)| format!("{base}/account/{page}"));
+    let url = data
+        .part
+        .as_ref()
+        .and_then(|it| it.tracking.as_ref()?.url.clone())
+        .or(url);
+    let mut values = json!({
+        "shop": letterhead.shop, "name": name, "url": url, "token": token, "account": data.account,
+        "order": data.order_id.map(order_number::of), "cancel_reason": data.cancel_reason,
+        "amount": currency::format(data.amount_minor, &data.currency), "lines": lines(data), "part": data.part,
+    });
+    let text = render("mail.txt", template, &values)?;
+    let mut paragraphs = text.split("\n\n").map(str::trim).filter(|it| !it.is_empty());
+    let subject = paragraphs.next().unwrap_or_default().to_owned();
+    let part = |text: &str| match text.strip_prefix('[').and_then(|it| it.strip_suffix(']')) {
+        None => Some(json!({"text": text})),
+        Some("lines") => Some(json!({})),
+        Some(label) => (url.is_some() || token.is_some()).then(|| json!({"button": label})),
     };
-    let tax = (charges.tax_minor > 0).then(|| format!("{tax}: {}", money(charges.tax_minor)));
-    lines
-        .iter()
-        .map(line)
-        .chain(voucher)
-        .chain(shipping)
-        .chain(tax)
-        .collect()
+    (values["subject"], values["parts"]) = (json!(subject), paragraphs.filter_map(part).collect());
+    Ok(MailText {
+        subject,
+        plain: render("layout.txt", include_str!("../../templates/layout.txt"), &values)?,
+        html: render("layout.html", include_str!("../../templates/layout.html"), &values)?,
+    })
 }
 
-fn plain(shop: &str, greeting: &str, sentences: &[String], lines: &[String]) -> String {
-    let mut parts = vec![greeting.to_owned()];
-    parts.extend(sentences.iter().cloned());
-    if !lines.is_empty() {
-        parts.push(
-            lines
-                .iter()
-                .map(|line| format!("- {line}"))
-                .collect::<Vec<_>>()
-                .join("\n"),
-        );
-    }
-    parts.push(format!("-- \n{shop}"));
-    parts.join("\n\n")
+/// Escapes all values if the name ends in `.html`.
+fn render(name: &str, template: &str, values: &Value) -> Result<String, String> {
+    Environment::new()
+        .render_named_str(name, template, Serde(values))
+        .map_err(|error| error.to_string())
 }
 
-fn html(shop: &str, greeting: &str, sentences: &[String], lines: &[String]) -> String {
-    let paragraph = |text: &str| format!("<p>{}</p>\n", escaped(text));
-    let mut body = paragraph(greeting);
-    body.extend(sentences.iter().map(|sentence| paragraph(sentence)));
-    if !lines.is_empty() {
-        let items: String = lines
+/// What, and how much.
+fn lines(data: &MailData) -> Vec<(String, String)> {
+    if let Some(part) = &data.part {
+        return part
+            .lines
             .iter()
-            .map(|line| format!("<li>{}</li>\n", escaped(line)))
+            .map(|it| (format!("{} × {}", it.quantity, it.name), String::new()))
             .collect();
-        body += &format!("<ul>\n{items}</ul>\n");
     }
-    let shop = escaped(shop);
-    format!("<!doctype html>\n<html lang=\"en\">\n<body>\n{body}<hr>\n<p>{shop}</p>\n</body>\n</html>\n")
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
+    let mut rows = Vec::new();
+    if let Some(Receipt { lines, charges }) = &data.receipt {
+        rows.extend(lines.iter().map(|it| {
+            (
+                format!("{} × {}", it.quantity, it.name),
+                it.price_minor * i64::from(it.quantity),
+            )
+        }));
+        rows.extend(
+            charges
+                .voucher
+                .iter()
+                .map(|code| (format!("Voucher {code}"), -charges.discount_minor)),
+        );
+        rows.extend(
+            charges
+                .shipping
+                .iter()
+                .map(|it| (format!("Shipping ({})", it.name), it.price_minor)),
+        );
+        let tax = if charges.prices_include_tax {
+            "Included tax"
+        } else {
+            "Tax"
+        };
+        rows.extend((charges.tax_minor > 0).then(|| (tax.to_owned(), charges.tax_minor)));
+    }
+    rows.push(("Total".to_owned(), data.amount_minor));
+    rows.into_iter()
+        .map(|(what, minor)| (what, currency::format(minor, &data.currency)))
+        .collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shop_contract::api::order::Charges;
+    use crate::mail::kind::PASSWORD_RESET;
+    use crate::mail::preview::example;
+    use shop_contract::event::{EMAIL_WORK, ORDER_CONFIRMED, PAYMENT_REFUNDED};
 
-    fn data() -> MailData {
-        MailData {
-            order_id: Some(Uuid::from_u128(0xabcdef12)),
-            amount_minor: 1290,
-            currency: "EUR".to_owned(),
-            receipt: Some(Receipt {
-                lines: vec![SoldLine {
-                    name: "Kettle".to_owned(),
-                    quantity: 2,
-                    price_minor: 645,
-                    ..SoldLine::default()
-                }],
-                charges: Charges {
-                    tax_minor: 206,
-                    prices_include_tax: true,
-                    ..Charges::default()
-                },
-            }),
-            cancel_reason: Some(CancelReason::OutOfStock),
-        }
+    fn text(kind: &str, data: &MailData) -> MailText {
+        let letterhead = Letterhead {
+            shop: "Tea & Co".into(),
+            storefront_url: None,
+        };
+        mail_text(&letterhead, "Ada <b>", kind, data, link_of(kind).map(|_| "TOKEN")).unwrap()
     }
 
     #[test]
-    fn every_event_of_the_queue_has_a_mail() {
-        for kind in shop_contract::event::EMAIL_WORK.routing_keys {
-            let text = mail_text("Tea & Co", "Ada <b>", kind, &data()).unwrap();
+    fn every_mail_can_be_made_and_is_escaped() {
+        for kind in EMAIL_WORK.routing_keys.iter().chain(TEMPLATES.iter().map(|it| &it.0)) {
+            let text = text(kind, &example(kind));
             assert!(
-                !text.subject.contains('\n') && text.plain.contains("Hello Ada <b>,"),
+                !text.subject.contains('\n') && text.plain.starts_with("Hello Ada <b>,\n\n"),
                 "{text:?}"
             );
             assert!(
-                text.html.contains("Hello Ada &lt;b&gt;,") && text.html.contains("Tea &amp; Co"),
+                text.html.contains("Hello Ada &lt;b&gt;,") && !text.html.contains("Tea & Co"),
                 "{text:?}"
             );
         }
-        assert_eq!(mail_text("Tea", "Ada", "product.changed", &data()), None);
     }
 
     #[test]
     fn a_confirmation_has_lines_and_total() {
-        let text = mail_text("Tea", "Ada", ORDER_CONFIRMED, &data()).unwrap();
+        let text = text(ORDER_CONFIRMED, &example(ORDER_CONFIRMED));
         assert_eq!(text.subject, "Your order 00000-0000N-WVVRJ is confirmed");
         assert!(
-            text.plain.contains("Total: 12.90 EUR")
-                && text
-                    .plain
-                    .contains("- 2 × Kettle at 6.45 EUR\n- Included tax: 2.06 EUR")
+            text.plain
+                .ends_with("2 × Kettle: 12.90 EUR\nIncluded tax: 2.06 EUR\nTotal: 12.90 EUR\n\nTea & Co"),
+            "{text:?}"
         );
-        assert!(text.html.contains("<li>2 × Kettle at 6.45 EUR</li>"));
+    }
+
+    #[test]
+    fn without_a_storefront_the_token_is_shown() {
+        let text = text(PASSWORD_RESET, &MailData::default());
+        assert!(
+            text.plain.contains(":\nTOKEN\n") && text.html.contains(">TOKEN<"),
+            "{text:?}"
+        );
     }
 
     #[test]
@@ -215,9 +181,8 @@ mod tests {
         let yen = MailData {
             amount_minor: 500,
             currency: "JPY".to_owned(),
-            ..data()
+            ..MailData::default()
         };
-        let text = mail_text("Tea", "Ada", PAYMENT_REFUNDED, &yen).unwrap();
-        assert!(text.plain.contains("we have sent back 500 JPY"), "{text:?}");
+        assert!(text(PAYMENT_REFUNDED, &yen).plain.contains("sent back 500 JPY"));
     }
 }

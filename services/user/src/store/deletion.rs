@@ -2,18 +2,21 @@
 //! go. The directory's row lies in another shard: that it has to be removed is written in the same transaction, and
 //! done afterwards, at once by the request or later by the sweep.
 
-use crate::IDEMPOTENCY;
-use crate::password::NO_HASH;
-use crate::store::directory;
-use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction};
+use crate::password::{NO_HASH, is_hash};
+use crate::store::guest::{self, Which};
+use crate::store::{directory, event, session, user};
+use crate::{IDEMPOTENCY, TABLES};
+use shop_contract::event::USER_DELETED;
+use shop_kit_events::{Outgoing, append_all};
+use shop_kit_postgres::{ShardedPool, StoreError, Transaction};
 use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
 
 /// Nobody can receive mail there (RFC 2606).
 const DELETED_DOMAIN: &str = "deleted.invalid";
-/// Of each, the rows of the account in `$1` are removed.
+/// Of each, the rows of the account are removed.
 const OWNED: [(&str, &str); 7] = [
-    ("user_sessions", "user_id"),
+    ("user_links", "user_id"),
     ("user_addresses", "user_id"),
     ("user_mails", "user_id"),
     ("user_notifications", "user_id"),
@@ -23,53 +26,55 @@ const OWNED: [(&str, &str); 7] = [
 ];
 
 /// False when there is no such account (any more).
-pub async fn delete(shards: &ShardedPool, user: Uuid) -> Result<bool, StoreError> {
-    let pool = shards.of_user(user)?.pool;
+pub async fn delete(shards: &ShardedPool, id: Uuid) -> Result<bool, StoreError> {
+    let pool = shards.of_user(id)?.pool;
+    if let Some(found) = user::find(shards, id).await? {
+        guest::merge_into(shards, &found.account, Which::All).await?;
+    }
     let mut transaction = pool.begin().await?;
-    if !anonymise(&mut transaction, user).await? {
+    let Some(found) = user::lock(&mut transaction, id).await? else {
         return Ok(false);
+    };
+    // The address of a guest may be an account's.
+    if is_hash(&found.password_hash) {
+        directory::release_later(&mut transaction, &found.account).await?;
     }
+    session::end_others(&mut transaction, id, None).await?;
+    anonymise(&mut transaction, &[id]).await?;
     transaction.commit().await?;
-    if let Err(error) = release_emails(shards, &pool).await {
-        tracing::info!("an address stays in the directory until the next sweep: {error}");
-    }
+    directory::try_to_settle(shards, &pool).await;
     Ok(true)
 }
 
-async fn anonymise(transaction: &mut Transaction, user: Uuid) -> Result<bool, StoreError> {
-    // The address of a guest may be an account's.
-    let release = sqlx::query(
-        "with account as (select email, id, password_hash from users where id = $1 and deleted_at is null for update), \
-         noted as (insert into user_emails_to_release (email, user_id) select email, id from account where password_hash <> $2 \
-             on conflict (email) do update set user_id = excluded.user_id) \
-         select from account",
-    );
-    if transaction.execute(release.bind(user).bind(NO_HASH)).await? == 0 {
-        return Ok(false);
-    }
+/// With the guests that were merged into them.
+pub async fn anonymise(transaction: &mut Transaction, users: &[Uuid]) -> Result<(), StoreError> {
     let anonymise = sqlx::query(
         "update users set email = id::text || '@' || $2, name = 'deleted', password_hash = $3, role = 'customer', \
-         deleted_at = now() where id = $1",
+         email_verified_at = null, pending_email = null, totp_secret = null, totp_step = null, recovery_codes = null, \
+         deleted_at = now() where (id = any($1) or merged_into = any($1)) and deleted_at is null returning id",
     );
-    transaction
-        .execute(anonymise.bind(user).bind(DELETED_DOMAIN).bind(NO_HASH))
-        .await?;
-    for (table, owner) in OWNED {
-        let statement = AssertSqlSafe(format!("delete from {table} where {owner} = $1"));
-        transaction.execute(sqlx::query(statement).bind(user)).await?;
-    }
-    Ok(true)
+    let anonymise = anonymise.bind(users).bind(DELETED_DOMAIN).bind(NO_HASH);
+    let users: Vec<Uuid> = transaction.fetch_all(anonymise, |row| row.try_get(0)).await?;
+    remove_owned(transaction, &users).await?;
+    let events = users
+        .into_iter()
+        .map(event)
+        .map(|it| Outgoing::new(it.event_id, USER_DELETED, &it));
+    append_all(transaction, &TABLES, &Vec::from_iter(events)).await
 }
 
-/// Removes from the directory what the accounts deleted in one shard have left there.
-pub async fn release_emails(shards: &ShardedPool, deleted_in: &Pool) -> Result<(), StoreError> {
-    let query = sqlx::query("select email, user_id from user_emails_to_release order by created_at limit 100");
-    let read = |row: &sqlx::postgres::PgRow| Ok((row.try_get("email")?, row.try_get("user_id")?));
-    let left: Vec<(String, Uuid)> = deleted_in.fetch_all(query, read).await?;
-    for (email, user) in left {
-        directory::release(shards, &email, user).await?;
-        let done = sqlx::query("delete from user_emails_to_release where email = $1").bind(email);
-        deleted_in.execute(done).await?;
+async fn remove_owned(transaction: &mut Transaction, users: &[Uuid]) -> Result<(), StoreError> {
+    for (table, owner) in OWNED {
+        let statement = AssertSqlSafe(format!("delete from {table} where {owner} = any($1)"));
+        transaction.execute(sqlx::query(statement).bind(users)).await?;
     }
     Ok(())
+}
+
+/// Removes what would lead news to somebody else who had the account; with `addresses`, parcels too.
+pub async fn remove_destinations(transaction: &mut Transaction, user: Uuid, addresses: bool) -> Result<(), StoreError> {
+    let query = sqlx::query(
+        "with addresses as (delete from user_addresses where user_id = $1 and $2) delete from user_webhooks where user_id = $1",
+    );
+    transaction.execute(query.bind(user).bind(addresses)).await.map(drop)
 }

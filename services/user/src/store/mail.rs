@@ -2,6 +2,7 @@
 //! one at a time; only the holder of the claim may record what became of it.
 
 use crate::mail::MailData;
+use shop_contract::api::user::Account;
 use shop_kit_postgres::{Pool, StoreError, Transaction, purge, traceparent};
 use shop_kit_telemetry::trace::SpanContext;
 use sqlx::Row;
@@ -27,7 +28,9 @@ pub struct NewMail {
 pub struct Mail {
     pub object_id: Uuid,
     pub kind: String,
+    pub user_id: Uuid,
     pub recipient: String,
+    /// Empty unless the recipient is known to have chosen it: a stranger must not put words into the shop's mails.
     pub name: String,
     pub data: MailData,
     /// The span that handled its event.
@@ -59,7 +62,8 @@ pub async fn add(transaction: &mut Transaction, mails: &[NewMail], to_be_sent: b
     let causes = mails.iter().map(|mail| mail.cause.map(|span| span.to_string()));
     let query = sqlx::query(
         "insert into user_mails (object_id, kind, user_id, recipient, name, data, traceparent, state, settled_at) \
-         select new.object_id, new.kind, new.user_id, users.email, users.name, new.data, new.traceparent, \
+         select new.object_id, new.kind, new.user_id, users.email, \
+         case when users.email_verified_at is null then '' else users.name end, new.data, new.traceparent, \
          case when $5 then 'waiting' else 'unsent' end, case when $5 then null else now() end \
          from unnest($1::uuid[], $2::text[], $3::uuid[], $4::jsonb[], $6::text[]) \
          as new (object_id, kind, user_id, data, traceparent) \
@@ -75,6 +79,33 @@ pub async fn add(transaction: &mut Transaction, mails: &[NewMail], to_be_sent: b
     transaction.execute(query).await
 }
 
+/// Adds a mail about an account whose row is locked, unless it has had five of this kind in the last hour.
+pub async fn add_limited(
+    transaction: &mut Transaction,
+    account: &Account,
+    kind: &str,
+    to: &str,
+) -> Result<bool, StoreError> {
+    let name = if account.email_verified && to == account.email {
+        &account.name
+    } else {
+        ""
+    };
+    // Somebody waits for it, so it goes before a backlog.
+    let query = sqlx::query(
+        "insert into user_mails (object_id, kind, user_id, recipient, name, data, state, due_at) \
+         select $1, $2, $3, $4, $5, jsonb_build_object('account', $3), 'waiting', 'epoch' from user_mails \
+         where user_id = $3 and kind = $2 and created_at > now() - interval '1 hour' having count(*) < 5",
+    );
+    let query = query
+        .bind(Uuid::now_v7())
+        .bind(kind)
+        .bind(account.id)
+        .bind(to)
+        .bind(name);
+    Ok(transaction.execute(query).await? == 1)
+}
+
 /// Claims due mails, oldest first. Nobody else gets them before the lease ends.
 pub async fn claim(pool: &Pool, limit: i64, lease: Duration) -> Result<Vec<Mail>, StoreError> {
     let claim = Uuid::now_v7();
@@ -82,13 +113,14 @@ pub async fn claim(pool: &Pool, limit: i64, lease: Duration) -> Result<Vec<Mail>
         "update user_mails set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
          where (object_id, kind) in (select object_id, kind from user_mails \
          where state = 'waiting' and due_at <= now() order by due_at limit $3 for update skip locked) \
-         returning object_id, kind, recipient, name, data, attempts, traceparent",
+         returning object_id, kind, user_id, recipient, name, data, attempts, traceparent",
     );
     let read = |row: &PgRow| {
         let Json(data) = row.try_get("data")?;
         Ok(Mail {
             object_id: row.try_get("object_id")?,
             kind: row.try_get("kind")?,
+            user_id: row.try_get("user_id")?,
             recipient: row.try_get("recipient")?,
             name: row.try_get("name")?,
             data,

@@ -3,18 +3,35 @@
 pub mod address;
 pub mod deletion;
 pub mod directory;
+pub mod guest;
+pub mod link;
 pub mod mail;
 pub mod notification;
+pub mod second_factor;
 pub mod session;
 pub mod unsent;
 pub mod user;
 pub mod webhook;
 
-use shop_kit_postgres::Time;
+use shop_contract::event::AccountEvent;
+use shop_kit_postgres::{StoreError, Time, Transaction};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
+use uuid::Uuid;
 
 /// A time as the API shows it, RFC 3339.
 fn time(row: &PgRow, column: &str) -> sqlx::Result<String> {
     Ok(row.try_get::<Time, _>(column)?.to_string())
+}
+
+fn event(user_id: Uuid) -> AccountEvent {
+    AccountEvent {
+        event_id: Uuid::now_v7(),
+        user_id,
+        ..AccountEvent::default()
+    }
+}
+
+async fn publish(transaction: &mut Transaction, kind: &'static str, event: AccountEvent) -> Result<(), StoreError> {
+    shop_kit_events::append(transaction, &crate::TABLES, event.event_id, kind, &event).await
 }

@@ -1,14 +1,17 @@
 //! Accounts, each in the shard of its id.
 
 use crate::email::Email;
-use crate::password::NO_HASH;
-use crate::store::time;
+use crate::link::Purpose;
+use crate::store::{directory, link, second_factor, session, time};
 use shop_contract::api::Role;
 use shop_contract::api::user::Account;
 use shop_kit_postgres::{ShardedPool, StoreError, Transaction, parsed};
-use sqlx::Row;
 use sqlx::postgres::PgRow;
+use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
+
+pub(super) const COLUMNS: &str = "id, email, name, role, created_at, pending_email, email_verified_at is not null as email_verified, \
+    totp_step is not null as second_factor, password_hash = '-' as guest, locked_at is not null as locked, password_hash, synthetic";
 
 /// An account as it is written; a new one is a customer's.
 pub struct NewUser<'a> {
@@ -47,55 +50,124 @@ pub async fn exists(shards: &ShardedPool, id: Uuid) -> Result<bool, StoreError> 
 }
 
 pub async fn find(shards: &ShardedPool, id: Uuid) -> Result<Option<StoredUser>, StoreError> {
-    let query = sqlx::query(
-        "select id, email, name, role, password_hash, synthetic, created_at from users \
-         where id = $1 and deleted_at is null",
-    );
-    let read = |row: &PgRow| {
-        Ok(StoredUser {
-            account: account(row)?,
-            password_hash: row.try_get("password_hash")?,
-            synthetic: row.try_get("synthetic")?,
-        })
-    };
-    shards.of_user(id)?.pool.fetch_optional(query.bind(id), read).await
+    let select = format!("select {COLUMNS} from users where id = $1 and deleted_at is null");
+    shards
+        .of_user(id)?
+        .pool
+        .fetch_optional(sqlx::query(AssertSqlSafe(select)).bind(id), stored)
+        .await
+}
+
+/// An address that is not registered takes as long as one that is: an account that does not exist is looked up too.
+pub async fn find_by_email(shards: &ShardedPool, email: &Email) -> Result<Option<StoredUser>, StoreError> {
+    let nobody = directory::new_id(email);
+    let id = directory::find(shards, email).await?;
+    let found = find(shards, id.unwrap_or(nobody)).await?;
+    Ok(found.filter(|found| found.account.email == email.as_str()))
+}
+
+pub async fn staff(shards: &ShardedPool) -> Result<Vec<Account>, StoreError> {
+    let mut all = Vec::new();
+    for shard in shards.all() {
+        let select = format!("select {COLUMNS} from users where role <> 'customer' order by id");
+        all.extend(
+            shard
+                .pool
+                .fetch_all(sqlx::query(AssertSqlSafe(select)), account)
+                .await?,
+        );
+    }
+    Ok(all)
+}
+
+/// Every change of credentials begins with it.
+pub async fn lock(transaction: &mut Transaction, id: Uuid) -> Result<Option<StoredUser>, StoreError> {
+    let select = format!("select {COLUMNS} from users where id = $1 and deleted_at is null for update");
+    transaction
+        .fetch_optional(sqlx::query(AssertSqlSafe(select)).bind(id), stored)
+        .await
 }
 
 pub async fn rename(shards: &ShardedPool, id: Uuid, name: &str) -> Result<Option<Account>, StoreError> {
-    let query = sqlx::query(
-        "update users set name = $2 where id = $1 and deleted_at is null returning id, email, name, role, created_at",
-    );
-    let query = query.bind(id).bind(name);
+    let update = format!("update users set name = $2 where id = $1 and deleted_at is null returning {COLUMNS}");
+    let query = sqlx::query(AssertSqlSafe(update)).bind(id).bind(name);
     shards.of_user(id)?.pool.fetch_optional(query, account).await
 }
 
-/// False when there is no such account, or only a synthetic one or a guest.
+/// Who may have lost rights is logged out. False when there is no such account, or only a synthetic one or a guest.
 pub async fn set_role(shards: &ShardedPool, id: Uuid, role: Role) -> Result<bool, StoreError> {
-    let query = sqlx::query(
-        "update users set role = $2 where id = $1 and deleted_at is null and not synthetic and password_hash <> $3",
+    let mut transaction = shards.of_user(id)?.pool.begin().await?;
+    let Some(found) = lock(&mut transaction, id)
+        .await?
+        .filter(|it| !it.synthetic && !it.account.guest)
+    else {
+        return Ok(false);
+    };
+    let update = sqlx::query("update users set role = $2 where id = $1");
+    transaction.execute(update.bind(id).bind(role.to_string())).await?;
+    if ![Role::Customer, role].contains(&found.account.role) {
+        session::end_others(&mut transaction, id, None).await?;
+    }
+    transaction.commit().await.map(|()| true)
+}
+
+/// Ends what was begun with the one before.
+pub async fn set_password(transaction: &mut Transaction, id: Uuid, hash: &str) -> Result<(), StoreError> {
+    let update = sqlx::query("update users set password_hash = $2, pending_email = null where id = $1");
+    transaction.execute(update.bind(id).bind(hash)).await?;
+    link::revoke(transaction, id, Purpose::ResetPassword).await
+}
+
+/// Leaves it unlocked, and with no way in but a password reset.
+pub async fn clear_credentials(transaction: &mut Transaction, id: Uuid) -> Result<(), StoreError> {
+    set_password(transaction, id, &crate::password::dummy_hash()).await?;
+    set_locked(transaction, id, false).await?;
+    second_factor::replace(transaction, id, None).await?;
+    session::end_others(transaction, id, None).await
+}
+
+pub async fn set_pending_email(transaction: &mut Transaction, id: Uuid, email: &Email) -> Result<(), StoreError> {
+    let update = sqlx::query("update users set pending_email = nullif($2, email) where id = $1");
+    transaction
+        .execute(update.bind(id).bind(email.as_str()))
+        .await
+        .map(drop)
+}
+
+pub async fn set_verified_email(transaction: &mut Transaction, id: Uuid, email: &str) -> Result<Account, StoreError> {
+    let update = format!(
+        "update users set email = $2, email_verified_at = now(), pending_email = nullif(pending_email, $2) where id = $1 returning {COLUMNS}"
     );
-    let query = query.bind(id).bind(role.to_string()).bind(NO_HASH);
-    Ok(shards.of_user(id)?.pool.execute(query).await? == 1)
+    transaction
+        .fetch_one(sqlx::query(AssertSqlSafe(update)).bind(id).bind(email), account)
+        .await
 }
 
-/// Replaces the hash `old`; false when it is not the account's any more.
-pub async fn change_password(
-    transaction: &mut Transaction,
-    id: Uuid,
-    old: &str,
-    new: &str,
-) -> Result<bool, StoreError> {
-    let query =
-        sqlx::query("update users set password_hash = $3 where id = $1 and password_hash = $2 and deleted_at is null");
-    Ok(transaction.execute(query.bind(id).bind(old).bind(new)).await? == 1)
+pub async fn set_locked(transaction: &mut Transaction, id: Uuid, locked: bool) -> Result<(), StoreError> {
+    let update =
+        sqlx::query("update users set locked_at = case when $2 then coalesce(locked_at, now()) end where id = $1");
+    transaction.execute(update.bind(id).bind(locked)).await.map(drop)
 }
 
-fn account(row: &PgRow) -> sqlx::Result<Account> {
+fn stored(row: &PgRow) -> sqlx::Result<StoredUser> {
+    Ok(StoredUser {
+        account: account(row)?,
+        password_hash: row.try_get("password_hash")?,
+        synthetic: row.try_get("synthetic")?,
+    })
+}
+
+pub(super) fn account(row: &PgRow) -> sqlx::Result<Account> {
     Ok(Account {
         id: row.try_get("id")?,
         email: row.try_get("email")?,
         name: row.try_get("name")?,
         role: parsed(row, "role")?,
+        email_verified: row.try_get("email_verified")?,
+        pending_email: row.try_get("pending_email")?,
+        second_factor: row.try_get("second_factor")?,
+        guest: row.try_get("guest")?,
+        locked: row.try_get("locked")?,
         created_at: time(row, "created_at")?,
     })
 }

@@ -3,6 +3,7 @@
 //! may record what became of it.
 
 use crate::store::time;
+use crate::webhook::Endpoint;
 use shop_contract::api::notification::Webhook;
 use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction, purge, traceparent};
 use shop_kit_telemetry::trace::SpanContext;
@@ -102,31 +103,78 @@ pub async fn claim(pool: &Pool, customers: i64, lease: Duration) -> Result<Vec<D
     let claim = Uuid::now_v7();
     let query = sqlx::query(
         "with free as (select user_id, url, secret from user_webhooks as webhook \
-         where user_id in (select user_id from user_webhook_deliveries where state = 'waiting' and due_at <= now()) \
+         where user_id in (select user_id from user_webhook_deliveries where state = 'waiting' and endpoint is null and due_at <= now()) \
          and not exists (select from user_webhook_deliveries as last where last.user_id = webhook.user_id \
          and last.state = 'waiting' and last.attempts > 0 and last.due_at > now()) \
          limit $3 for update of webhook skip locked), \
          oldest as (select distinct on (user_id) event_id, url, secret \
          from free join user_webhook_deliveries using (user_id) \
-         where state = 'waiting' and due_at <= now() order by user_id, event_id) \
+         where state = 'waiting' and endpoint is null and due_at <= now() order by user_id, event_id) \
          update user_webhook_deliveries as delivery \
          set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
          from oldest where delivery.event_id = oldest.event_id and state = 'waiting' and due_at <= now() \
-         returning delivery.event_id, body, url, secret, attempts, traceparent",
+         returning delivery.event_id, body, url, secret, attempts, traceparent, claim",
     );
-    let read = |row: &PgRow| {
-        Ok(Delivery {
-            event_id: row.try_get("event_id")?,
-            body: row.try_get("body")?,
-            cause: traceparent(row)?,
-            url: row.try_get("url")?,
-            secret: row.try_get("secret")?,
-            attempts: row.try_get("attempts")?,
-            claim,
-        })
-    };
     let query = query.bind(claim).bind(lease.as_secs_f64()).bind(customers);
-    pool.fetch_all(query, read).await
+    pool.fetch_all(query, delivery).await
+}
+
+/// The same event gives the same id.
+pub async fn add_for(
+    transaction: &mut Transaction,
+    endpoint: &Endpoint,
+    new: &[NewDelivery],
+) -> Result<u64, StoreError> {
+    let new = || new.iter().filter(|it| endpoint.takes(&it.kind));
+    let query = sqlx::query(
+        "insert into user_webhook_deliveries (event_id, user_id, endpoint, kind, body) \
+         select md5($2 || id)::uuid, $1, $2, kind, body from unnest($3::uuid[], $4::text[], $5::text[]) as new (id, kind, body) on conflict do nothing",
+    )
+    .bind(Uuid::nil())
+    .bind(&endpoint.name)
+    .bind(Vec::from_iter(new().map(|it| it.event_id)))
+    .bind(Vec::from_iter(new().map(|it| it.kind.as_str())))
+    .bind(Vec::from_iter(new().map(|it| it.body.as_str())));
+    transaction.execute(query).await
+}
+
+pub async fn claim_for(
+    pool: &Pool,
+    endpoint: &Endpoint,
+    limit: i64,
+    lease: Duration,
+) -> Result<Vec<Delivery>, StoreError> {
+    let query = sqlx::query(
+        "update user_webhook_deliveries set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
+         where event_id = any(array(select event_id from user_webhook_deliveries \
+             where endpoint = $4 and state = 'waiting' and due_at <= now() order by due_at limit $3 for update skip locked)) \
+         returning event_id, body, attempts, traceparent, claim, '' as url, '' as secret",
+    );
+    let query = query
+        .bind(Uuid::now_v7())
+        .bind(lease.as_secs_f64())
+        .bind(limit)
+        .bind(&endpoint.name);
+    pool.fetch_all(query, |row| {
+        Ok(Delivery {
+            url: endpoint.url.clone(),
+            secret: endpoint.secret.clone(),
+            ..delivery(row)?
+        })
+    })
+    .await
+}
+
+fn delivery(row: &PgRow) -> sqlx::Result<Delivery> {
+    Ok(Delivery {
+        event_id: row.try_get("event_id")?,
+        body: row.try_get("body")?,
+        cause: traceparent(row)?,
+        url: row.try_get("url")?,
+        secret: row.try_get("secret")?,
+        attempts: row.try_get("attempts")?,
+        claim: row.try_get("claim")?,
+    })
 }
 
 /// Records what became of it, unless somebody else has claimed it since.

@@ -17,7 +17,6 @@ use sha2::Sha256;
 use std::error::Error;
 use std::net::SocketAddr;
 use std::pin::Pin;
-use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 use std::vec::IntoIter;
@@ -41,7 +40,7 @@ impl WebhookClient {
         http.enforce_http(false);
         http.set_connect_timeout(Some(TIMEOUT));
         let https = HttpsConnectorBuilder::new()
-            .with_tls_config(tls()?)
+            .with_tls_config(shop_kit_tls::public_client_config("")?)
             .https_or_http()
             .enable_http1()
             .wrap_connector(http);
@@ -90,6 +89,12 @@ pub fn new_secret() -> String {
     format!("{PREFIX}{}", STANDARD.encode(rand::random::<[u8; 32]>()))
 }
 
+pub(super) fn is_secret(text: &str) -> bool {
+    text.strip_prefix(PREFIX)
+        .and_then(|it| STANDARD.decode(it).ok())
+        .is_some_and(|it| it.len() >= 24)
+}
+
 /// As standardwebhooks.com describes.
 fn sign(secret: &str, id: &str, timestamp: u64, body: &str) -> Result<String, String> {
     let key = STANDARD
@@ -98,16 +103,6 @@ fn sign(secret: &str, id: &str, timestamp: u64, body: &str) -> Result<String, St
     let mut mac = Hmac::<Sha256>::new_from_slice(&key).map_err(|error| error.to_string())?;
     mac.update(format!("{id}.{timestamp}.{body}").as_bytes());
     Ok(format!("v1,{}", STANDARD.encode(mac.finalize().into_bytes())))
-}
-
-fn tls() -> anyhow::Result<rustls::ClientConfig> {
-    let roots = rustls::RootCertStore::from_iter(webpki_roots::TLS_SERVER_ROOTS.iter().cloned());
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let config = rustls::ClientConfig::builder_with_provider(provider)
-        .with_safe_default_protocol_versions()?
-        .with_root_certificates(roots)
-        .with_no_client_auth();
-    Ok(config)
 }
 
 /// Resolves names and keeps only what the rules allow, so that the address that was checked is the one that is called.

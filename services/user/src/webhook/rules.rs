@@ -51,6 +51,9 @@ impl WebhookRules {
         if !url.username().is_empty() || url.password().is_some() {
             return Err("must not hold a user or a password");
         }
+        if url.port().is_some() && !self.allow_private {
+            return Err("must have the usual port");
+        }
         let host = url.host_str().ok_or("must name a host")?;
         let bare = host.trim_start_matches('[').trim_end_matches(']');
         let allowed = match bare.parse::<IpAddr>() {
@@ -153,7 +156,7 @@ mod tests {
     fn public_addresses_are_taken() {
         for url in [
             "https://example.com/hook?x=1",
-            "http://93.184.216.34:8080/",
+            "http://93.184.216.34:80/",
             "https://[2606:2800:220:1::1]/",
             "https://[64:ff9b::5db8:d822]/",
         ] {
@@ -165,6 +168,7 @@ mod tests {
     fn internal_and_malformed_addresses_are_refused() {
         for url in [
             "ftp://example.com/",
+            "http://example.com:25/",
             "example.com",
             "https://user:secret@example.com/",
             "http://localhost/",

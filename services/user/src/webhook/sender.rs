@@ -2,10 +2,10 @@
 //! in the order of the events. A webhook that fails is retried after a while, so that one that is slow or gone costs
 //! the others next to nothing; after the last attempt the delivery is given up, because no operator can repair a
 //! customer's address. A worker that dies is replaced when its lease ends: then a delivery may come twice, under one
-//! id.
+//! id. Each endpoint of the merchant has a sender of its own, which keeps no order and tries for three days.
 
-use crate::store::webhook::{Delivery, Outcome, claim, settle};
-use crate::webhook::WebhookClient;
+use crate::store::webhook::{Delivery, Outcome, claim, claim_for, settle};
+use crate::webhook::{Endpoint, WebhookClient};
 use prometheus::{IntCounterVec, Registry};
 use shop_kit_postgres::{Pool, ShardedPool};
 use shop_kit_telemetry::trace::{Span, SpanKind};
@@ -28,6 +28,8 @@ const PAUSES: [Duration; 4] = [
     Duration::from_secs(60),
     Duration::from_secs(600),
 ];
+/// For the merchant those are followed by so many of an hour.
+const HOURS: i32 = 72;
 /// Without a signal, for deliveries that are due again or were left by other workers.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// Between two polls at least; what comes meanwhile is found by the next one.
@@ -36,6 +38,8 @@ const MIN_POLL_INTERVAL: Duration = Duration::from_millis(100);
 #[derive(Clone)]
 pub struct WebhookSender {
     pub shards: ShardedPool,
+    /// `None` for those of customers.
+    pub endpoint: Option<Arc<Endpoint>>,
     pub client: WebhookClient,
     pub metrics: WebhookMetrics,
     /// Notified when this process has written a delivery.
@@ -47,7 +51,7 @@ pub struct WebhookMetrics(IntCounterVec);
 
 impl WebhookMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
-        let help = "Calls of customers' webhooks by what became of them: delivered, failed, or given up";
+        let help = "Calls of webhooks by what became of them: delivered, failed, or given up";
         let outcomes = ["delivered", "failed", "given_up"];
         counters(registry, "shop_webhooks_total", help, "outcome", outcomes).map(Self)
     }
@@ -88,7 +92,11 @@ impl WebhookSender {
             if room == 0 {
                 return;
             }
-            match claim(&shard.pool, room as i64, LEASE).await {
+            let claimed = match &self.endpoint {
+                Some(endpoint) => claim_for(&shard.pool, endpoint, room as i64, LEASE).await,
+                None => claim(&shard.pool, room as i64, LEASE).await,
+            };
+            match claimed {
                 Ok(due) => due.into_iter().for_each(|delivery| {
                     calls.spawn(Scope::current().run(self.clone().deliver(shard.pool.clone(), delivery)));
                 }),
@@ -105,7 +113,14 @@ impl WebhookSender {
             span.fail("undelivered", why);
         }
         span.end();
-        let outcome = outcome(called, delivery.attempts);
+        if let (Some(endpoint), Err(why)) = (&self.endpoint, &called) {
+            tracing::warn!(attempts = delivery.attempts, "webhook {} failed: {why}", endpoint.name);
+        }
+        let is_hourly = self.endpoint.is_some() && (1..=HOURS).contains(&(delivery.attempts - PAUSES.len() as i32));
+        let outcome = match called {
+            Err(_) if is_hourly => Outcome::Retry(Duration::from_secs(3600)),
+            called => outcome(called, delivery.attempts),
+        };
         self.metrics.count(&outcome);
         if let Err(error) = settle(&pool, &delivery, &outcome).await {
             tracing::warn!("a webhook may be called twice: {error}");

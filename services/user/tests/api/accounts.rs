@@ -4,7 +4,7 @@ use crate::shop::{PASSWORD, Shop, call, id_of, text};
 use serde_json::json;
 use shop_contract::api::Role;
 use shop_user::job::sweep::sweep;
-use shop_user::{grant, store};
+use shop_user::{commands, store};
 
 #[tokio::test]
 async fn a_name_is_changed() {
@@ -63,13 +63,13 @@ async fn a_deleted_account_names_nobody_and_its_address_is_free() {
             .status
     };
     assert_eq!(delete().await, 204);
-    assert_eq!(delete().await, 404);
+    assert_eq!(delete().await, 401);
 
     assert_eq!(shop.log_in("ada@example.com", PASSWORD).await.status, 401);
     assert_eq!(shop.refresh(&session["refresh_token"]).await.status, 401);
-    assert_eq!(shop.me(&token).await.status, 404);
+    assert_eq!(shop.me(&token).await.status, 401);
     let add = call("POST", "/api/v1/users/me/addresses").token(&token).json(address);
-    assert_eq!(add.send(&shop.app).await.status, 404);
+    assert_eq!(add.send(&shop.app).await.status, 401);
     for left in [
         "select count(*) from users where id = $1 and (name <> 'deleted' or email like 'ada%' or password_hash <> '-')",
         "select count(*) from user_addresses where user_id = $1",
@@ -121,11 +121,13 @@ async fn an_admin_sets_roles_but_not_the_own_one() {
 async fn the_first_admin_is_made_from_outside() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
-    grant::grant(&shop.pools, "Ada@example.com", Role::Admin).await.unwrap();
+    commands::grant(&shop.pools, "Ada@example.com", Role::Admin)
+        .await
+        .unwrap();
     let second = shop.refresh(&first["refresh_token"]).await.body;
     let me = shop.me(&text(&second["access_token"])).await;
     assert_eq!((id_of(&me.body), &me.body["role"]), (user, &json!("admin")));
     for unknown in ["bob@example.com", "no address"] {
-        assert!(grant::grant(&shop.pools, unknown, Role::Admin).await.is_err());
+        assert!(commands::grant(&shop.pools, unknown, Role::Admin).await.is_err());
     }
 }

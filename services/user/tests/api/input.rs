@@ -88,6 +88,39 @@ fn forms(user: uuid::Uuid) -> Vec<Form> {
             vec![("role", vec![json!(""), json!("root"), json!("Admin")])],
         ),
         form(
+            "PUT",
+            "/api/v1/users/me/email",
+            json!({"email": "b@example.com", "current_password": "correct horse"}),
+            vec![
+                ("email", emails.map(Value::from).to_vec()),
+                ("current_password", line(2000)),
+            ],
+        ),
+        form(
+            "POST",
+            "/api/v1/users/password-resets",
+            json!({"email": "b@example.com"}),
+            vec![("email", emails.map(Value::from).to_vec())],
+        ),
+        form(
+            "POST",
+            "/api/v1/users/password-resets/confirmation",
+            json!({"token": "x", "new_password": "battery staple"}),
+            vec![("token", line(63)), ("new_password", vec![long(7), long(129)])],
+        ),
+        form(
+            "POST",
+            "/api/v1/users/me/email/confirmation",
+            json!({"token": "x"}),
+            vec![("token", line(63))],
+        ),
+        form(
+            "POST",
+            "/api/v1/users/me/second-factor/confirmation",
+            json!({"code": "123456"}),
+            vec![("code", line(6))],
+        ),
+        form(
             "POST",
             "/api/v1/sessions",
             json!({"email": "a@example.com", "password": "x"}),

@@ -3,6 +3,7 @@
 
 mod accounts;
 mod addresses;
+mod credentials;
 mod input;
 mod notifications;
 mod registration;

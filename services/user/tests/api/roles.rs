@@ -7,6 +7,7 @@ use shop_contract::api::Role;
 use std::collections::BTreeMap;
 
 const EVERYBODY: &[Role] = &Role::ALL;
+const SUPPORT: &[Role] = &[Role::Support, Role::Admin];
 
 /// Who may call what besides those without a token; `None` is a route that asks for none.
 fn allowed() -> BTreeMap<(&'static str, &'static str), Option<&'static [Role]>> {
@@ -23,7 +24,7 @@ fn allowed() -> BTreeMap<(&'static str, &'static str), Option<&'static [Role]>> 
         (("GET", "/api/v1/users/me/addresses/{id}"), Some(EVERYBODY)),
         (("PUT", "/api/v1/users/me/addresses/{id}"), Some(EVERYBODY)),
         (("DELETE", "/api/v1/users/me/addresses/{id}"), Some(EVERYBODY)),
-        (("GET", "/api/v1/users/{id}"), Some(&[Role::Support, Role::Admin])),
+        (("GET", "/api/v1/users/{id}"), Some(SUPPORT)),
         (("PUT", "/api/v1/users/{id}/role"), Some(&[Role::Admin])),
         (("POST", "/api/v1/sessions"), None),
         (("GET", "/api/v1/sessions"), Some(EVERYBODY)),
@@ -31,6 +32,25 @@ fn allowed() -> BTreeMap<(&'static str, &'static str), Option<&'static [Role]>> 
         (("POST", "/api/v1/sessions/refresh"), None),
         (("DELETE", "/api/v1/sessions/current"), Some(EVERYBODY)),
         (("DELETE", "/api/v1/sessions/{id}"), Some(EVERYBODY)),
+        (("POST", "/api/v1/users/password-resets"), None),
+        (("POST", "/api/v1/users/password-resets/confirmation"), None),
+        (("POST", "/api/v1/sessions/oidc"), None),
+        (("POST", "/api/v1/sessions/oidc/confirmation"), None),
+        (("GET", "/api/v1/users/me/export"), Some(EVERYBODY)),
+        (("PUT", "/api/v1/users/me/email"), Some(EVERYBODY)),
+        (("POST", "/api/v1/users/me/email/link"), Some(EVERYBODY)),
+        (("POST", "/api/v1/users/me/email/confirmation"), Some(EVERYBODY)),
+        (("POST", "/api/v1/users/me/second-factor"), Some(EVERYBODY)),
+        (("POST", "/api/v1/users/me/second-factor/confirmation"), Some(EVERYBODY)),
+        (("POST", "/api/v1/users/me/second-factor/removal"), Some(EVERYBODY)),
+        (("GET", "/api/v1/users/{id}/export"), Some(SUPPORT)),
+        (("PUT", "/api/v1/users/{id}/lock"), Some(SUPPORT)),
+        (("DELETE", "/api/v1/users/{id}/lock"), Some(SUPPORT)),
+        (("DELETE", "/api/v1/users/{id}/sessions"), Some(SUPPORT)),
+        (("DELETE", "/api/v1/users/{id}/second-factor"), Some(SUPPORT)),
+        (("GET", "/api/v1/users"), Some(&[Role::Admin])),
+        (("DELETE", "/api/v1/users/{id}"), Some(&[Role::Admin])),
+        (("POST", "/api/v1/users/{id}/recovery"), Some(&[Role::Admin])),
         (("GET", "/.well-known/jwks.json"), None),
         (("GET", "/api/v1/notifications"), Some(EVERYBODY)),
         (("PUT", "/api/v1/notifications/read"), Some(EVERYBODY)),
@@ -56,7 +76,10 @@ async fn every_route_lets_in_its_roles_and_nobody_else() {
         let roles = roles.unwrap_or_else(|| panic!("{key:?} is in no row of this test"));
         assert_eq!(operation.secured, roles.is_some(), "{key:?}");
         let path = operation.path.replace("{id}", &uuid::Uuid::now_v7().to_string());
-        let body = serde_json::json!({"role": "customer"});
+        let body = match path.ends_with("recovery") {
+            true => serde_json::json!({"email": "a@example.com"}),
+            false => serde_json::json!({"role": "customer"}),
+        };
         let send = async |token: Option<&str>| {
             let request = call(operation.method, &path).json(body.clone());
             let request = token.into_iter().fold(request, |request, token| request.token(token));
@@ -70,8 +93,11 @@ async fn every_route_lets_in_its_roles_and_nobody_else() {
             ),
             Some(_) => assert_eq!(anonymous.status, 401, "{key:?}"),
         }
-        for (role, token) in &tokens {
+        for (role, token) in &mut tokens {
             let answer = send(Some(token)).await;
+            if shop.me(token).await.status == 401 {
+                *token = shop.token_of(*role).await.1;
+            }
             let let_in = roles.is_none_or(|roles| roles.contains(role));
             let refused = (answer.status, answer.kind()) == (403, "role");
             assert_eq!(refused, !let_in, "{key:?} as {role:?}: {answer:?}");

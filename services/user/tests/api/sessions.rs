@@ -42,14 +42,23 @@ async fn a_refresh_token_holds_once_and_its_reuse_ends_the_session() {
 }
 
 #[tokio::test]
-async fn of_two_refreshes_at_once_one_succeeds_at_most() {
+async fn two_tabs_get_the_same_token_but_only_for_a_while() {
     let shop = Shop::start().await;
-    let (_, first) = shop.customer("ada@example.com").await;
+    let (user, first) = shop.customer("ada@example.com").await;
     let token = &first["refresh_token"];
     let (left, right) = join(shop.refresh(token), shop.refresh(token)).await;
-    let mut statuses = [left.status, right.status];
-    statuses.sort_unstable();
-    assert_eq!(statuses, [200, 401]);
+    let next = &left.body["refresh_token"];
+    assert_eq!((right.status, &right.body["refresh_token"]), (200, next));
+    assert_eq!(shop.refresh(next).await.status, 200);
+    shop.execute(
+        user,
+        "update user_sessions set refreshed_at = now() - interval '31 seconds'",
+    )
+    .await;
+    assert_eq!(
+        (shop.refresh(next).await.status, shop.count(user, SESSIONS).await),
+        (401, 0)
+    );
 }
 
 #[tokio::test]
@@ -138,7 +147,7 @@ async fn a_customer_sees_and_ends_own_sessions() {
     );
     assert_eq!(
         delete(&shop, &phone["access_token"], "/api/v1/sessions/current").await,
-        204
+        401
     );
     assert_eq!(shop.refresh(&phone["refresh_token"]).await.status, 401);
     assert_eq!(shop.count(user, SESSIONS).await, 0);
@@ -189,7 +198,11 @@ async fn an_account_keeps_its_fifty_latest_sessions() {
     let known = store::user::find(&shop.pools, user).await.unwrap().unwrap();
     for _ in 0..50 {
         let token = RefreshToken::first(user);
-        assert!(store::session::begin(&shop.pools, &token, None, &known).await.unwrap());
+        assert!(
+            store::session::begin(&shop.pools, &token, None, &known, None)
+                .await
+                .unwrap()
+        );
     }
     assert_eq!(shop.count(user, SESSIONS).await, 50);
     assert_eq!(shop.refresh(&first["refresh_token"]).await.status, 401);

@@ -67,7 +67,7 @@ async fn a_token_that_does_not_hold_is_refused() {
 async fn a_token_of_nobody_finds_nothing() {
     let shop = Shop::start().await;
     let token = Signer::from_seed(SEED).unwrap().sign(&claims(Uuid::now_v7()));
-    assert_eq!(me(&shop.app, &token).await, 404);
+    assert_eq!(me(&shop.app, &token).await, 401);
 }
 
 #[tokio::test]

@@ -20,7 +20,7 @@ fn security(tls: Tls) -> Security {
 fn called(mail: &TestMail, change: impl FnOnce(&mut MailServer)) -> Smtp {
     let mut server = mail.settings().server.unwrap();
     change(&mut server);
-    Smtp::new("Tea", &server).unwrap()
+    Smtp::new(&Default::default(), &server).unwrap()
 }
 
 #[tokio::test]

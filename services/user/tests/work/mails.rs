@@ -68,6 +68,8 @@ async fn refund(broker: &TestBroker, user: Uuid, amount_minor: i64) {
         user_id: user,
         amount_minor,
         currency: "EUR".to_owned(),
+        refunded_minor: 0,
+        dispute: None,
         reason: None,
         lines: Vec::new(),
         synthetic: false,
@@ -161,7 +163,7 @@ async fn test_customers_and_deleted_ones_get_no_mail() {
 async fn without_a_server_mails_are_kept_as_unsent_and_counted() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let none = MailSettings {
-        shop: "Tea".to_owned(),
+        letterhead: Default::default(),
         server: None,
     };
     let worker = Worker::start(&setup, &broker, none);
@@ -181,7 +183,7 @@ async fn without_a_server_mails_are_kept_as_unsent_and_counted() {
 async fn mails_kept_without_a_server_are_sent_once_there_is_one_unless_they_are_old() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let none = MailSettings {
-        shop: "Tea".to_owned(),
+        letterhead: Default::default(),
         server: None,
     };
     let before = Worker::start(&setup, &broker, none);
@@ -314,4 +316,18 @@ async fn a_refused_mail_is_given_up_and_a_deferred_one_is_retried() {
                  and claim is null and detail like '%try again later%'";
     assert_eq!((setup.count(0, failed).await, setup.count(0, later).await), (2, 1));
     assert_eq!((setup.count(0, SENT).await, mail.mails().len()), (1, 1));
+}
+
+#[tokio::test]
+async fn an_address_that_the_server_cannot_take_holds_up_no_other() {
+    let (setup, mail) = (Setup::start().await, TestMail::start());
+    for (address, count) in [
+        ("odd@example.com", 1),
+        ("jörg@example.com", 1),
+        ("ada@bücher.example", 30),
+    ] {
+        keep(&setup, address, count).await;
+    }
+    send_due(&setup.pool(0), &mail.smtp(), &metrics()).await.unwrap();
+    assert_eq!((setup.count(0, SENT).await, setup.count(0, WAITING).await), (30, 0));
 }

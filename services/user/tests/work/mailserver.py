@@ -1,6 +1,6 @@
 """A mail server for tests. Keeps each mail as a file in the folder it is given; ends when its input closes.
 
-What it answers depends on the recipient: `refused@` never, `later@` not now, `stuck@` takes the mail and does not say so.
+What it answers depends on the recipient: `refused@` and `odd@` never, `later@` not now, `stuck@` takes the mail and does not say so.
 Third argument: `none`, `starttls` or `tls`; the last two use server.crt and server.key of the folder. Fourth: the
 password of the user `shop`, which is read anew at each log-in from a file of this name in the folder; nobody has to log
 in without it.
@@ -8,6 +8,7 @@ in without it.
 
 import asyncio
 import logging
+import os
 import pathlib
 import ssl
 import sys
@@ -25,6 +26,8 @@ class Keep:
     async def handle_RCPT(self, server, session, envelope, address, options):
         if address.startswith("refused@"):
             return f"550 5.1.1 <{address}>: no such mailbox"
+        if address.startswith("odd@"):
+            return "501 5.1.3 bad recipient address syntax"
         if address.startswith("later@"):
             return "451 4.7.1 try again later"
         envelope.rcpt_tos.append(address)
@@ -63,7 +66,7 @@ async def main():
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         context.load_cert_chain(folder / "server.crt", folder / "server.key")
     outer = context if tls == "tls" else None
-    server = await loop.create_server(lambda: protocol(context), "127.0.0.1", port, ssl=outer)
+    server = await loop.create_server(lambda: protocol(context), os.environ.get("LISTEN", "127.0.0.1"), port, ssl=outer)
     print(server.sockets[0].getsockname()[1], flush=True)
     await loop.run_in_executor(None, sys.stdin.read)
 

@@ -4,7 +4,7 @@
 use lettre::message::Mailbox;
 use lettre::transport::smtp::client::Certificate;
 use shop_kit_config::Secret;
-use shop_user::mail::{MailServer, MailSettings, Smtp, Tls};
+use shop_user::mail::{Letterhead, MailServer, MailSettings, Smtp, Tls};
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -80,7 +80,10 @@ impl TestMail {
 
     pub fn settings(&self) -> MailSettings {
         MailSettings {
-            shop: "Tea".to_owned(),
+            letterhead: Letterhead {
+                shop: "Tea".to_owned(),
+                storefront_url: None,
+            },
             server: Some(MailServer {
                 host: "127.0.0.1".to_owned(),
                 port: self.port,
@@ -101,7 +104,7 @@ impl TestMail {
     }
 
     pub fn smtp(&self) -> Smtp {
-        Smtp::new("Tea", self.settings().server.as_ref().unwrap()).unwrap()
+        Smtp::new(&self.settings().letterhead, self.settings().server.as_ref().unwrap()).unwrap()
     }
 }
 

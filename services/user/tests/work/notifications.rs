@@ -17,7 +17,7 @@ pub const SECRET: &str = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
 
 fn no_mail() -> MailSettings {
     MailSettings {
-        shop: "Tea".to_owned(),
+        letterhead: Default::default(),
         server: None,
     }
 }

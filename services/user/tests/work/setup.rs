@@ -87,6 +87,7 @@ pub fn event(user: Uuid) -> OrderEvent {
         }],
         payment_token: Some("tok_ok".to_owned()),
         receipt: None,
+        part: None,
         cancel_reason: Some(CancelReason::OutOfStock),
         synthetic: false,
         placed_at: "2026-11-24T12:00:00Z".to_owned(),
@@ -113,6 +114,7 @@ impl Worker {
             orders: setup.two.settings.clone(),
             broker: broker.broker.clone(),
             mail,
+            endpoints: Vec::new(),
             webhooks: WebhookRules { allow_private: true },
         };
         let (registry, stop, shards) = (Registry::new(), CancellationToken::new(), setup.pools.clone());

@@ -21,6 +21,7 @@ impl Setup {
             shards: self.pools.clone(),
             client: WebhookClient::new(WebhookRules { allow_private: true }).unwrap(),
             metrics: WebhookMetrics::new(&Registry::new()).unwrap(),
+            endpoint: None,
             wake: Arc::default(),
         }
     }

@@ -264,6 +264,10 @@ async fn limits(gateway: &Pod, (_, token): &(Uuid, String)) -> Result<()> {
     ensure!(are_limited(&[a, a], "POST /api/v1/sessions?x", "").await?, "log-ins");
     ensure!(!are_limited(&[a], "GET /mine", "").await?, "a request after log-ins");
     ensure!(
+        !are_limited(&[d], "POST /api/v1/sessions", "").await?,
+        "the log-in of somebody else"
+    );
+    ensure!(
         are_limited(&[a], "POST /api/v1/sessions", token).await?,
         "a log-in with a token"
     );
@@ -273,6 +277,10 @@ async fn limits(gateway: &Pod, (_, token): &(Uuid, String)) -> Result<()> {
     );
     let change = "PUT /api/v1/users/me/password";
     ensure!(are_limited(&[c, c], change, token).await?, "changes of a password");
+    ensure!(
+        are_limited(&[a], "POST /api/v1/users/password-resets", token).await?,
+        "a reset"
+    );
     ensure!(!are_limited(&[d, d, d, d], "GET /healthz", "").await?, "a health check");
     for (network, is_one) in [("2001:db8::", true), ("::ffff:", false)] {
         let [a, b, c, d] = &[(); 4].map(|()| format!("{network}{}", stranger()));

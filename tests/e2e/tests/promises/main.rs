@@ -46,6 +46,7 @@ mod restore_point;
 mod routes_an_order_to_the_right_shard;
 mod scales;
 mod sells_and_refunds;
+mod stories_under_failover;
 mod strangers_are_refused;
 mod two_installations;
 mod volumes_grow;

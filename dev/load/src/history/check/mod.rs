@@ -67,7 +67,7 @@ impl Violations {
 
 fn confirmed(order: &OrderFound) -> bool {
     match order.status {
-        OrderStatus::Confirmed | OrderStatus::Shipped | OrderStatus::Delivered => true,
+        OrderStatus::Confirmed | OrderStatus::Packing | OrderStatus::Shipped | OrderStatus::Delivered => true,
         OrderStatus::Placed | OrderStatus::Cancelled => false,
     }
 }

@@ -5,7 +5,8 @@ use crate::shop::ValidatedShop;
 use serde_json::{Map, Value, json};
 use shop_api::spec::{AuthorizationRule, HttpMethod, Role};
 use shop_contract::api::{
-    ANALYTICS, CART, FULFILLMENTS, GUESTS, NOTIFICATIONS, ORDERS, PRODUCT_IMPORTS, RECONCILIATION, SESSIONS, USERS,
+    ANALYTICS, CART, FULFILLMENTS, GUESTS, NOTIFICATIONS, ORDERS, PASSWORD_RESETS, PRODUCT_IMPORTS, RECONCILIATION,
+    SESSIONS, USERS,
 };
 use shop_contract::gateway::TOKEN_KEYS;
 use shop_contract::token::{AUDIENCE, ISSUER};
@@ -37,7 +38,14 @@ pub fn tokens(shop: &ValidatedShop) -> Value {
     let documents = [ORDERS, RECONCILIATION].map(|path| json!({"match": {"path": format!("{path}/openapi.json")}}));
     // With a token, another pod would count them for the rate limit of their address.
     let is_post = json!({"name": ":method", "string_match": {"exact": "POST"}});
-    let anonymous = [SESSIONS, USERS, GUESTS].map(|path| json!({"match": {"path": path, "headers": [is_post]}}));
+    let anonymous = [
+        SESSIONS,
+        USERS,
+        GUESTS,
+        PASSWORD_RESETS,
+        &format!("{PASSWORD_RESETS}/confirmation"),
+    ]
+    .map(|path| json!({"match": {"path": path, "headers": [is_post]}}));
     let optional = json!({"requires_any": {"requirements": [valid, {"allow_missing_or_failed": {}}]}});
     let provider = json!({
         "issuer": ISSUER,

@@ -7,7 +7,7 @@ use super::{client_address, cluster, tls};
 use crate::names;
 use crate::shop::{RateLimit, ValidatedShop};
 use serde_json::{Value, json};
-use shop_contract::api::{GUESTS, ORDERS, PAYMENTS, SESSIONS, USERS};
+use shop_contract::api::{GUESTS, ORDERS, PASSWORD_RESETS, PAYMENTS, SESSIONS, USERS};
 use shop_contract::gateway::{Endpoints, SYNTHETIC_KEYS};
 use shop_contract::policy::EXEMPT;
 use shop_contract::port::GATEWAY_RATE_LIMIT;
@@ -74,10 +74,15 @@ fn rules(address: &str, only: &[Value]) -> Vec<Value> {
     };
     let mut rules = vec![
         rule("logins", &[method("POST"), path(SESSIONS)], &[], address),
-        // It checks a password too, and waits for the same processors.
+        // They hash a password too, or send a mail.
         rule(
             "logins",
-            &[method("PUT"), path(&format!("{USERS}/me/password"))],
+            &[
+                fits(":method", "PUT|POST"),
+                path(&format!(
+                    "(?:{USERS}/me/(?:password|email|second-factor)|{PASSWORD_RESETS})(?:/[a-z]+)?"
+                )),
+            ],
             &[],
             address,
         ),
@@ -91,7 +96,7 @@ fn rules(address: &str, only: &[Value]) -> Vec<Value> {
     ];
     // A payment provider calls from few addresses, and signs.
     let is_ordinary = not(path(&format!(
-        "{SESSIONS}|{USERS}|{GUESTS}|{ORDERS}|{PAYMENTS}/webhooks"
+        "{SESSIONS}|{USERS}|{GUESTS}|{ORDERS}|{PAYMENTS}/webhooks(?:/stripe)?"
     )));
     for call in [&[not(method("POST"))][..], &[method("POST"), is_ordinary]] {
         rules.push(rule("requests", call, &is_customer, customer));

@@ -8,6 +8,7 @@ use crate::names::{self, key};
 use crate::shop::{self, ValidatedShop};
 use crate::task::SecretRef;
 use k8s_openapi::api::core::v1::EnvVar;
+use shop_api::spec::{EventWebhook, Payment, StaffLogin};
 use shop_contract::service::{BuiltIn, INVENTORY, PRODUCT, Uses};
 use shop_contract::{env, port};
 
@@ -59,9 +60,74 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
         Uses::Inventory => vec![plain(env::INVENTORY_URL, url(shop, &INVENTORY))],
         Uses::WebhookSecret => vec![accepted(shop, env::WEBHOOK_SECRET, key::WEBHOOK_SECRET)],
         Uses::Smtp => smtp(shop),
+        Uses::PaymentProvider if shop.spec.restore_from.as_ref().is_some_and(|it| it.rehearsal) => {
+            vec![plain(env::REHEARSAL, "true")]
+        }
+        Uses::PaymentProvider => shop.spec.payment.iter().flat_map(stripe).collect(),
+        Uses::StaffLogin => shop.spec.staff_login.iter().flat_map(oidc).collect(),
+        Uses::Webhooks => webhooks(&shop.spec.webhooks),
+        Uses::Repairs => Vec::from_iter(
+            shop.spec
+                .repairs_per_hour
+                .map(|it| plain(env::REPAIRS_PER_HOUR, it.to_string())),
+        ),
         // Whatever is neither here nor an engine's fails a test.
         _ => Vec::new(),
     }
+}
+
+fn users_own(secret: &str, key: &str) -> SecretRef {
+    SecretRef {
+        secret: secret.into(),
+        key: key.into(),
+    }
+}
+
+fn stripe(payment: &Payment) -> Vec<EnvVar> {
+    let Some(of) = &payment.secret_ref else {
+        return Vec::new();
+    };
+    vec![
+        plain(
+            env::STRIPE_URL,
+            payment.url.as_deref().unwrap_or("https://api.stripe.com"),
+        ),
+        secret(env::STRIPE_KEY, &users_own(&of.name, "stripe-key")),
+        secret(
+            env::STRIPE_WEBHOOK_SECRET,
+            &users_own(&of.name, "stripe-webhook-secret"),
+        ),
+    ]
+}
+
+fn oidc(login: &StaffLogin) -> [EnvVar; 3] {
+    [
+        json(env::OIDC, login),
+        secret(
+            env::OIDC_SECRET,
+            &users_own(&login.secret_ref.name, "oidc-client-secret"),
+        ),
+        optional_secret(env::OIDC_AUTHORITY, &users_own(&login.secret_ref.name, "ca.crt")),
+    ]
+}
+
+fn webhooks(all: &[EventWebhook]) -> Vec<EnvVar> {
+    let key = |(index, it): (usize, &EventWebhook)| {
+        secret(
+            &format!("{}_{index}", env::WEBHOOKS),
+            &users_own(&it.secret_ref.name, "signing-secret"),
+        )
+    };
+    all.iter()
+        .enumerate()
+        .map(key)
+        .chain((!all.is_empty()).then(|| json(env::WEBHOOKS, all)))
+        .collect()
+}
+
+/// The kubelet would take `$(NAME)` for another variable.
+fn json(name: &str, value: impl serde::Serialize) -> EnvVar {
+    plain(name, serde_json::json!(value).to_string().replace('$', "$$"))
 }
 
 fn smtp(shop: &ValidatedShop) -> Vec<EnvVar> {
@@ -74,11 +140,9 @@ fn smtp(shop: &ValidatedShop) -> Vec<EnvVar> {
         plain(env::SMTP_TLS, email.tls),
         plain(env::SMTP_FROM, email.from.as_str()),
     ];
+    variables.extend(email.storefront_url.iter().map(|url| plain(env::STOREFRONT_URL, url)));
     if let Some(name) = &email.secret {
-        let of = |key: &str| SecretRef {
-            secret: name.clone(),
-            key: key.into(),
-        };
+        let of = |key| users_own(name, key);
         variables.push(secret(env::SMTP_USER, &of("user")));
         variables.push(secret(env::SMTP_PASSWORD, &of("password")));
         variables.push(optional_secret(env::SMTP_AUTHORITY, &of("ca.crt")));

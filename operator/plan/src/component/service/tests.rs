@@ -49,7 +49,11 @@ fn a_service_gets_what_it_uses_and_no_more() {
 
 #[test]
 fn everything_a_service_uses_is_in_its_environment() {
-    let shop = shop_of("email: {host: smtp.example.com, from: 'Shop <orders@example.com>'}");
+    let shop = shop_of(
+        "{email: {host: smtp.example.com, from: orders@example.com}, payment: {provider: stripe, secretRef: {name: a}}, \
+         staffLogin: {issuer: 'https://a', clientId: a, secretRef: {name: a}, redirectUrl: 'https://a', roles: []}, \
+         webhooks: [{name: a, url: 'http://a', secretRef: {name: a}}], repairsPerHour: 0}",
+    );
     for (service, uses) in ALL
         .iter()
         .flat_map(|known| known.uses.iter().map(move |uses| (known.name, *uses)))

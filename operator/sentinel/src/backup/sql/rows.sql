@@ -6,10 +6,18 @@ select from pg_temp.ensure(obj_description(to_regnamespace('shop_rows'), 'pg_nam
     select exists (select from shop_rows.users where deleted_at is null) as was_there,
         exists (select from user_emails join shop_rows.users using (email) where user_id <> id) as is_taken,
         case when exists (select from users where id = :'customer' and deleted_at is not null)
-            then 'email,name,password_hash,role,deleted_at' else :'overwrite' end as overwrite \gset
+            then (select string_agg(attname, ',') from pg_attribute where attrelid = 'shop_rows.users'::regclass and attnum > 1)
+            else :'overwrite' end as overwrite \gset
     select from pg_temp.ensure(:'was_there', 'this customer had no account at that point');
     select from pg_temp.ensure(not :'is_taken', 'another account has the mail address of this customer by now');
     delete from user_emails_to_release where user_id = :'customer';
+    select to_regclass('user_links') is not null and to_regclass('order_erasures') is not null as has_erasures \gset
+    \if :has_erasures
+        delete from order_erasures where user_id = :'customer';
+        -- The directory may have a changed address in another shard.
+        insert into user_emails_to_release (email, user_id) select email, id from shop_rows.users
+        where password_hash like '$%' on conflict do nothing;
+    \endif
 \else
     select to_regclass(quote_ident(:'table')) is null as is_dropped \gset
     \if :is_dropped

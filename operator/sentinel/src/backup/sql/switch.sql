@@ -6,8 +6,8 @@ alter schema public rename to :"former";
 alter schema shop_restored rename to public;
 grant usage on schema public to public;
 
--- Sessions that were ended since must not come back.
-select 'truncate user_sessions' where to_regclass('user_sessions') is not null \gexec
+-- Sessions that were ended since, and links that were used, must not come back.
+select 'truncate ' || name from unnest(array['user_sessions', 'user_links']) as name where to_regclass(name) is not null \gexec
 
 -- Money does not go back: where the provider has done something since, the payment stays as it is now.
 do $$
@@ -27,6 +27,7 @@ begin
         $s$ insert into since select order_id from %1$I.payments as later
             where created_at > %2$L and not synthetic and not exists (select from payments where id = later.id) $s$,
         $s$ insert into since select order_id from %1$I.payments where id in (select payment_id from %1$I.payment_refunds where state = 'pending') $s$,
+        $s$ insert into since select order_id from %1$I.payments as later where to_jsonb(later) ->> 'dispute' is not null $s$,
         $s$ analyze since $s$,
         $s$ select pg_temp.bring(%1$L, 'provider_ledger', %3$L) $s$,
         $s$ delete from payments where order_id in (select order_id from %1$I.payments where %3$s);
@@ -39,7 +40,8 @@ begin
             select order_id, user_id, amount_minor, currency, now() from payments where %3$s on conflict do nothing $s$,
         -- Open findings are checked first, and these must not be shipped.
         $s$ insert into reconciliation_findings (invariant, object, detail)
-            select 'paid_once', 'order/' || order_id, 'cancelled after the restore point' from payments where cancelled and %3$s
+            select 'paid_once', 'order/' || order_id, 'cancelled, refunded or disputed after the restore point' from payments
+            where (cancelled or refunded_minor > 0 or to_jsonb(payments) ->> 'dispute' is not null) and %3$s
             on conflict (invariant, object) do update set resolved_at = null $s$,
         $s$ select pg_temp.ensure(count(*) = 0, count(*) || ' rows of provider_ledger have no payment of their amount')
             from provider_ledger as ledger where %3$s and operation = 'capture'

@@ -41,10 +41,9 @@ async fn a_customers_month() -> anyhow::Result<()> {
     let (merchant, nobody) = (Person(shop.merchant()?), Person(shop.api.clone()));
     let [kettle, book, download] = furnish(&merchant).await?;
     let one = |id| json!([{"product_id": id, "quantity": 1}]);
-    let session = async |call, body| Person(shop.api.with_token(nobody.does(call, body, json!({})).await["access_token"].as_str().unwrap()));
 
     // As a guest. A download needs no address, a book does.
-    let guest = session("POST users/guests", json!({"email": "ada@example.com", "name": "Ada"})).await;
+    let guest = nobody.becomes("POST users/guests", json!({"email": "ada@example.com", "name": "Ada"})).await;
     let unsent = |id, total| checkout(total, json!({"lines": one(id), "ship_to": null, "country": "DE"}));
     let first = guest.does("POST orders", unsent(download, 119), json!({"charges": {"tax_minor": 19, "shipping": null}})).await;
     guest.does("POST orders", unsent(book, 1499), refused("/ship_to")).await;
@@ -52,11 +51,11 @@ async fn a_customers_month() -> anyhow::Result<()> {
     guest.sees(&by_number, json!({"items": [{"id": id(&first), "status": "confirmed"}]})).await;
     shop.counts("shop_mails_total", "\"sent\"", 1).await?;
 
-    // An account with that address has nothing to do with the guest.
+    // An account with that address has nothing to do with the guest until it is verified.
     let (email, password) = ("ada@example.com", "correct horse battery");
     nobody.does("POST users", json!({"email": email, "name": "Ada", "password": password}), json!({})).await;
     guest.does("DELETE users/me", json!({}), json!({"status": 204})).await;
-    let ada = session("POST sessions", json!({"email": email, "password": password})).await;
+    let ada = nobody.becomes("POST sessions", json!({"email": email, "password": password})).await;
     ada.sees(&by_number, json!({"items": []})).await;
 
     // A cart. The letter takes one book, but not two and a kettle.

@@ -6,13 +6,15 @@ use axum::http::{HeaderMap, Request};
 use prometheus::Registry;
 use serde_json::{Value, json};
 use shop_contract::api::Role;
-use shop_kit_config::Secret;
+use shop_contract::env;
+use shop_kit_config::{Env, Secret};
 use shop_kit_http::HttpLayer;
 use shop_kit_postgres::ShardedPool;
 use shop_kit_telemetry::Metrics;
 use shop_kit_testshards::{TIMEOUT, TwoShards};
 use shop_kit_token::{Claims, Signer};
 use shop_user::config::ApiConfig;
+use shop_user::mail::MailSettings;
 use shop_user::router::{AppState, router};
 use shop_user::webhook::WebhookRules;
 use shop_user::{MIGRATIONS_TABLE, migrator, store};
@@ -144,6 +146,21 @@ impl Shop {
         counted.unwrap()
     }
 
+    /// In a customer's shard.
+    pub async fn execute(&self, user: Uuid, statement: &'static str) {
+        self.pools.of_user(user).unwrap().pool.execute(statement).await.unwrap();
+    }
+
+    /// `request` is a method and a path below `/api/v1/users`.
+    pub async fn ask(&self, token: &str, request: &str, body: Value) -> Answer {
+        let (method, path) = request.split_once(' ').unwrap();
+        call(method, &format!("/api/v1/users/{path}"))
+            .token(token)
+            .json(body)
+            .send(&self.app)
+            .await
+    }
+
     /// Waits until such a number is 1.
     pub async fn until_one(&self, user: Uuid, statement: &'static str) {
         let begun = Instant::now();
@@ -236,6 +253,12 @@ fn app(two: &TwoShards, pools: ShardedPool, seeds: &str) -> Router {
         orders: two.settings.clone(),
         verifier: signer.verifier(),
         signer,
+        oidc: None,
+        mail: MailSettings::read(&Env::of([
+            (env::SMTP_HOST, "mail".into()),
+            (env::SMTP_FROM, "a@tea.example".into()),
+        ]))
+        .unwrap(),
         synthetic_key: Secret::new(KEY),
         webhooks: WebhookRules::default(),
     };

@@ -97,8 +97,13 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
             problems.add(format!("{field}.store"), endpoint(shop, it), "must speak HTTPS");
         }
     }
-    if shop.spec.email.is_some() && shop.spec.restore_from.as_ref().is_some_and(|it| it.rehearsal) {
-        problems.add("spec.restoreFrom.rehearsal", true, "cannot be together with spec.email");
+    let reaches_out = shop.spec.email.is_some() || shop.spec.payment.is_some() || !shop.spec.webhooks.is_empty();
+    if reaches_out && shop.spec.restore_from.as_ref().is_some_and(|it| it.rehearsal) {
+        problems.add(
+            "spec.restoreFrom.rehearsal",
+            true,
+            "cannot be together with spec.email, spec.payment or spec.webhooks",
+        );
     }
     let Some(backup) = &shop.spec.backup else {
         if let Some(it) = &shop.restore

@@ -1,9 +1,6 @@
 //! Every invariant violated on purpose, in databases with the services' own tables, and found by name.
-#![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
-mod shop;
-
-use shop::{LAMP, Shop, TOTAL};
+use crate::shop::{LAMP, Shop, TOTAL};
 use shop_reconciliation::check::{Finding, Limits};
 use shop_reconciliation::invariant::Invariant;
 use shop_reconciliation::job::report::Report;
@@ -275,7 +272,7 @@ async fn the_money_of_today_is_added_up_while_earlier_days_are_still_being_read(
     .await;
     shop.confirmed(0).await;
     let round = async || {
-        run_round(&shop.sources, &Limits::default(), &shop::metrics(), now)
+        run_round(&shop.sources, &Limits::default(), &crate::shop::metrics(), now)
             .await
             .unwrap();
         let totals = total::list(&shop.payments).await.unwrap();

@@ -1,5 +1,4 @@
 //! A shop's four databases with the services' own tables, and rows as the services would write them.
-#![allow(dead_code)] // Each test file uses its own part.
 
 use prometheus::Registry;
 use serde_json::json;

@@ -1,13 +1,10 @@
 //! Who may read what reconciliation found, and that the committed description is the code's.
-#![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
-mod shop;
-
+use crate::shop::{Shop, TOTAL};
 use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::http::{Request, header};
 use serde_json::Value;
-use shop::{Shop, TOTAL};
 use shop_contract::api::Role;
 use shop_kit_token::{Claims, Signer};
 use shop_reconciliation::check::Limits;
@@ -80,7 +77,7 @@ async fn findings_and_repairs_can_be_read() {
     shop.pay(order, "captured", &[("authorize", TOTAL), ("capture", TOTAL)])
         .await;
     shop.reserve(order.id, "claimed").await;
-    reconcile_orders(&shop.sources, &[order.id], &Limits::default(), &shop::metrics())
+    reconcile_orders(&shop.sources, &[order.id], &Limits::default(), &crate::shop::metrics())
         .await
         .unwrap();
     let (_, reconciliation) = get(&app, "/api/v1/reconciliation", Some(&bearer(Role::Support))).await;
@@ -93,7 +90,7 @@ async fn findings_and_repairs_can_be_read() {
     for _ in 0..3 {
         let ago = "update reconciliation_findings set first_seen = now() - interval '1 day', repair_at = now() - interval '1 day'";
         shop.payments(ago.to_owned()).await;
-        reconcile_orders(&shop.sources, &[order.id], &Limits::default(), &shop::metrics())
+        reconcile_orders(&shop.sources, &[order.id], &Limits::default(), &crate::shop::metrics())
             .await
             .unwrap();
     }

@@ -1,11 +1,8 @@
 //! Findings that last are repaired by sending an event again, with an audit entry; new and unknown ones are not.
-#![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
-mod shop;
-
+use crate::shop::{Placed, Shop, TOTAL};
 use prometheus::Registry;
 use serde_json::Value;
-use shop::{Placed, Shop, TOTAL};
 use shop_contract::event::{OrderEvent, PaymentEvent, StockEvent};
 use shop_kit_postgres::Pool;
 use shop_reconciliation::check::Limits;
@@ -37,7 +34,7 @@ async fn reconcile(sources: &Sources, order: Placed) -> usize {
 }
 
 /// Once, and again when the finding lasts.
-async fn reconcile_later(shop: &Shop, sources: &Sources, order: Placed) -> usize {
+pub async fn reconcile_later(shop: &Shop, sources: &Sources, order: Placed) -> usize {
     assert_eq!(
         reconcile(sources, order).await,
         0,
@@ -47,7 +44,7 @@ async fn reconcile_later(shop: &Shop, sources: &Sources, order: Placed) -> usize
     reconcile(sources, order).await
 }
 
-async fn age(shop: &Shop) {
+pub async fn age(shop: &Shop) {
     shop.payments("update reconciliation_findings set first_seen = first_seen - interval '2 minutes'".to_owned())
         .await;
 }
@@ -225,7 +222,7 @@ async fn an_absent_order_is_refunded_only_when_every_shard_answers() {
 
 #[tokio::test]
 async fn many_lost_orders_wait_for_a_person_however_long() {
-    let (shop, metrics) = (Shop::start().await, shop::metrics());
+    let (shop, metrics) = (Shop::start().await, crate::shop::metrics());
     let mut ids = Vec::new();
     for _ in 0..7 {
         ids.push(shop.confirmed(1).await.id);
@@ -333,7 +330,7 @@ async fn a_round_continues_where_the_last_one_ended() {
     let broken = shop.confirmed(1).await;
     shop.note(broken.id, "capture", TOTAL).await;
     for _ in 0..2 {
-        run_round(&shop.sources, &Limits::default(), &shop::metrics(), now)
+        run_round(&shop.sources, &Limits::default(), &crate::shop::metrics(), now)
             .await
             .unwrap();
     }
@@ -366,7 +363,7 @@ async fn a_round_continues_where_the_last_one_ended() {
         broken.id
     ))
     .await;
-    run_round(&shop.sources, &Limits::default(), &shop::metrics(), now)
+    run_round(&shop.sources, &Limits::default(), &crate::shop::metrics(), now)
         .await
         .unwrap();
     let states = finding::states(&shop.payments).await.unwrap();

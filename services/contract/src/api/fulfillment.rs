@@ -1,0 +1,142 @@
+//! Shipments, cancelled lines and returns.
+
+use super::OrderLine;
+use super::payment::DisputeStatus;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+/// What has happened to an order besides its status. What is empty or zero is left out.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct OrderRecord {
+    /// The bank wants to hear from the customer: see `authentication` of the payment.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub authentication_required: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub shipments: Vec<Shipment>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cancelled_lines: Vec<OrderLine>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub returns: Vec<Return>,
+    /// Granted for cancelled lines and returns.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub credited_minor: i64,
+    /// Paid back so far, for whatever reason.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub refunded_minor: i64,
+    /// Nothing is shipped while it is open.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dispute: Option<DisputeStatus>,
+}
+
+impl OrderRecord {
+    /// Units of a product that have gone back into stock.
+    pub fn restocked(&self, product: Uuid) -> u32 {
+        let returned = self.returns.iter().filter(|it| it.restocked).flat_map(|it| &it.lines);
+        units(returned.chain(&self.cancelled_lines), product)
+    }
+}
+
+pub fn units<'a>(lines: impl IntoIterator<Item = &'a OrderLine>, product: Uuid) -> u32 {
+    lines
+        .into_iter()
+        .filter(|it| it.product_id == product)
+        .map(|it| it.quantity)
+        .sum()
+}
+
+fn is_zero(amount: &i64) -> bool {
+    *amount == 0
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Tracking {
+    pub carrier: String,
+    pub number: String,
+    /// https.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct NewShipment {
+    /// Without them: all that is left.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lines: Option<Vec<OrderLine>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tracking: Option<Tracking>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Shipment {
+    pub id: Uuid,
+    pub lines: Vec<OrderLine>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tracking: Option<Tracking>,
+    /// RFC 3339.
+    pub created_at: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct CancelLines {
+    pub lines: Vec<OrderLine>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct RequestReturn {
+    pub lines: Vec<OrderLine>,
+    pub reason: ReturnReason,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ReceiveReturn {
+    /// Whether the goods can be sold again.
+    pub restock: bool,
+    /// Less than what was paid for them, for goods that have lost value.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refund_minor: Option<i64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Return {
+    pub id: Uuid,
+    pub status: ReturnStatus,
+    pub lines: Vec<OrderLine>,
+    pub reason: ReturnReason,
+    pub restocked: bool,
+    /// RFC 3339.
+    pub created_at: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ReturnStatus {
+    Requested,
+    Received,
+    Refused,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ReturnReason {
+    Unwanted,
+    WrongSize,
+    WrongItem,
+    Damaged,
+    NotAsDescribed,
+    Undeliverable,
+}

@@ -1,0 +1,34 @@
+//! Cancelled lines and returns that payment or inventory have not heard of.
+
+use crate::repairs::reconcile_later;
+use crate::shop::{LAMP, Shop};
+use serde_json::json;
+
+#[tokio::test]
+async fn a_lost_credit_is_sent_again() {
+    let (shop, lamp) = (
+        Shop::start().await,
+        |quantity| json!([{"product_id": LAMP, "quantity": quantity}]),
+    );
+    for (record, credited, kept) in [
+        (json!({"cancelled_lines": lamp(1)}), 0, 1),
+        (json!({"credited_minor": 500}), 500, 2),
+    ] {
+        let order = shop.confirmed(0).await;
+        shop.shard(
+            0,
+            format!("update orders set record = '{record}' where id = '{}'", order.id),
+        )
+        .await;
+        assert_eq!(reconcile_later(&shop, &shop.sources, order).await, 1, "{record}");
+        let (kind, event) = shop
+            .outbox(&shop.shards().get(0).unwrap().pool, "outbox")
+            .await
+            .pop()
+            .unwrap();
+        assert_eq!(
+            json!([kind, event["credited_minor"], event["kept"]]),
+            json!(["order.credited", credited, lamp(kept)])
+        );
+    }
+}

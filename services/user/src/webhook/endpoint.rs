@@ -1,0 +1,43 @@
+//! The webhooks of the merchant's systems, from `spec.webhooks`.
+
+use super::client::is_secret;
+use serde::Deserialize;
+use shop_contract::env::WEBHOOKS;
+use shop_kit_config::Env;
+
+#[derive(Clone, Deserialize)]
+pub struct Endpoint {
+    pub name: String,
+    pub url: String,
+    /// All, if empty.
+    #[serde(default)]
+    pub events: Vec<String>,
+    #[serde(skip)]
+    pub secret: String,
+}
+
+impl Endpoint {
+    pub fn read_all(env: &Env) -> Option<Vec<Self>> {
+        let all = serde_json::from_str(env.optional(WEBHOOKS).as_deref().unwrap_or("[]"));
+        let mut all: Vec<Self> = all.map_err(|error| env.problem(WEBHOOKS, error)).ok()?;
+        for (index, endpoint) in all.iter_mut().enumerate() {
+            let variable = format!("{WEBHOOKS}_{index}");
+            endpoint.secret = env.secret(&variable)?.expose().trim().to_owned();
+            if !is_secret(&endpoint.secret) {
+                env.problem(
+                    &variable,
+                    format!(
+                        "the signing-secret of {} must be whsec_ and at least 24 bytes in base64",
+                        endpoint.name
+                    ),
+                );
+                return None;
+            }
+        }
+        Some(all)
+    }
+
+    pub fn takes(&self, kind: &str) -> bool {
+        self.events.is_empty() || self.events.iter().any(|it| it == kind)
+    }
+}
