@@ -286,21 +286,19 @@ impl Edit<'_> {
         Ok(())
     }
 
-    /// Its position and lines; `None` if it has this status already.
-    fn undecided(&self, id: Uuid, to: ReturnStatus) -> Result<Option<(usize, Vec<OrderLine>)>, ApiError> {
+    /// Its position and lines.
+    fn undecided(&self, id: Uuid) -> Result<(usize, Vec<OrderLine>), ApiError> {
         let found = self.order.record.returns.iter().enumerate().find(|(_, it)| it.id == id);
         let (index, found) = found.ok_or_else(|| ApiError::not_found(format!("the order has no return {id}")))?;
         self.require(
-            [ReturnStatus::Requested, to].contains(&found.status),
-            "this return was decided otherwise",
+            found.status == ReturnStatus::Requested,
+            "this return was received or refused already",
         )?;
-        Ok((found.status != to).then(|| (index, found.lines.clone())))
+        Ok((index, found.lines.clone()))
     }
 
     fn receive_return(&mut self, id: Uuid, how: &ReceiveReturn) -> Result<(), ApiError> {
-        let Some((index, lines)) = self.undecided(id, ReturnStatus::Received)? else {
-            return Ok(());
-        };
+        let (index, lines) = self.undecided(id)?;
         let worth = self.worth(&lines);
         let credit = how.refund_minor.unwrap_or(worth);
         if !(0..=worth).contains(&credit) {
@@ -312,15 +310,15 @@ impl Edit<'_> {
         let record = &mut self.order.record;
         (record.returns[index].status, record.returns[index].restocked) = (ReturnStatus::Received, how.restock);
         record.credited_minor += credit;
-        self.tell(ORDER_RETURNED, id, &lines).credited_minor = credit;
+        let left = self.order.total_minor - self.order.record.refunded_minor;
+        self.tell(ORDER_RETURNED, id, &lines).credited_minor = credit.min(left);
         Ok(())
     }
 
     fn refuse_return(&mut self, id: Uuid) -> Result<(), ApiError> {
-        if let Some((index, lines)) = self.undecided(id, ReturnStatus::Refused)? {
-            self.order.record.returns[index].status = ReturnStatus::Refused;
-            self.tell(ORDER_RETURN_REFUSED, id, &lines);
-        }
+        let (index, lines) = self.undecided(id)?;
+        self.order.record.returns[index].status = ReturnStatus::Refused;
+        self.tell(ORDER_RETURN_REFUSED, id, &lines);
         Ok(())
     }
 

@@ -32,6 +32,6 @@ async fn find(shards: &ShardedPool, email: &str) -> anyhow::Result<Account> {
     let parsed = Email::parse(email).map_err(|error| anyhow!("`{email}` {error}"))?;
     let found = user::find_by_email(shards, &parsed).await?.filter(|it| !it.synthetic);
     Ok(found
-        .with_context(|| format!("no account has the address {email}: register it first"))?
+        .with_context(|| format!("no account with a password has the address {email}"))?
         .account)
 }

@@ -113,6 +113,9 @@ impl Oidc {
             .basic_auth(id, Some(secret))
             .form(&form))
         .await?;
+        if answer["error"] == "invalid_client" {
+            return Err(failed("it refuses the clientId or its secret".to_owned()));
+        }
         let claims = answer["id_token"].as_str().and_then(claims_of);
         let claims = claims.ok_or_else(|| {
             ApiError::unauthorized(format!("the identity provider gives no ID token: {}", answer["error"]))

@@ -49,7 +49,7 @@ pub async fn goods_come_back(stage: &Stage<'_>) {
     ada.does(&first, json!({"restock": true}), status(403)).await;
     admin.does(&first, json!({"restock": true}), json!({"credited_minor": 1000})).await;
     (stage.turning_point)().await;
-    admin.does(&first, json!({"restock": true}), json!({"credited_minor": 1000})).await;
+    admin.does(&first, json!({"restock": true}), status(409)).await;
     admin.does(&broken, json!({"restock": false, "refund_minor": 1001}), refused("/refund_minor")).await;
     admin.does(&broken, json!({"restock": false, "refund_minor": 400}), json!({})).await;
     admin.does(&second, json!({"restock": true}), json!({})).await;

@@ -70,7 +70,7 @@ pub async fn refund_in_the_dashboard(stage: &Stage<'_>) {
     let (ada, email) = customer(&stage.nobody).await;
     let (order, cup) = stage.buy(&ada).await;
     let paid = payment(admin, order, json!({})).await;
-    admin.does(&format!("POST payments/{}/refunds", id(&paid)), json!({"amount_minor": 500}), json!({})).await;
+    admin.does(&format!("POST payments/{}/refunds", id(&paid)), json!({"amount_minor": 500, "reason": "a note for colleagues"}), json!({})).await;
     ada.sees(&format!("orders/{order}"), json!({"status": "confirmed", "refunded_minor": 500})).await;
     (stage.turning_point)().await;
     let rest = stripe.post("v1/refunds", &[("payment_intent", paid["reference"].as_str().unwrap()), ("amount", "2500")]).await;
@@ -80,6 +80,6 @@ pub async fn refund_in_the_dashboard(stage: &Stage<'_>) {
     admin.sees(&format!("fulfillments/{order}"), status(404)).await;
     admin.sees(&format!("stock/{cup}"), json!({"on_hand": 10})).await;
     mails.mail(&email, "sent back 25.00 EUR").await;
-    payment(&ada, order, json!({"status": "refunded", "refunds": [{}, {}]})).await;
+    payment(&ada, order, json!({"status": "refunded", "refunds": [{"reason": null}, {}]})).await;
     assert_eq!(stripe.money(order).await, (3000, 3000));
 }

@@ -73,36 +73,38 @@ pub async fn request_return(
     command.run(state, required(key)?).await
 }
 
-/// The goods have come back, and are refunded. Doing it again changes nothing.
+/// The goods have come back, and are refunded.
 #[utoipa::path(
     post, context_path = ORDERS, path = "/{id}/returns/{return_id}/receive", operation_id = "receiveReturn", tag = "orders",
-    security(("bearer" = [])), params(("id" = Uuid, Path), ("return_id" = Uuid, Path)), request_body = ReceiveReturn,
-    responses((status = 200, body = Order), (status = 409, description = "It was refused"))
+    security(("bearer" = [])), params(("id" = Uuid, Path), ("return_id" = Uuid, Path), ("Idempotency-Key" = Option<String>, Header, max_length = 255)), request_body = ReceiveReturn,
+    responses((status = 200, body = Order), (status = 409, description = "It is decided already"))
 )]
 pub async fn receive_return(
     State(state): State<AppState>,
     caller: Caller,
     Path((id, which)): Path<(Uuid, Uuid)>,
+    key: IdempotencyKey,
     Json(body): Json<ReceiveReturn>,
 ) -> Result<Response, ApiError> {
     Command::of_staff(caller, id, Action::ReceiveReturn(which, body))?
-        .run(state, IdempotencyKey(None))
+        .run(state, key)
         .await
 }
 
 /// Close a return without a refund. Its units can be in another.
 #[utoipa::path(
     post, context_path = ORDERS, path = "/{id}/returns/{return_id}/refuse", operation_id = "refuseReturn", tag = "orders",
-    security(("bearer" = [])), params(("id" = Uuid, Path), ("return_id" = Uuid, Path)),
-    responses((status = 200, body = Order), (status = 409, description = "It was received"))
+    security(("bearer" = [])), params(("id" = Uuid, Path), ("return_id" = Uuid, Path), ("Idempotency-Key" = Option<String>, Header, max_length = 255)),
+    responses((status = 200, body = Order), (status = 409, description = "It is decided already"))
 )]
 pub async fn refuse_return(
     State(state): State<AppState>,
     caller: Caller,
     Path((id, which)): Path<(Uuid, Uuid)>,
+    key: IdempotencyKey,
 ) -> Result<Response, ApiError> {
     Command::of_staff(caller, id, Action::RefuseReturn(which))?
-        .run(state, IdempotencyKey(None))
+        .run(state, key)
         .await
 }
 

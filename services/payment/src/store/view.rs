@@ -77,9 +77,15 @@ pub async fn list(pool: &Pool, filter: Filter, before: Option<Uuid>, limit: i64)
     if ids.is_empty() {
         return Ok(payments);
     }
-    let select = "select id, payment_id, amount_minor, state, reason, created_at from payment_refunds \
+    // What support has noted is not meant for the customer.
+    let is_for_support = filter.user != Some(filter.reader);
+    let select = "select id, payment_id, amount_minor, state, created_at, \
+         case when requested_by is null or $2 then reason end as reason from payment_refunds \
          where payment_id = any($1) order by created_at, id";
-    for refund in pool.fetch_all(sqlx::query(select).bind(ids), refund).await? {
+    for refund in pool
+        .fetch_all(sqlx::query(select).bind(ids).bind(is_for_support), refund)
+        .await?
+    {
         let payment = payments.iter_mut().find(|payment| payment.id == refund.payment_id);
         payment
             .into_iter()

@@ -77,7 +77,7 @@ impl Shop {
         let settings = [
             (env::SMTP_HOST, "127.0.0.1"),
             (env::SMTP_TLS, "none"),
-            (env::SMTP_FROM, "Tea <shop@tea.example>"),
+            (env::SMTP_FROM, "Tea, Inc. <shop@tea.example>"),
             (env::STOREFRONT_URL, STOREFRONT),
             (env::LOG, "trace"),
             ("WEBHOOKS_PRIVATE", "allow"),

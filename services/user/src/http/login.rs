@@ -53,7 +53,8 @@ pub async fn log_in(
     let hash = found.as_ref().map(|found| found.password_hash.clone());
     let matches = state.passwords.verify(body.password, hash).await?;
     let found = found.filter(|_| matches).ok_or_else(refused)?;
-    if found.account.second_factor {
+    // No code is used up for a log-in that is refused anyway.
+    if found.account.second_factor && !found.account.locked {
         check_code(&state, found.account.id, body.code.as_deref().unwrap_or_default()).await?;
     }
     begin_session(&state, &headers, Some(found), None).await
@@ -140,6 +141,10 @@ pub(super) async fn begin_session(
 pub async fn refresh(State(state): State<AppState>, Json(body): Json<RefreshSession>) -> Result<Response, ApiError> {
     let token = RefreshToken::parse(&body.refresh_token).ok_or_else(ended)?;
     if let Some(refreshed) = session::refresh(&state.shards, &token).await? {
+        if refreshed.is_bounded && state.oidc.is_none() {
+            session::end(&state.shards, token.user, token.session).await?;
+            return Err(ended());
+        }
         return Ok(tokens(&state, &refreshed.token, refreshed.role, refreshed.synthetic));
     }
     if session::end_reused(&state.shards, &token).await? {

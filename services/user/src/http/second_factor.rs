@@ -1,7 +1,7 @@
 //! `/api/v1/users/me/second-factor`: an authenticator app beside the password.
 
 use super::{NO_STORE, no_account};
-use crate::mail::kind::SECOND_FACTOR_CHANGED;
+use crate::mail::kind::{SECOND_FACTOR_ADDED, SECOND_FACTOR_REMOVED};
 use crate::router::AppState;
 use crate::second_factor::{key, new_recovery_codes, new_secret};
 use crate::store::second_factor::{self, Attempt};
@@ -66,7 +66,7 @@ pub async fn confirm(
     second_factor::set_recovery_codes(&mut transaction, caller.user, &recovery_codes).await?;
     session::end_others(&mut transaction, caller.user, caller.session).await?;
     state
-        .notify(&mut transaction, &found.account, SECOND_FACTOR_CHANGED)
+        .notify(&mut transaction, &found.account, SECOND_FACTOR_ADDED)
         .await?;
     transaction.commit().await?;
     Ok((NO_STORE, axum::Json(RecoveryCodes { recovery_codes })))
@@ -88,7 +88,7 @@ pub async fn remove(
         .await?
         .ok_or_else(wrong_code)?;
     second_factor::replace(&mut transaction, account.id, None).await?;
-    state.notify(&mut transaction, &account, SECOND_FACTOR_CHANGED).await?;
+    state.notify(&mut transaction, &account, SECOND_FACTOR_REMOVED).await?;
     transaction.commit().await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -3,7 +3,7 @@
 
 use super::NO_STORE;
 use crate::email::Email;
-use crate::mail::kind::{EMAIL_CHANGED, PASSWORD_RESET, SECOND_FACTOR_CHANGED};
+use crate::mail::kind::{EMAIL_CHANGED, PASSWORD_RESET, SECOND_FACTOR_REMOVED};
 use crate::password::is_hash;
 use crate::router::AppState;
 use crate::store::{deletion, directory, guest, mail, second_factor, session, user};
@@ -192,7 +192,7 @@ pub async fn remove_second_factor(
     let (mut transaction, account) = edit(&state, caller, id).await?;
     if account.second_factor {
         second_factor::replace(&mut transaction, id, None).await?;
-        state.notify(&mut transaction, &account, SECOND_FACTOR_CHANGED).await?;
+        state.notify(&mut transaction, &account, SECOND_FACTOR_REMOVED).await?;
     }
     done(transaction).await
 }

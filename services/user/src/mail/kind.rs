@@ -7,7 +7,8 @@ pub const EMAIL_CONFIRMATION: &str = "user.email_confirmation";
 pub const PASSWORD_RESET: &str = "user.password_reset";
 pub const PASSWORD_CHANGED: &str = "user.password_changed";
 pub const EMAIL_CHANGED: &str = "user.email_changed";
-pub const SECOND_FACTOR_CHANGED: &str = "user.second_factor_changed";
+pub const SECOND_FACTOR_ADDED: &str = "user.second_factor_added";
+pub const SECOND_FACTOR_REMOVED: &str = "user.second_factor_removed";
 
 macro_rules! templates {
     ($($kind:literal),*) => { &[$(($kind, include_str!(concat!("../../templates/", $kind, ".txt")))),*] };
@@ -19,7 +20,8 @@ pub(super) const TEMPLATES: &[(&str, &str)] = templates![
     "user.password_reset",
     "user.password_changed",
     "user.email_changed",
-    "user.second_factor_changed",
+    "user.second_factor_added",
+    "user.second_factor_removed",
     "order.confirmed",
     "order.shipped",
     "order.lines_cancelled",

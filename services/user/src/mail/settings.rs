@@ -89,7 +89,7 @@ impl MailServer {
             None => Some(None),
             Some(user) => env.secret(env::SMTP_PASSWORD).map(|password| Some((user, password))),
         };
-        let (authority, from) = (authority(env), env.parsed(env::SMTP_FROM));
+        let (authority, from) = (authority(env), sender(env));
         Some(Self {
             host,
             port: port?,
@@ -99,6 +99,19 @@ impl MailServer {
             from: from?,
         })
     }
+}
+
+/// Its name need not be quoted, whatever it holds.
+fn sender(env: &Env) -> Option<Mailbox> {
+    let text = env.text(env::SMTP_FROM)?;
+    let unquoted = || {
+        let (name, address) = text.strip_suffix('>')?.rsplit_once('<')?;
+        Some(Mailbox::new(Some(name.trim().to_owned()), address.parse().ok()?))
+    };
+    text.parse()
+        .ok()
+        .or_else(unquoted)
+        .or_else(|| env.parsed(env::SMTP_FROM))
 }
 
 /// `None` is a problem, `Some(None)` only public authorities.

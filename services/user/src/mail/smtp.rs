@@ -101,10 +101,12 @@ impl Smtp {
             Some(source) => format!("{error}: {source}"),
             None => error.to_string(),
         };
+        // A policy, such as "relay access denied" (RFC 3463, 3.8), which somebody may put right.
+        let may_pass = NOT_UNDERSTOOD.contains(&code.as_str()) || detail.contains(" 5.7.");
         if LOGIN_REFUSED.contains(&code.as_str()) {
             // The user is not named: with some providers it is an API token.
             Answer::Unavailable(format!("it does not let the shop in, look at the Secret: {detail}"))
-        } else if (error.is_transient() && code != "421") || NOT_UNDERSTOOD.contains(&code.as_str()) {
+        } else if (error.is_transient() && code != "421") || may_pass {
             Answer::Deferred(detail)
         } else if error.is_permanent() || detail.contains("SMTPUTF8") {
             Answer::Refused(detail)

@@ -7,7 +7,7 @@ use crate::store::{event, publish, time};
 use shop_contract::api::Role;
 use shop_contract::api::user::Session;
 use shop_contract::event::{AccountEvent, USER_LOGGED_OUT};
-use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction, parsed, purge};
+use shop_kit_postgres::{Pool, ShardedPool, StoreError, Time, Transaction, parsed, purge};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use uuid::Uuid;
@@ -25,6 +25,8 @@ const GRACE_SECONDS: f64 = 30.0;
 /// What a refreshed access token says.
 pub struct Refreshed {
     pub token: RefreshToken,
+    /// It began at the identity provider.
+    pub is_bounded: bool,
     pub role: Role,
     pub synthetic: bool,
 }
@@ -79,6 +81,7 @@ pub async fn refresh(shards: &ShardedPool, token: &RefreshToken) -> Result<Optio
     };
     let read = |row: &PgRow| {
         Ok(Refreshed {
+            is_bounded: row.try_get::<Option<Time>, _>("ends_at")?.is_some(),
             token: token.next(&row.try_get("salt")?),
             role: parsed(row, "role")?,
             synthetic: row.try_get("synthetic")?,
@@ -89,7 +92,7 @@ pub async fn refresh(shards: &ShardedPool, token: &RefreshToken) -> Result<Optio
          least(ends_at, now() + make_interval(secs => $6), user_sessions.created_at + 3 * make_interval(secs => $6)) \
          from users where users.id = user_sessions.user_id and users.deleted_at is null and locked_at is null \
          and user_sessions.id = $1 and user_sessions.user_id = $2 and family_hash = $3 and current_hash = $4 \
-         and expires_at > now() returning salt, users.role, users.synthetic",
+         and expires_at > now() returning salt, ends_at, users.role, users.synthetic",
     );
     let first = first
         .bind(token.next(&salt).own_hash())
@@ -99,7 +102,7 @@ pub async fn refresh(shards: &ShardedPool, token: &RefreshToken) -> Result<Optio
         return Ok(Some(refreshed));
     }
     let repeated = with_token(
-        "select salt, role, synthetic from user_sessions join users on users.id = user_id where user_sessions.id = $1 \
+        "select salt, ends_at, role, synthetic from user_sessions join users on users.id = user_id where user_sessions.id = $1 \
          and user_id = $2 and family_hash = $3 and previous_hash = $4 and refreshed_at > now() - make_interval(secs => $5)",
     );
     pool.fetch_optional(repeated.bind(GRACE_SECONDS), read).await

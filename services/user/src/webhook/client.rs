@@ -89,17 +89,21 @@ pub fn new_secret() -> String {
     format!("{PREFIX}{}", STANDARD.encode(rand::random::<[u8; 32]>()))
 }
 
-pub(super) fn is_secret(text: &str) -> bool {
-    text.strip_prefix(PREFIX)
-        .and_then(|it| STANDARD.decode(it).ok())
-        .is_some_and(|it| it.len() >= 24)
+/// As standardwebhooks.com describes: with each line of `secrets`, so that a receiver can change over.
+fn sign(secrets: &str, id: &str, timestamp: u64, body: &str) -> Result<String, String> {
+    let signatures = secrets
+        .trim()
+        .split('\n')
+        .map(|secret| sign_with(secret.trim(), id, timestamp, body));
+    Ok(signatures.collect::<Result<Vec<_>, _>>()?.join(" "))
 }
 
-/// As standardwebhooks.com describes.
-fn sign(secret: &str, id: &str, timestamp: u64, body: &str) -> Result<String, String> {
+fn sign_with(secret: &str, id: &str, timestamp: u64, body: &str) -> Result<String, String> {
     let key = STANDARD
         .decode(secret.trim_start_matches(PREFIX))
-        .map_err(|error| format!("the stored secret is not base64: {error}"))?;
+        .ok()
+        .filter(|it| it.len() >= 24);
+    let key = key.ok_or("its signing-secret must be whsec_ and at least 24 bytes in base64")?;
     let mut mac = Hmac::<Sha256>::new_from_slice(&key).map_err(|error| error.to_string())?;
     mac.update(format!("{id}.{timestamp}.{body}").as_bytes());
     Ok(format!("v1,{}", STANDARD.encode(mac.finalize().into_bytes())))

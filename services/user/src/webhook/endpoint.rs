@@ -1,6 +1,5 @@
 //! The webhooks of the merchant's systems, from `spec.webhooks`.
 
-use super::client::is_secret;
 use serde::Deserialize;
 use shop_contract::env::WEBHOOKS;
 use shop_kit_config::Env;
@@ -21,18 +20,8 @@ impl Endpoint {
         let all = serde_json::from_str(env.optional(WEBHOOKS).as_deref().unwrap_or("[]"));
         let mut all: Vec<Self> = all.map_err(|error| env.problem(WEBHOOKS, error)).ok()?;
         for (index, endpoint) in all.iter_mut().enumerate() {
-            let variable = format!("{WEBHOOKS}_{index}");
-            endpoint.secret = env.secret(&variable)?.expose().trim().to_owned();
-            if !is_secret(&endpoint.secret) {
-                env.problem(
-                    &variable,
-                    format!(
-                        "the signing-secret of {} must be whsec_ and at least 24 bytes in base64",
-                        endpoint.name
-                    ),
-                );
-                return None;
-            }
+            // One that is malformed fails its deliveries, not the process.
+            endpoint.secret = env.optional(&format!("{WEBHOOKS}_{index}")).unwrap_or_default();
         }
         Some(all)
     }

@@ -222,3 +222,12 @@ async fn a_refresh_takes_up_a_new_role() {
     let second = shop.refresh(&first["refresh_token"]).await.body;
     assert_eq!(read(&second["access_token"]).await, 200);
 }
+
+#[tokio::test]
+async fn a_session_is_not_refreshed_once_its_identity_provider_is_removed() {
+    let shop = Shop::start().await;
+    let (user, session) = shop.customer("ada@example.com").await;
+    shop.execute(user, "update user_sessions set ends_at = expires_at")
+        .await;
+    assert_eq!(shop.refresh(&session["refresh_token"]).await.status, 401);
+}

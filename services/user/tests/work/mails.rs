@@ -324,10 +324,11 @@ async fn an_address_that_the_server_cannot_take_holds_up_no_other() {
     for (address, count) in [
         ("odd@example.com", 1),
         ("jörg@example.com", 1),
-        ("ada@bücher.example", 30),
+        ("foreign@example.com", 1),
+        ("ada@bücher.example", 29),
     ] {
         keep(&setup, address, count).await;
     }
     send_due(&setup.pool(0), &mail.smtp(), &metrics()).await.unwrap();
-    assert_eq!((setup.count(0, SENT).await, setup.count(0, WAITING).await), (30, 0));
+    assert_eq!((setup.count(0, SENT).await, setup.count(0, WAITING).await), (29, 1));
 }

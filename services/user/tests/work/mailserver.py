@@ -1,6 +1,6 @@
 """A mail server for tests. Keeps each mail as a file in the folder it is given; ends when its input closes.
 
-What it answers depends on the recipient: `refused@` and `odd@` never, `later@` not now, `stuck@` takes the mail and does not say so.
+What it answers depends on the recipient: `refused@` and `odd@` never, `later@` and `foreign@` not now, `stuck@` takes the mail and does not say so.
 Third argument: `none`, `starttls` or `tls`; the last two use server.crt and server.key of the folder. Fourth: the
 password of the user `shop`, which is read anew at each log-in from a file of this name in the folder; nobody has to log
 in without it.
@@ -28,6 +28,8 @@ class Keep:
             return f"550 5.1.1 <{address}>: no such mailbox"
         if address.startswith("odd@"):
             return "501 5.1.3 bad recipient address syntax"
+        if address.startswith("foreign@"):
+            return "554 5.7.1 relay access denied"
         if address.startswith("later@"):
             return "451 4.7.1 try again later"
         envelope.rcpt_tos.append(address)

@@ -11,8 +11,13 @@ use shop_e2e::fixture::minutes;
 use shop_e2e::{Shop, TIMEOUT, eventually, fault, receiver};
 use shop_stories::stripe::{KEY, SECRET, Stripe};
 use shop_stories::{MailServer, PASSWORD, Person, STOREFRONT, Stage, customer, log_in};
+use std::cell::Cell;
 
-async fn fail_over(shop: &Shop) {
+async fn primary(shop: &Shop) -> Vec<String> {
+    shop.pod_names("app.kubernetes.io/name=orders-0,role=primary").await
+}
+
+async fn delete_primary(shop: &Shop, deleted: &Cell<Vec<String>>) {
     eventually(TIMEOUT, "the shard has a standby that can take over", || async {
         shop.is_settled().await?;
         ensure!(shop.ready_pods("app.kubernetes.io/name=orders-0,role").await?.len() == 2);
@@ -26,9 +31,9 @@ async fn fail_over(shop: &Shop) {
         Ok(())
     })
     .await;
-    let primary = shop.pod_names("app.kubernetes.io/name=orders-0,role=primary").await;
-    println!("deleting {}", primary[0]);
+    let primary = primary(shop).await;
     fault::kill(&shop.cluster, shop.namespace(), &primary).await;
+    deleted.set(primary);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -69,7 +74,8 @@ async fn every_story_ends_well() {
         run_in_pod(&shop, "user", &["grant", "--email", &email, "--role", "admin"])
             .await
             .unwrap();
-        for story in 0.. {
+        let (deleted, mut done) = (Cell::default(), 0);
+        loop {
             // A token would not last for all of them.
             let admin = log_in(&nobody, &email, PASSWORD).await;
             let stage = Stage {
@@ -77,12 +83,16 @@ async fn every_story_ends_well() {
                 admin,
                 mails: &mails,
                 stripe: &stripe,
-                turning_point: &|| Box::pin(fail_over(&shop)),
+                turning_point: &|| Box::pin(delete_primary(&shop, &deleted)),
             };
-            let Some(story) = shop_stories::all(&stage).into_iter().nth(story) else {
+            let Some(story) = shop_stories::all(&stage).into_iter().nth(done) else {
                 break;
             };
             story.await;
+            // A primary that is back before its standby has taken over was no failover: that story is played again.
+            let (before, after) = (deleted.take(), primary(&shop).await);
+            println!("story {done}: from {before:?} to {after:?}");
+            done += usize::from(after.len() == 1 && after != before);
         }
         run_in_pod(&shop, "reconciliation", &["reconcile"]).await.unwrap();
         shop.becomes_ready().await;

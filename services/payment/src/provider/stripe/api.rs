@@ -127,7 +127,10 @@ impl Api {
                     error.code.unwrap_or(status.to_string())
                 ))
             }
-            (401 | 403, _) => Error::Unknown(format!("Stripe answers {status}: look at the Secret of spec.payment")),
+            (401 | 403, _) => {
+                tracing::error!("nobody can pay: Stripe refuses the key in the Secret of spec.payment");
+                Error::Unknown(format!("Stripe answers {status}"))
+            }
             _ => Error::Unknown(format!("Stripe answers {status}")),
         })
     }

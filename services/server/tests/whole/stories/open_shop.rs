@@ -47,7 +47,7 @@ async fn a_shop_that_is_open() -> Result<()> {
     let shop = Shop::with(&[
         (env::STRIPE_URL, &stripe.url), (env::STRIPE_KEY, KEY), (env::STRIPE_WEBHOOK_SECRET, SECRET),
         (env::OIDC, &login.to_string()), (env::OIDC_SECRET, "secret"),
-        (env::WEBHOOKS, &webhooks.to_string()), ("SHOP_WEBHOOKS_0", SECRET), ("SHOP_WEBHOOKS_1", SECRET),
+        (env::WEBHOOKS, &webhooks.to_string()), ("SHOP_WEBHOOKS_0", "mistyped"), ("SHOP_WEBHOOKS_1", &format!("{SECRET}\n{SECRET}\n")),
     ]).await?;
     stripe.report_to(&shop.url).await;
 
