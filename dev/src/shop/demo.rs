@@ -56,6 +56,8 @@ fn as_demo(mut shop: Value, node_port: bool) -> Value {
     shop["metadata"]["name"] = json!(NAME);
     shop["metadata"]["namespace"] = json!(NAMESPACE);
     shop["spec"]["overcommit"] = json!(true);
+    // A soak strands more orders in an hour than a shop should repair without asking.
+    shop["spec"]["repairsPerHour"] = json!(10_000);
     shop["spec"]["observability"]["mode"] = json!("embedded");
     if let Some(gateway) = shop.pointer_mut("/spec/gateway").and_then(Value::as_object_mut) {
         // It is called by an address.

@@ -133,6 +133,16 @@ impl Check<'_> {
                 format!("its dispute is {dispute}, which the order does not know"),
             );
         }
+        let told = order.record.refunded_minor;
+        if told > refunded && self.facts.payment.as_ref().is_some_and(|it| !it.refunding) {
+            self.add(
+                Invariant::PaidOnce,
+                format!(
+                    "refunds of {told} were granted, but the bank has sent {} back",
+                    told - refunded
+                ),
+            );
+        }
         let credited = order.record.credited_minor;
         if let Some(payment) = &self.facts.payment
             && (payment.credited_minor != credited || (refunded < credited && !payment.refunding))

@@ -3,6 +3,7 @@
 use crate::repairs::reconcile_later;
 use crate::shop::{LAMP, Shop};
 use serde_json::json;
+use shop_reconciliation::job::reconcile::check_orders;
 
 #[tokio::test]
 async fn a_lost_credit_is_sent_again() {
@@ -31,4 +32,20 @@ async fn a_lost_credit_is_sent_again() {
             json!(["order.credited", credited, lamp(kept)])
         );
     }
+}
+
+#[tokio::test]
+async fn a_refund_that_came_back_is_a_finding() {
+    let shop = Shop::start().await;
+    let order = shop.confirmed(0).await.id;
+    shop.shard(
+        0,
+        format!("update orders set record = '{}'", json!({"refunded_minor": 500})),
+    )
+    .await;
+    let found = check_orders(&shop.sources, &[order], &Default::default())
+        .await
+        .unwrap()
+        .findings;
+    assert!(found[0].detail.contains("sent 500 back"), "{found:?}");
 }

@@ -88,7 +88,7 @@ pub async fn show(
     security(("bearer" = [])),
     request_body = SetRole,
     params(("id" = Uuid, Path)),
-    responses((status = 200, body = Account), (status = 409, description = "It is the caller's own account"))
+    responses((status = 200, body = Account), (status = 409, description = "It is the caller's own account, or an unverified one"))
 )]
 pub async fn set_role(
     State(state): State<AppState>,
@@ -99,6 +99,12 @@ pub async fn set_role(
     caller.require(&[Role::Admin])?;
     if id == caller.user {
         return Err(ApiError::conflict("nobody sets their own role: ask another admin"));
+    }
+    let found = account(&state, id).await?;
+    if found.role == Role::Customer && !found.email_verified && state.mail.server.is_some() {
+        return Err(ApiError::conflict(
+            "its address is not verified: anybody may have registered it",
+        ));
     }
     if !user::set_role(&state.shards, id, body.role).await? {
         return Err(unknown(id));
@@ -242,6 +248,7 @@ pub async fn recover(
     let (mut transaction, before) = edit(&state, caller, id).await?;
     directory::replace(&mut transaction, &before, email.as_str()).await?;
     user::clear_credentials(&mut transaction, id).await?;
+    deletion::remove_destinations(&mut transaction, id, false).await?;
     user::set_verified_email(&mut transaction, id, email.as_str()).await?;
     mail::add_limited(&mut transaction, &before, PASSWORD_RESET, email.as_str()).await?;
     if before.email != email.as_str() {

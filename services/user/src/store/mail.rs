@@ -2,6 +2,7 @@
 //! one at a time; only the holder of the claim may record what became of it.
 
 use crate::mail::MailData;
+use crate::mail::kind::EMAIL_CONFIRMATION;
 use shop_contract::api::user::Account;
 use shop_kit_postgres::{Pool, StoreError, Transaction, purge, traceparent};
 use shop_kit_telemetry::trace::SpanContext;
@@ -79,7 +80,8 @@ pub async fn add(transaction: &mut Transaction, mails: &[NewMail], to_be_sent: b
     transaction.execute(query).await
 }
 
-/// Adds a mail about an account whose row is locked, unless it has had five of this kind in the last hour.
+/// Adds a mail about an account whose row is locked, unless it has had five of this kind in the last hour: to this address, or
+/// to any if the caller can choose it.
 pub async fn add_limited(
     transaction: &mut Transaction,
     account: &Account,
@@ -95,14 +97,16 @@ pub async fn add_limited(
     let query = sqlx::query(
         "insert into user_mails (object_id, kind, user_id, recipient, name, data, state, due_at) \
          select $1, $2, $3, $4, $5, jsonb_build_object('account', $3), 'waiting', 'epoch' from user_mails \
-         where user_id = $3 and kind = $2 and created_at > now() - interval '1 hour' having count(*) < 5",
+         where user_id = $3 and kind = $2 and created_at > now() - interval '1 hour' \
+         and (recipient = $4 or kind = $6) having count(*) < 5",
     );
     let query = query
         .bind(Uuid::now_v7())
         .bind(kind)
         .bind(account.id)
         .bind(to)
-        .bind(name);
+        .bind(name)
+        .bind(EMAIL_CONFIRMATION);
     Ok(transaction.execute(query).await? == 1)
 }
 

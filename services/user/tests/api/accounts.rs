@@ -111,6 +111,8 @@ async fn an_admin_sets_roles_but_not_the_own_one() {
         let request = call("PUT", &format!("/api/v1/users/{id}/role")).token(&token);
         request.json(json!({"role": role})).send(&shop.app).await
     };
+    assert_eq!(set(user, "merchant").await.status, 409);
+    shop.execute(user, "update users set email_verified_at = now()").await;
     let done = set(user, "merchant").await;
     assert_eq!((done.status, &done.body["role"]), (200, &json!("merchant")), "{done:?}");
     assert_eq!(set(admin, "customer").await.status, 409);
