@@ -126,7 +126,18 @@ async fn a_migration_that_waits_for_a_lock_lets_others_pass() {
         false,
     );
     let migrator = Migrator::with_migrations(migrator().iter().cloned().chain([alter]).collect());
-    let migration = tokio::spawn(async move { run(&database, migrator).await });
+    let migration = tokio::spawn(async move {
+        migrate(
+            "test",
+            &database.address,
+            &database.credentials,
+            database.timeouts,
+            migrator,
+            TABLE,
+            Instant::now() + TIMEOUT,
+        )
+        .await
+    });
     while pool
         .execute("select from pg_locks where relation = 'busy'::regclass and not granted")
         .await

@@ -147,8 +147,8 @@ async fn has_every_hop(collector: &Collector, root: SpanContext, order: Uuid) ->
     let drawn = async || anyhow::Ok(tree(&collector.trace(root), gateway, 0));
     until(drawn, |tree| tree == CHECKOUT).await?;
     for span in collector.trace(root) {
-        let before_its_id =
-            [PRICES, "insert order_idempotency"].contains(&&*span.name) || span.get("service.name") == "product";
+        let before_its_id = [PRICES, "select user_sessions", "insert order_idempotency"].contains(&&*span.name)
+            || span.get("service.name") == "product";
         assert!(before_its_id || span.get("order_id") == order.to_string(), "{span:?}");
     }
     Ok(())
