@@ -41,7 +41,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 
 use checks::{soak, suite};
 use place::Place;
-use verbs::{dashboards, down, fleet, fuzz, images as images_verb, load, node, overhead, seed, status, up};
+use verbs::{browser, dashboards, down, fleet, fuzz, images as images_verb, load, node, overhead, seed, status, up};
 
 #[derive(Parser)]
 #[command(
@@ -88,6 +88,8 @@ enum Verb {
     Fleet(fleet::Fleet),
     /// Send generated requests to every operation of the running shop and check the answers against its OpenAPI documents
     Fuzz(fuzz::Fuzz),
+    /// Use the storefront and the back office of the running shop in Chromium
+    Browser(browser::Browser),
     /// Inject a fault into one node: cut, heal, freeze, thaw, kill, start
     Node(node::NodeArgs),
     /// Print a completion script for a shell
@@ -128,6 +130,7 @@ fn run(cli: &Cli) -> anyhow::Result<()> {
         Verb::Bench(passed) => load::run(&place, "bench", passed),
         Verb::Overhead(flags) => overhead::run(&place, flags),
         Verb::Fleet(flags) => fleet::run(&place, flags),
+        Verb::Browser(flags) => browser::run(&place, flags),
         Verb::Fuzz(flags) => fuzz::run(&place, flags),
         Verb::Node(args) => node::run(&place, &args.fault),
         Verb::Completion { shell } => {

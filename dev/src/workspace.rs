@@ -15,7 +15,7 @@ use crate::place::Build;
 use crate::user;
 
 /// State, build products, history: not compiled, and large.
-const NOT_SOURCES: &[&str] = &[".git", ".shop", "target"];
+const NOT_SOURCES: &[&str] = &[".git", ".shop", "node_modules", "target"];
 
 pub struct Workspace {
     folder: PathBuf,

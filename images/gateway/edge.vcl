@@ -13,8 +13,9 @@ import std;
 import var;
 import xkey;
 
-# Misses of the catalogue leave some of Envoy's connections to its hits.
+# Misses of the catalogue and of pictures leave some of Envoy's connections to their hits.
 backend catalogue { .host = "127.0.0.1:9904"; .max_connections = 256; }
+backend pictures { .host = "127.0.0.1:9904"; .max_connections = 48; .wait_limit = 32; .wait_timeout = 1s; }
 backend others { .host = "127.0.0.1:9904"; }
 
 sub vcl_recv {
@@ -25,9 +26,14 @@ sub vcl_recv {
   if (req.http.x-edge-step == "refresh") {
     set req.grace = 0s;
   }
+  if (req.http.x-edge-service == "pictures" && req.http.x-edge-cache == "anonymous") {
+    set req.backend_hint = pictures;
+    unset req.http.x-shop-role;
+    set req.url = regsub(req.url, "\?.*", "");
+  }
   # These answers are the same for all but staff, and the service is not told who asks.
   # Merchants' lists tell a customer that the role is missing, not the token.
-  if (req.url !~ "^/api/v1/(products/(all|export|imports|[^/?]+/history)|vouchers)"
+  if (req.url !~ "^/api/v1/(products/(all|export|imports|pictures|[^/?]+/history)|vouchers)"
       && req.http.x-edge-cache == "anonymous" && (!req.http.x-shop-role || req.http.x-shop-role == "customer")) {
     unset req.http.authorization;
     unset req.http.cookie;
@@ -135,6 +141,8 @@ sub vcl_backend_response {
   set beresp.storage = storage.others;
   if (bereq.url ~ "^/api/v1/(products/[0-9a-f-]+|categories|recommendations/best-sellers)$") {
     set beresp.storage = storage.products;
+  } elsif (bereq.url ~ "^/pictures/") {
+    set beresp.storage = storage.pictures;
   }
   unset beresp.http.xkey;
   if (bereq.http.x-edge-cache == "anonymous" && beresp.http.surrogate-control) {
@@ -147,6 +155,9 @@ sub vcl_backend_response {
   if (beresp.status >= 500 && bereq.http.x-edge-cache == "anonymous") {
     # For those who have waited for it.
     set beresp.ttl = 0.25s;
+  } elsif (beresp.status == 410 && bereq.http.x-edge-service == "pictures" && bereq.http.x-edge-cache == "anonymous") {
+    # It has cost a query, and no rate limit counts it.
+    set beresp.ttl = 2s;
   } elsif (beresp.status != 200 || beresp.ttl <= 0s || beresp.http.set-cookie || beresp.http.vary ~ "\*"
       || (bereq.http.x-edge-cache != "anonymous" && beresp.http.cache-control !~ "(?i)\b(public|s-maxage)\b")
       || beresp.http.cache-control ~ "(?i)private|no-cache|no-store"

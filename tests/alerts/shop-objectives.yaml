@@ -223,6 +223,11 @@ tests:
           envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
           envoy_virtual_cluster="other", envoy_response_code_class="5"}
         values: 0+1x30 30x30
+      # Pictures do not hide them.
+      - series: >-
+          envoy_vhost_vcluster_upstream_rq_xx{namespace="shops", shop="demo",
+          envoy_virtual_cluster="files", envoy_response_code_class="2"}
+        values: 0+3000x60
     alert_rule_test:
       - {eval_time: 10m, alertname: ShopRequestsFail}
       - eval_time: 30m
@@ -232,7 +237,7 @@ tests:
             exp_annotations:
               summary: Requests of shops/demo that belong to no journey fail
               description: >-
-                25% of them get an error. Customers may be unable to cancel, staff to refund, and merchants to edit; custom
+                25% of them get an error. Customers may be unable to cancel, staff to refund, and merchants to edit; pictures and custom
                 services may be affected.
               dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRequestsFail.md

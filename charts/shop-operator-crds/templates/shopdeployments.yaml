@@ -270,7 +270,9 @@ spec:
                     - name
                     type: object
                   storefrontUrl:
-                    description: "Where links in mails lead, such as `https://shop.example.com`; default: none, and a mail shows a token to be copied."
+                    description: |-
+                      Where links in mails lead, such as `https://shop.example.com`; default: none, and a mail shows a token to be copied,
+                      which the storefront asks for.
                     maxLength: 512
                     pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                     type: string
@@ -1994,6 +1996,11 @@ spec:
                     enum:
                     - test
                     - stripe
+                    type: string
+                  publishableKey:
+                    description: "With `stripe` and a storefront: the public key, `pk_…`, for the card form."
+                    maxLength: 256
+                    pattern: ^pk_[A-Za-z0-9_]+$
                     type: string
                   secretRef:
                     description: |-
@@ -5960,6 +5967,13 @@ spec:
                     maxLength: 512
                     minLength: 1
                     type: string
+                  pictureBucket:
+                    description: |-
+                      Which of them holds the pictures of products; default: none, and none can be uploaded. No other shop may use it. A change
+                      replaces the pods of `product` gradually, and moves no picture.
+                    maxLength: 63
+                    minLength: 3
+                    type: string
                   pods:
                     description: Of the server, beside what `spec.pods` says of all. A change restarts it.
                     properties:
@@ -6318,6 +6332,64 @@ spec:
                       rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                 required:
                 - buckets
+                type: object
+              storefront:
+                description: "The web shop and its back office, served by the gateway; `{}` for the defaults. Default: none, only the API. A change restarts nothing."
+                properties:
+                  color:
+                    description: >-
+                      Of buttons and links, such as `"#1f5c4d"`. It is made darker where text would
+                      be hard to read.
+                    pattern: ^#[0-9A-Fa-f]{6}$
+                    type: string
+                  currency:
+                    description: "In which it sells (ISO 4217); default: EUR. Nothing is converted: a product needs a price in it."
+                    pattern: ^[A-Z]{3}$
+                    type: string
+                  darkColor:
+                    description: "The same in dark mode; default: `color`, made lighter."
+                    pattern: ^#[0-9A-Fa-f]{6}$
+                    type: string
+                  languages:
+                    description: "Of `en` and `de`. The first is for browsers that ask for none of them. Default: both."
+                    items:
+                      enum:
+                      - en
+                      - de
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: set
+                  links:
+                    description: "At most 8 for the foot of each page, such as terms, privacy policy and imprint; default: none."
+                    items:
+                      properties:
+                        title:
+                          description: What it is called.
+                          maxLength: 60
+                          minLength: 1
+                          type: string
+                        url:
+                          description: It begins with `https://`, `mailto:` or `/`.
+                          maxLength: 512
+                          pattern: ^(https://|mailto:|/)\S*$
+                          type: string
+                      required:
+                      - title
+                      - url
+                      type: object
+                    maxItems: 8
+                    type: array
+                  logo:
+                    description: "A square SVG, PNG or WebP as `data:image/svg+xml;base64,…`, in up to 16,000 characters; default: a shopping bag."
+                    maxLength: 16000
+                    pattern: ^data:image/(svg\+xml|png|webp);base64,[A-Za-z0-9+/]+=*$
+                    type: string
+                  name:
+                    description: "Default: that of this resource."
+                    maxLength: 60
+                    minLength: 1
+                    type: string
                 type: object
               suspend:
                 default: false

@@ -17,9 +17,9 @@ groups:
         expr: |
           sum by (namespace, shop, journey) (label_replace(
             rate(sum by (namespace, shop, pod, envoy_virtual_cluster) (
-              envoy_vhost_vcluster_upstream_rq_xx{shop!="", envoy_virtual_cluster!="other"}
-              or envoy_journey_abandoned{shop!="", envoy_virtual_cluster!="other"}
-              or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!="other"}
+              envoy_vhost_vcluster_upstream_rq_xx{shop!="", envoy_virtual_cluster!~"other|files"}
+              or envoy_journey_abandoned{shop!="", envoy_virtual_cluster!~"other|files"}
+              or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!~"other|files"}
             )[5m:30s]),
             "journey", "$1", "envoy_virtual_cluster", "(.+)"
           ))
@@ -28,9 +28,9 @@ groups:
           sum by (namespace, shop, journey) (label_replace(
             rate(sum by (namespace, shop, pod, envoy_virtual_cluster) (
               envoy_vhost_vcluster_upstream_rq_xx{
-                shop!="", envoy_virtual_cluster!="other", envoy_response_code_class="5"
+                shop!="", envoy_virtual_cluster!~"other|files", envoy_response_code_class="5"
               }
-              or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!="other"}
+              or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!~"other|files"}
             )[5m:30s]),
             "journey", "$1", "envoy_virtual_cluster", "(.+)"
           ))
@@ -47,8 +47,8 @@ groups:
               )
             )
             or rate(sum by (namespace, shop, pod, envoy_virtual_cluster) (
-              envoy_journey_abandoned{shop!="", envoy_virtual_cluster!="other"}
-              or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!="other"}
+              envoy_journey_abandoned{shop!="", envoy_virtual_cluster!~"other|files"}
+              or 0 * envoy_vhost_vcluster_upstream_rq_total{shop!="", envoy_virtual_cluster!~"other|files"}
             )[5m:30s]),
             "journey", "$1", "envoy_virtual_cluster", "(.+)"
           ))
@@ -56,7 +56,7 @@ groups:
       - record: shop:journey_latency_seconds:p99_5m
         expr: |
           histogram_quantile(0.99, sum by (namespace, shop, journey, le) (label_replace(
-            rate(envoy_vhost_vcluster_upstream_rq_time_bucket{shop!="", envoy_virtual_cluster!="other"}[5m]),
+            rate(envoy_vhost_vcluster_upstream_rq_time_bucket{shop!="", envoy_virtual_cluster!~"other|files"}[5m]),
             "journey", "$1", "envoy_virtual_cluster", "(.+)"
           ))) / 1000 >= 0
       # 1 while nothing has failed, below 0 once the objective is missed.
@@ -250,22 +250,25 @@ groups:
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
 
       # What belongs to no journey: cancelling, refunds, the provider's webhooks, merchants, custom services.
+      # And, counted apart, pictures and the storefront's files.
       - alert: ShopRequestsFail
         expr: |
-          sum by (namespace, shop) (rate(
-            envoy_vhost_vcluster_upstream_rq_xx{envoy_virtual_cluster="other", envoy_response_code_class="5"}[15m]
-          )) / sum by (namespace, shop) (rate(envoy_vhost_vcluster_upstream_rq_xx{envoy_virtual_cluster="other"}[15m]))
-          > 0.05
-          and sum by (namespace, shop) (increase(
-            envoy_vhost_vcluster_upstream_rq_xx{shop!="", envoy_virtual_cluster="other", envoy_response_code_class="5"}[1h]
-          )) > 10
+          max by (namespace, shop) (
+            sum by (namespace, shop, envoy_virtual_cluster) (rate(
+              envoy_vhost_vcluster_upstream_rq_xx{envoy_virtual_cluster=~"other|files", envoy_response_code_class="5"}[15m]
+            )) / sum by (namespace, shop, envoy_virtual_cluster) (rate(envoy_vhost_vcluster_upstream_rq_xx[15m]))
+            > 0.05
+            and sum by (namespace, shop, envoy_virtual_cluster) (increase(
+              envoy_vhost_vcluster_upstream_rq_xx{shop!="", envoy_response_code_class="5"}[1h]
+            )) > 10
+          )
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Requests of {{ $labels.namespace }}/{{ $labels.shop }} that belong to no journey fail
           description: >-
             {{ $value | humanizePercentage }} of them get an error. Customers may be unable to cancel, staff to refund, and
-            merchants to edit; custom services may be affected.
+            merchants to edit; pictures and custom services may be affected.
           dashboard_url: >-
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRequestsFail.md
@@ -274,7 +277,10 @@ groups:
       - alert: ShopRateLimitRefusesMany
         expr: |
           sum by (namespace, shop) (rate(envoy_http_local_rate_limit_enforced[10m]))
-          / sum by (namespace, shop) (rate(envoy_http_downstream_rq_total{envoy_http_conn_manager_prefix="public"}[10m]))
+          / sum by (namespace, shop) (
+            rate(envoy_http_downstream_rq_total{envoy_http_conn_manager_prefix="public"}[10m])
+            or -rate(envoy_vhost_vcluster_upstream_rq_total{envoy_virtual_cluster="files"}[10m])
+          )
           > 0.2
           and sum by (namespace, shop) (increase(envoy_http_local_rate_limit_enforced{shop!=""}[10m])) > 100
         for: 5m
@@ -291,7 +297,10 @@ groups:
       - alert: ShopAnswersDegraded
         expr: |
           sum by (namespace, shop, reason) (rate(envoy_shop_degraded[5m])) / ignoring (reason) group_left ()
-          sum by (namespace, shop) (rate(envoy_http_downstream_rq_total{envoy_http_conn_manager_prefix="public"}[5m]))
+          sum by (namespace, shop) (
+            rate(envoy_http_downstream_rq_total{envoy_http_conn_manager_prefix="public"}[5m])
+            or -rate(envoy_vhost_vcluster_upstream_rq_total{envoy_virtual_cluster="files"}[5m])
+          )
           > 0.01
           and sum by (namespace, shop, reason) (increase(envoy_shop_degraded{shop!=""}[5m])) > 20
         for: 10m

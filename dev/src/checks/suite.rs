@@ -11,7 +11,7 @@ use crate::owner;
 use crate::place::Place;
 use crate::screen::{self, AlreadyPrinted, Screen};
 use crate::verbs::dashboards::Target;
-use crate::verbs::{down, fuzz, up};
+use crate::verbs::{browser, down, fuzz, up};
 
 #[derive(clap::Args, Debug)]
 pub struct Test {
@@ -28,7 +28,7 @@ type Verdict = (&'static str, bool);
 
 /// `ci`: nobody is watching, so another checkout's cluster is stopped and ours is not kept.
 pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
-    let screen = Screen::new(if flags.fast { 5 } else { 16 });
+    let screen = Screen::new(if flags.fast { 6 } else { 18 });
     let mut verdicts: Vec<Verdict> = vec![
         ("format", screen.step("format", |_| cargo::format(place)).is_ok()),
         (
@@ -48,6 +48,8 @@ pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
     verdicts.push(("charts", charts.is_ok()));
     let linted = screen.step("dashboards", |step| dashboards::source(place, step));
     verdicts.push(("dashboards", linted.is_ok()));
+    let typed = screen.step("storefront", |step| browser::source(place, &|text| step.say(text)));
+    verdicts.push(("storefront", typed.is_ok()));
     if !flags.fast {
         verdicts.extend(on_the_cluster(place, &screen, flags.take_over || ci, ci)?);
     }
@@ -91,6 +93,8 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
         verdicts.push(("demo shop", has_shop));
     }
     if has_shop {
+        let bought = screen.step("browser", |_| browser::check(place));
+        verdicts.push(("browser", bought.is_ok()));
         let closed = screen.step("isolation", |step| soak::check(place, step, RoundKind::Isolation, &[]));
         verdicts.push(("isolation", closed.is_ok()));
         let kept = screen.step("promises", |step| cargo::on_the_demo_shop(place, step));

@@ -177,7 +177,11 @@ fn make(
             };
             let file = programs.get(program.binary);
             let file = file.with_context(|| format!("no program {}", program.binary))?;
-            with_programs(request, &builder, item, std::slice::from_ref(file))?;
+            let mut files = vec![file.clone()];
+            if item.recipe.has_storefront() {
+                files.push(tools::web::Web::ensure(request.place, request.progress)?.archive());
+            }
+            with_programs(request, &builder, item, &files)?;
         }
         Ok(true)
     })

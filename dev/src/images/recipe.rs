@@ -9,6 +9,7 @@ use anyhow::Result;
 use super::debian;
 use super::source::Hash;
 use crate::tools::list::{FREE_SPACE, REDIS, STORAGE, Tool, VICTORIA};
+use crate::tools::{node, web};
 
 /// Raise it when a change of this crate alters what an unchanged recipe gives.
 const GENERATION: &str = "1";
@@ -132,7 +133,14 @@ impl Recipe {
         if matches!(self.content, Content::Module(_)) {
             hash.tree(&checkout.join(FREE_SPACE.module()).join(FREE_SPACE.name))?;
         }
+        if self.has_storefront() {
+            hash.text(&node::key(&checkout.join(web::SOURCE))?);
+        }
         Ok(hash.short())
+    }
+
+    pub fn has_storefront(&self) -> bool {
+        self.content == Content::Program(GATEWAY_AGENT)
     }
 }
 

@@ -50,12 +50,14 @@ fn example(place: &Place, name: &str) -> Result<Value> {
         .with_context(|| format!("{} is empty", file.display()))
 }
 
-/// Name and address are the demo's own, it watches itself, and it requests little of a machine that has other work;
+/// Name, address and storefront are the demo's own, it watches itself, and it requests little of a machine that has other work;
 /// everything else is the example's.
 fn as_demo(mut shop: Value, node_port: bool) -> Value {
     shop["metadata"]["name"] = json!(NAME);
     shop["metadata"]["namespace"] = json!(NAMESPACE);
     shop["spec"]["overcommit"] = json!(true);
+    shop["spec"]["storefront"] = json!({"name": "Fern & Field"});
+    shop["spec"]["storage"] = json!({"buckets": ["pictures"], "pictureBucket": "pictures"});
     // A soak strands more orders in an hour than a shop should repair without asking.
     shop["spec"]["repairsPerHour"] = json!(10_000);
     shop["spec"]["observability"]["mode"] = json!("embedded");

@@ -15,7 +15,7 @@ use crate::wait::{self, Look};
 /// After a power cut a slow machine starts everything at the same time.
 const TIMEOUT: Duration = Duration::from_secs(300);
 /// What a newcomer finds in the shop.
-const PRODUCTS: u32 = 200;
+pub const PRODUCTS: u32 = 200;
 const QUANTITY: u32 = 1000;
 
 pub fn place(kube: &Kube, gateway: &str) -> Result<String> {

@@ -5,8 +5,10 @@
 //! Must not fetch anything but through the Go tool.
 
 pub mod list;
+pub mod node;
 pub mod python;
 pub mod viewer;
+pub mod web;
 
 use std::path::{Path, PathBuf};
 

@@ -1,5 +1,6 @@
 //! One file per verb of ./shop. Each takes what the command line said and returns when it is done.
 
+pub mod browser;
 pub mod dashboards;
 pub mod down;
 pub mod env;

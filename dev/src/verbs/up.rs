@@ -1,9 +1,8 @@
-//! `./shop up`: six steps from nothing to a shop that has taken an order. Each step looks first and does only what is
+//! `./shop up`: seven steps from nothing to a shop that has taken an order. Each step looks first and does only what is
 //! missing.
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 use std::thread::JoinHandle;
 use std::time::Duration;
@@ -20,7 +19,8 @@ use crate::kube::{self, Kube};
 use crate::owner;
 use crate::place::{Build, Place};
 use crate::screen::{self, Screen, Step};
-use crate::shop::{demo, install, progress, test_order};
+use crate::shop::forward::Forward;
+use crate::shop::{demo, install, pictures, progress, test_order};
 use crate::tools::{self, list, list::Tool};
 use crate::user;
 use crate::verbs::images;
@@ -73,13 +73,15 @@ pub fn run(place: &Place, flags: &Up) -> Result<()> {
         (false, None) => Build::Quick,
     };
     let place = &Place { build, ..place.clone() };
-    let screen = Screen::new(6);
+    let screen = Screen::new(7);
     match &flags.context {
         Some(context) => foreign(place, flags, context, &screen)?,
         None => {
             let _lock = owner::lock(place, flags.take_over)?;
             owner::make_room(place, flags.take_over)?;
-            embedded(place, flags, &screen)?.open_shop(place, &screen)?;
+            let platform = embedded(place, flags, &screen)?;
+            platform.open_shop(place, &screen)?;
+            pictures_step(place, &screen, &platform.kube, &demo::gateway(place))?;
         }
     }
     let time = screen::human(screen.elapsed());
@@ -93,7 +95,7 @@ pub fn run(place: &Place, flags: &Up) -> Result<()> {
 /// What to try next, on the cluster the shop is on, with a word why where it is not plain. `gateway` is that of the
 /// embedded one.
 fn hints(context: Option<&str>, gateway: &str) -> Vec<(String, &'static str)> {
-    let products = |url: &str| (format!("curl '{url}/api/v1/products?limit=3'"), "");
+    let storefront = |url: &str| (url.to_owned(), "the storefront, in your browser");
     match context {
         Some(context) => {
             let kubectl = format!("kubectl --context {context}");
@@ -103,7 +105,7 @@ fn hints(context: Option<&str>, gateway: &str) -> Vec<(String, &'static str)> {
                     format!("{kubectl} port-forward service/{}-gateway 8080:80 &", demo::NAME),
                     "",
                 ),
-                products("http://127.0.0.1:8080"),
+                storefront("http://127.0.0.1:8080"),
             ]
         }
         None => vec![
@@ -112,9 +114,9 @@ fn hints(context: Option<&str>, gateway: &str) -> Vec<(String, &'static str)> {
                 "kubectl, its plugin and helm on your PATH",
             ),
             ("kubectl shop status".to_string(), ""),
-            products(gateway),
             ("./shop dashboards".to_string(), "dashboards, alerts, traces and logs"),
             ("./shop down".to_string(), ""),
+            storefront(gateway),
         ],
     }
 }
@@ -190,10 +192,25 @@ fn foreign(place: &Place, flags: &Up, context: &str, screen: &Screen<'_>) -> Res
     operator_step(place, screen, &kube, &references)?;
     let size = flags.size.unwrap_or(Size::Small);
     shop_step(place, screen, &kube, &references, size, false)?;
+    let forward = Forward::start(&kube)?;
     screen.step("test order", |step| {
         step.say("placing it");
-        let forward = Forward::start(&kube)?;
         Ok(((), test_order::place(&kube, &forward.url)?))
+    })?;
+    pictures_step(place, screen, &kube, &forward.url)
+}
+
+fn pictures_step(place: &Place, screen: &Screen<'_>, kube: &Kube, gateway: &str) -> Result<()> {
+    // Unoptimised, the worker takes seconds for each.
+    let newest = if place.build == Build::Tested {
+        8
+    } else {
+        test_order::PRODUCTS
+    };
+    screen.step("pictures", |step| {
+        step.say(&format!("uploading them; the shop is open at {gateway}"));
+        pictures::draw(place, kube, gateway, newest)?;
+        Ok(((), format!("for the newest {newest} products")))
     })
 }
 
@@ -335,37 +352,6 @@ fn shop_step(
         })?;
         Ok(((), line))
     })
-}
-
-/// `kubectl port-forward` for as long as it lives.
-struct Forward {
-    child: Child,
-    url: String,
-}
-
-impl Forward {
-    fn start(kube: &Kube) -> Result<Forward> {
-        let port = std::net::TcpListener::bind("127.0.0.1:0")?.local_addr()?.port();
-        let service = format!("service/{}-gateway", demo::NAME);
-        let mut command: Command =
-            kube.kubectl(&["-n", demo::NAMESPACE, "port-forward", &service, &format!("{port}:80")]);
-        let child = command
-            .stdin(Stdio::null())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()?;
-        Ok(Forward {
-            child,
-            url: format!("http://127.0.0.1:{port}"),
-        })
-    }
-}
-
-impl Drop for Forward {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
 }
 
 /// A link that always points at the present version.

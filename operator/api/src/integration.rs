@@ -16,6 +16,10 @@ pub struct Payment {
     /// read when pods of `payment` start.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret_ref: Option<SecretRef>,
+    /// With `stripe` and a storefront: the public key, `pk_…`, for the card form.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 256), regex(pattern = "^pk_[A-Za-z0-9_]+$"))]
+    pub publishable_key: Option<String>,
     /// Of a proxy or a stand-in; default: `https://api.stripe.com`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512), regex(pattern = BASE_URL))]

@@ -19,6 +19,7 @@ pub use crate::component::redis::Redis;
 pub use crate::component::resources::{ResourceList, Resources, Storage};
 pub use crate::component::service::Service;
 pub use crate::component::storage::{ExternalStorage, ObjectStorage, StorageSecretRef};
+pub use crate::component::storefront::{Storefront, StorefrontLink};
 pub use crate::integration::{EventWebhook, GroupRole, Payment, PaymentProvider, StaffLogin};
 pub use crate::maintenance::{Day, MaintenanceWindow};
 pub use crate::network::{IssuerRef, NetworkPolicy, Tls};
@@ -109,6 +110,9 @@ pub struct ShopDeploymentSpec {
     pub rabbitmq: RabbitMq,
     /// The public entry point.
     pub gateway: Gateway,
+    /// The web shop and its back office, served by the gateway; `{}` for the defaults. Default: none, only the API. A change restarts nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub storefront: Option<Storefront>,
     /// The mail server for mails to customers; default: none, mails are then kept and marked as not sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<Email>,
@@ -234,6 +238,7 @@ impl Default for ShopDeploymentSpec {
             redis: Redis::default(),
             rabbitmq: RabbitMq::default(),
             gateway: Gateway::default(),
+            storefront: None,
             email: None,
             payment: None,
             staff_login: None,

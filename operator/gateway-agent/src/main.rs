@@ -1,21 +1,23 @@
 //! `shop-gateway-agent`: runs in the container of each Envoy, and is its management server. In: the gateway's ConfigMap, the
 //! shop's EndpointSlices and two keys. Out: what Envoy asks for, purges of the edge cache, and a report of what is in force.
-//! It needs no operator, and Envoy goes on without it. See docs/decisions/gateway.md.
+//! It also serves the storefront's files. It needs no operator, and Envoy goes on without it. See docs/decisions/gateway.md.
 
 mod degradations;
 mod discovery;
 mod edge;
 mod endpoints;
 mod envoy;
+mod files;
 mod kubernetes;
 mod programming;
 mod resources;
 
 use anyhow::{Context, Result, bail};
 use axum::routing::get;
+use axum::serve::ListenerExt;
 use axum::{Json, Router};
 use shop_contract::gateway::{REPORT, Report};
-use shop_contract::port::GATEWAY_AGENT;
+use shop_contract::port::{GATEWAY_AGENT, GATEWAY_FILES};
 use std::net::Ipv4Addr;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
@@ -43,11 +45,15 @@ async fn run() -> Result<()> {
         .route(REPORT, get(async move || Json(reported.borrow().clone())))
         .merge(discovery.routes());
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, GATEWAY_AGENT)).await?;
+    let files = TcpListener::bind((Ipv4Addr::LOCALHOST, GATEWAY_FILES))
+        .await?
+        .tap_io(|connection| drop(connection.set_nodelay(true)));
     tokio::spawn(edge::keep_current());
     tokio::spawn(edge::keep_best_sellers());
     tokio::spawn(degradations::follow(report.clone()));
     tokio::select! {
         served = axum::serve(listener, routes) => Ok(served?),
+        served = axum::serve(files, files::routes()) => Ok(served?),
         ended = programming::run(client, &discovery, &report) => ended,
     }
 }

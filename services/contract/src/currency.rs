@@ -9,7 +9,7 @@ const ALL: &str = "\
     SAR SBD SCR SDG SEK SGD SHP SLE SOS SRD SSP STN SVC SYP SZL THB TJS TMT TND TOP TRY TTD TWD TZS UAH UGX USD UYU \
     UZS VED VES VND VUV WST XAF XCD XCG XOF XPF YER ZAR ZMW ZWG";
 /// ISO 4217: currencies whose minor unit is not a hundredth, with the number of decimals.
-const DECIMALS: [(&str, usize); 23] = [
+pub const DECIMALS: [(&str, usize); 23] = [
     ("BHD", 3),
     ("BIF", 0),
     ("CLP", 0),

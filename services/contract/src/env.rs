@@ -52,6 +52,14 @@ pub const WEBHOOK_SECRET: &str = "SHOP_WEBHOOK_SECRET";
 pub const STRIPE_URL: &str = "SHOP_STRIPE_URL";
 pub const STRIPE_KEY: &str = "SHOP_STRIPE_KEY";
 pub const STRIPE_WEBHOOK_SECRET: &str = "SHOP_STRIPE_WEBHOOK_SECRET";
+/// Without it the shop takes no pictures. Its store: a base URL, and `true` for the shop's own; PEM of further authorities.
+pub const PICTURE_BUCKET: &str = "SHOP_PICTURE_BUCKET";
+pub const STORAGE_URL: &str = "SHOP_STORAGE_URL";
+pub const STORAGE_IS_OWN: &str = "SHOP_STORAGE_IS_OWN";
+pub const STORAGE_AUTHORITY: &str = "SHOP_STORAGE_AUTHORITY";
+pub const STORAGE_REGION: &str = "SHOP_STORAGE_REGION";
+pub const STORAGE_ACCESS_KEY: &str = "SHOP_STORAGE_ACCESS_KEY";
+pub const STORAGE_SECRET_KEY: &str = "SHOP_STORAGE_SECRET_KEY";
 /// Set in a copy that was restored for a rehearsal.
 pub const REHEARSAL: &str = "SHOP_REHEARSAL";
 /// `spec.staffLogin` as JSON, and what its Secret has.

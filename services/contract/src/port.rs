@@ -15,6 +15,8 @@ pub const GATEWAY_AGENT: u16 = 9902;
 /// The edge cache, and where it takes its misses back to Envoy: inside the pod only, and as in `images/gateway`.
 pub const GATEWAY_EDGE: u16 = 9903;
 pub const GATEWAY_ORIGIN: u16 = 9904;
+/// Where the agent serves the storefront, inside the pod only.
+pub const GATEWAY_FILES: u16 = 9905;
 pub const POSTGRES: u16 = 5432;
 pub const PATRONI: u16 = 8008;
 pub const PGBOUNCER: u16 = 6432;

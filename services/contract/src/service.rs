@@ -29,6 +29,7 @@ pub enum Uses {
     StaffLogin,
     Webhooks,
     Repairs,
+    Pictures,
 }
 
 pub const USER: BuiltIn = BuiltIn {
@@ -58,7 +59,13 @@ pub const PRODUCT: BuiltIn = BuiltIn {
         "/api/v1/markets",
         "/api/v1/vouchers",
     ],
-    uses: &[Uses::Catalog, Uses::Redis, Uses::RabbitMq, Uses::TokenPublicKey],
+    uses: &[
+        Uses::Catalog,
+        Uses::Redis,
+        Uses::RabbitMq,
+        Uses::TokenPublicKey,
+        Uses::Pictures,
+    ],
     workers: &["work"],
 };
 pub const ORDER: BuiltIn = BuiltIn {
@@ -117,7 +124,7 @@ pub fn of_path(path: &str) -> Option<&'static str> {
     if path.starts_with(crate::api::RESERVATIONS) {
         return Some(INVENTORY.name);
     }
-    if path == crate::api::OFFERS {
+    if path == crate::api::OFFERS || path.starts_with(crate::api::picture::PICTURES) {
         return Some(PRODUCT.name);
     }
     let answers = |service: &&BuiltIn| service.routes.iter().any(|route| path.starts_with(route));

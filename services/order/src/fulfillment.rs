@@ -103,7 +103,7 @@ pub fn named(order: &OrderView, lines: &[OrderLine]) -> Vec<PackingLine> {
     named.filter(|it| it.quantity > 0).collect()
 }
 
-fn each_line(order: &OrderView, quantity: impl Fn(&SoldLine) -> u32) -> Vec<OrderLine> {
+pub fn each_line(order: &OrderView, quantity: impl Fn(&SoldLine) -> u32) -> Vec<OrderLine> {
     let lines = order.lines.iter().map(|it| OrderLine {
         product_id: it.product_id,
         quantity: quantity(it),

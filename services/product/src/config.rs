@@ -1,5 +1,6 @@
 //! The settings of `product`, read from the environment the operator sets. The worker and the API need other ones.
 
+use crate::picture::bucket::Bucket;
 use shop_contract::env;
 use shop_kit_config::{Env, HostPort, Secret};
 use shop_kit_events::Broker;
@@ -12,6 +13,7 @@ pub struct ApiConfig {
     pub catalog: DatabaseSettings,
     /// None: nothing is cached.
     pub redis: Option<RedisSettings>,
+    pub pictures: Option<Bucket>,
     pub verifier: Verifier,
 }
 
@@ -19,6 +21,7 @@ pub struct ApiConfig {
 pub struct WorkConfig {
     pub catalog: DatabaseSettings,
     pub redis: Option<RedisSettings>,
+    pub pictures: Option<Bucket>,
     pub broker: Broker,
 }
 
@@ -36,6 +39,7 @@ impl ApiConfig {
         let (catalog, redis) = (DatabaseSettings::catalog(env), RedisSettings::read(env));
         let verifier = Verifier::read(env);
         Some(Self {
+            pictures: Bucket::read(env)?,
             catalog: catalog?,
             redis: redis?,
             verifier: verifier?,
@@ -48,6 +52,7 @@ impl WorkConfig {
         let (catalog, redis) = (DatabaseSettings::catalog(env), RedisSettings::read(env));
         let broker = Broker::read(env);
         Some(Self {
+            pictures: Bucket::read(env)?,
             catalog: catalog?,
             redis: redis?,
             broker: broker?,

@@ -1,12 +1,13 @@
 //! The routes of this service and what their handlers share.
 
 use crate::cache::Cache;
-use crate::http::{category, changes, file, image, list, merchant, offers, pricing, product};
-use crate::images::Images;
+use crate::http::{category, changes, file, list, merchant, offers, picture, pricing, product};
+use crate::picture::bucket::Bucket;
 use crate::search::Search;
 use axum::Router;
 use axum::extract::FromRef;
 use axum::routing::get;
+use shop_contract::api::picture::PICTURES;
 use shop_contract::api::{OFFERS, PRODUCTS};
 use shop_contract::edge::PRODUCT_CHANGES;
 use shop_kit_http::openapi::{Document, document};
@@ -28,7 +29,7 @@ pub struct AppState {
     /// Turns to read a product while Redis is down.
     pub uncached: Arc<Semaphore>,
     pub search: Arc<dyn Search>,
-    pub images: Arc<dyn Images>,
+    pub pictures: Option<Arc<Bucket>>,
     pub verifier: Verifier,
     pub stop: CancellationToken,
 }
@@ -37,6 +38,7 @@ pub fn router(state: AppState) -> Router {
     let (routes, document) = described();
     let routes = routes
         .route(PRODUCT_CHANGES, get(changes::follow))
+        .route(&format!("{PICTURES}/{{name}}/{{file}}"), get(picture::file))
         .route(OFFERS, get(offers::show));
     routes.merge(document.routes(PRODUCTS)).with_state(state)
 }
@@ -51,7 +53,9 @@ fn described() -> (Router<AppState>, Document) {
         .routes(routes!(list::list, merchant::create))
         .routes(routes!(product::show, merchant::change, merchant::remove))
         .routes(routes!(merchant::set_price))
-        .routes(routes!(image::upload))
+        .routes(routes!(picture::begin))
+        .routes(routes!(picture::complete))
+        .routes(routes!(picture::show))
         .routes(routes!(category::list))
         .routes(routes!(category::put, category::remove))
         .routes(routes!(list::suggest))

@@ -1,7 +1,8 @@
 //! Writes a new or a locked product with all that follows from it: past prices, SKUs, its history and its event.
 
 use crate::edit;
-use crate::store::{category, history, product};
+use crate::picture::name_in;
+use crate::store::{category, history, picture, product};
 use shop_contract::api::product::CatalogProduct;
 use shop_kit_http::ApiError;
 use shop_kit_postgres::Transaction;
@@ -19,6 +20,17 @@ pub async fn save(
             format!("/categories/{index}"),
             "there is no such category",
         ));
+    }
+    for (index, url) in after.image_urls.iter().enumerate() {
+        let new = name_in(url).filter(|_| before.is_none_or(|it| !it.image_urls.contains(url)));
+        if let Some(name) = new
+            && !picture::is_kept(transaction, name).await?
+        {
+            return Err(ApiError::invalid_field(
+                format!("/image_urls/{index}"),
+                "this shop has no such picture: upload it",
+            ));
+        }
     }
     history::note_prices(transaction, before, after).await?;
     if let Some(index) = product::write(transaction, after).await? {

@@ -2,7 +2,6 @@
 
 use crate::cache::{Cache, CacheMetrics, RedisCache};
 use crate::config::{ApiConfig, RedisSettings, WorkConfig};
-use crate::images::NotSupported;
 use crate::router::{AppState, router};
 use crate::search::PostgresSearch;
 use crate::{MIGRATIONS_TABLE, job, migrator};
@@ -31,7 +30,7 @@ pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> B
                 config.catalog.timeouts.connections.div_ceil(parts) as usize
             )),
             search: Arc::new(PostgresSearch::new(reads, config.catalog.timeouts.connections)),
-            images: Arc::new(NotSupported),
+            pictures: config.pictures.map(Arc::new),
             verifier: config.verifier,
             stop,
         };
@@ -45,7 +44,8 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
     async move {
         let (pool, metrics) = (config.catalog.pool(), EventMetrics::new(registry)?);
         let cache = cache(config.redis, registry, stop.clone())?;
-        job::work::work(pool, cache, config.broker, metrics, stop).await;
+        let pictures = job::picture::work(pool.clone(), config.pictures, stop.clone());
+        tokio::join!(pictures, job::work::work(pool, cache, config.broker, metrics, stop));
         Ok(())
     }
     .boxed()

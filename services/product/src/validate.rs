@@ -2,8 +2,11 @@
 //! it. Pure.
 
 use crate::edit;
+use crate::picture::{name_in, render};
+use base64::prelude::{BASE64_STANDARD, Engine};
+use shop_contract::api::picture::{MAX_BYTES, NewPicture};
 use shop_contract::api::pricing::{Market, VoucherTerms, WHOLE_PPM};
-use shop_contract::api::product::{CatalogProduct, NewCategory, NewImage, Variant};
+use shop_contract::api::product::{CatalogProduct, NewCategory, Variant};
 use shop_contract::currency;
 use shop_contract::problem::FieldError;
 use shop_kit_postgres::Time;
@@ -30,8 +33,6 @@ const MAX_GRAMS: i64 = 100_000_000;
 const MAX_VOUCHER_USES: i64 = 10_000;
 /// In minor units.
 const MAX_PRICE: i64 = 100_000_000_000;
-const IMAGE_BYTES: u64 = 10 * 1024 * 1024;
-const IMAGE_TYPES: [&str; 4] = ["image/jpeg", "image/png", "image/webp", "image/avif"];
 
 const TWICE: &str = "is the same as in an earlier entry";
 
@@ -54,7 +55,11 @@ pub fn product(product: &CatalogProduct) -> Vec<FieldError> {
     }
     for (at, url, _) in problems.list("/image_urls", &product.image_urls, MAX_ENTRIES) {
         problems.line(&at, url, MAX_URL_LENGTH);
-        problems.require(url.starts_with("https://"), &at, "must begin with https://");
+        problems.require(
+            url.starts_with("https://") || name_in(url).is_some(),
+            &at,
+            "must begin with https://, or be that of an upload",
+        );
     }
     if let Some(brand) = &product.brand {
         problems.line("/brand", brand, MAX_BRAND_LENGTH);
@@ -149,14 +154,18 @@ pub fn new_category(new: &NewCategory) -> Vec<FieldError> {
     problems.0
 }
 
-pub fn new_image(image: &NewImage) -> Vec<FieldError> {
+pub fn new_picture(file: &NewPicture) -> Vec<FieldError> {
     let mut problems = Problems::default();
-    if !IMAGE_TYPES.contains(&image.content_type.as_str()) {
-        problems.add("/content_type", format!("must be one of {}", IMAGE_TYPES.join(", ")));
+    if !render::TYPES.contains(&file.content_type.as_str()) {
+        problems.add("/content_type", format!("must be one of {}", render::TYPES.join(", ")));
     }
-    if !(1..=IMAGE_BYTES).contains(&image.bytes) {
-        problems.add("/bytes", format!("must be between 1 and {IMAGE_BYTES}"));
+    if !(1..=MAX_BYTES).contains(&file.bytes) {
+        problems.add("/bytes", format!("must be between 1 and {MAX_BYTES}"));
     }
+    let is_digest = BASE64_STANDARD
+        .decode(&file.sha256)
+        .is_ok_and(|digest| digest.len() == 32);
+    problems.require(is_digest, "/sha256", "must be 32 bytes in base64");
     problems.0
 }
 

@@ -68,8 +68,17 @@ impl Operator {
     /// The same with another value, such as `log=debug`.
     pub async fn upgrade_with(&self, value: &str) {
         let chart = concat!(env!("CARGO_MANIFEST_DIR"), "/../../charts/shop-operator");
-        self.helm("upgrade", &[chart, "--reuse-values", "--set-string", value])
-            .await;
+        self.helm(
+            "upgrade",
+            &[
+                chart,
+                "--reuse-values",
+                "--skip-schema-validation",
+                "--set-string",
+                value,
+            ],
+        )
+        .await;
     }
 
     /// To what it was before the last upgrade.

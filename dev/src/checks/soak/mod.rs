@@ -31,6 +31,7 @@ use crate::place::Place;
 use crate::screen::{self, Step};
 use crate::shop::act;
 use crate::shop::fault::Injected;
+use crate::verbs::browser;
 
 #[derive(clap::Args, Debug)]
 pub struct Soak {
@@ -93,6 +94,8 @@ pub enum RoundKind {
     Panels,
     /// Load while NetworkPolicies are enforced, then every port of every part is tried from every other
     Isolation,
+    /// Customers and staff in Chromium: all of ./shop browser
+    Browser,
 }
 
 /// Promises that choose moments or victims at random, beside those that are too long for each run.
@@ -131,7 +134,7 @@ pub fn run(place: &Place, flags: &Soak) -> Result<()> {
     let once = !names.is_empty()
         || matches!(
             what,
-            RoundKind::Alerts | RoundKind::Stores | RoundKind::Panels | RoundKind::Isolation
+            RoundKind::Alerts | RoundKind::Stores | RoundKind::Panels | RoundKind::Isolation | RoundKind::Browser
         );
     let rounds = flags
         .rounds
@@ -217,6 +220,10 @@ impl<'a> Round<'a> {
             RoundKind::Stores => stores::round(self),
             RoundKind::Panels => panels::round(self),
             RoundKind::Isolation => isolation::round(self),
+            RoundKind::Browser => browser::SUITES
+                .iter()
+                .map(|name| Ok(format!("{name}: {}. ", browser::suite(self.place, name)?.1)))
+                .collect(),
         };
         told.map_err(|error| Failure::of(&error).way_out(self.again()).log(&self.log).into())
     }

@@ -27,7 +27,8 @@ pub struct Email {
     /// The sender of every mail, such as `Shop <orders@example.com>`. Mails call the shop by this name.
     #[schemars(length(min = 3, max = 320), regex(pattern = r"^[^@\r\n]*[^@\s<]@[^@\s]+$"))]
     pub from: String,
-    /// Where links in mails lead, such as `https://shop.example.com`; default: none, and a mail shows a token to be copied.
+    /// Where links in mails lead, such as `https://shop.example.com`; default: none, and a mail shows a token to be copied,
+    /// which the storefront asks for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512), regex(pattern = BASE_URL))]
     pub storefront_url: Option<String>,

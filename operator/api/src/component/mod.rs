@@ -10,3 +10,4 @@ pub mod redis;
 pub mod resources;
 pub mod service;
 pub mod storage;
+pub mod storefront;

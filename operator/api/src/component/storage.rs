@@ -17,6 +17,11 @@ pub struct ObjectStorage {
     #[schemars(inner(length(min = 3, max = 63), regex(pattern = r"^[a-z0-9][a-z0-9-]*[a-z0-9]$")))]
     #[schemars(extend("x-kubernetes-list-type" = "set"))]
     pub buckets: Vec<String>,
+    /// Which of them holds the pictures of products; default: none, and none can be uploaded. No other shop may use it. A change
+    /// replaces the pods of `product` gradually, and moves no picture.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 3, max = 63))]
+    pub picture_bucket: Option<String>,
     /// Image with `/usr/bin/versitygw`; default: the one the operator was installed with. A change restarts the server.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]

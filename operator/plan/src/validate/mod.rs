@@ -12,6 +12,7 @@ mod problem;
 mod replicas;
 mod services;
 mod shape;
+mod storefront;
 mod traffic;
 
 pub use all_in_one::NAME as ALL_IN_ONE;
@@ -70,6 +71,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     check_name(&name, &mut problems);
     check_audience(&shop.spec.audience, &mut problems);
     pods::check(&shop.spec, &mut problems);
+    storefront::check(&shop.spec, &mut problems);
     maintenance::check("spec.maintenanceWindows", &shop.spec.maintenance_windows, &mut problems);
     let has_sold = shop.status.as_ref().is_some_and(ShopDeploymentStatus::has_sold);
     let managed_by = shop.status.as_ref().and_then(|status| status.managed_by.clone());

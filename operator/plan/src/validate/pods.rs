@@ -52,6 +52,7 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
         redis,
         rabbitmq,
         gateway,
+        storefront: _,
         email: _,
         payment: _,
         staff_login: _,

@@ -7,6 +7,7 @@ pub mod inventory;
 pub mod notification;
 pub mod order;
 pub mod payment;
+pub mod picture;
 pub mod pricing;
 pub mod product;
 pub mod recommendation;
@@ -245,5 +246,6 @@ crate::text_enum!(
     payment::PaymentStatus,
     payment::RefundStatus,
     payment::WebhookOutcome,
+    picture::PictureStatus,
     product::ProductStatus,
 );

@@ -143,6 +143,8 @@ pub struct Fulfillment {
     pub id: Uuid,
     pub number: String,
     pub status: OrderStatus,
+    /// All of its lines, by which those of shipments and returns have names.
+    pub ordered: Vec<PackingLine>,
     /// What is left to ship.
     pub lines: Vec<PackingLine>,
     /// Its payment is disputed: do not pack it.

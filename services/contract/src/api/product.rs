@@ -313,24 +313,3 @@ pub struct NewCategory {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
 }
-
-/// `POST /api/v1/products/{id}/images`: asks for a place to upload an image to.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
-pub struct NewImage {
-    /// `image/jpeg`, `image/png`, `image/webp` or `image/avif`.
-    pub content_type: String,
-    /// Size in bytes, at most 10 MiB.
-    pub bytes: u64,
-}
-
-/// Where to upload: one PUT with these headers and no credentials, until `expires_at`.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-pub struct ImageUpload {
-    pub url: String,
-    pub headers: BTreeMap<String, String>,
-    /// RFC 3339.
-    pub expires_at: String,
-}

@@ -2,7 +2,7 @@
 //! what was paid.
 
 use crate::SERVICE;
-use crate::fulfillment::{left_to_ship, named};
+use crate::fulfillment::{each_line, left_to_ship, named};
 use crate::http::change::FULFILLMENT;
 use crate::http::read::find_by_number;
 use crate::router::AppState;
@@ -109,6 +109,7 @@ fn view(stored: StoredOrder) -> Result<Fulfillment, ApiError> {
     }
     let lines = named(&order, &left_to_ship(&order, state));
     Ok(Fulfillment {
+        ordered: named(&order, &each_line(&order, |line| line.quantity)),
         id: order.id,
         number: order.number,
         shipping_method: order.charges.shipping.map(|it| it.code),

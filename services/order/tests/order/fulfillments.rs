@@ -77,6 +77,7 @@ async fn a_merchant_lists_orders_to_ship_of_all_shards_oldest_first() {
     let shown = shop.as_merchant(&format!("{LIST}/{}", orders[0])).await;
     let mut expected =
         json!({"id": orders[0], "status": "confirmed", "lines": [{"product_id": KETTLE, "name": "x", "quantity": 1}]});
+    expected["ordered"] = expected["lines"].clone();
     for field in ["number", "shipping_method", "ship_to", "created_at"] {
         expected[field] = shown.body[field].clone();
     }

@@ -3,10 +3,10 @@
 pub mod category;
 pub mod changes;
 pub mod file;
-pub mod image;
 pub mod list;
 pub mod merchant;
 pub mod offers;
+pub mod picture;
 pub mod pricing;
 pub mod product;
 pub(crate) mod values;

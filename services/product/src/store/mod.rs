@@ -3,5 +3,6 @@
 pub mod category;
 pub mod history;
 pub mod import;
+pub mod picture;
 pub mod pricing;
 pub mod product;

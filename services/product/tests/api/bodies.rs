@@ -78,10 +78,10 @@ async fn every_field_of_every_body_may_be_wrong() {
     let category = json!({"name": lines, "parent": ["nowhere", "kettles", "_"]});
     check("PUT", "categories/pots", json!({"name": "Pots"}), &[&category]).await;
     let (good, image) = (
-        json!({"content_type": "image/png", "bytes": 1}),
-        json!({"content_type": ["text/html"], "bytes": [0, -1, 10_485_761]}),
+        json!({"content_type": "image/png", "bytes": 1, "sha256": "A".repeat(43) + "="}),
+        json!({"content_type": ["image/svg+xml"], "sha256": ["AAAA", "?"], "bytes": [0, -1, 10_485_761]}),
     );
-    check("POST", &format!("{path}/images"), good, &[&image]).await;
+    check("POST", "products/pictures", good, &[&image]).await;
     let good = json!({"prices_include_tax": true, "tax_rate_ppm": 0, "shipping_methods": []});
     check("PUT", "markets/DE", good, &[&market]).await;
     let good = json!({"percent_off": 1, "starts_at": "2027-01-01T00:00:00Z"});

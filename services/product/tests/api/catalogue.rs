@@ -16,7 +16,6 @@ pub use shop_kit_testshards::TIMEOUT;
 use shop_kit_token::{Claims, Signer, now};
 use shop_product::cache::{Cache, CacheMetrics, Entry, Kind, RedisCache};
 use shop_product::config::RedisSettings;
-use shop_product::images::NotSupported;
 use shop_product::router::{AppState, router};
 use shop_product::search::PostgresSearch;
 use shop_product::{MIGRATIONS_TABLE, migrator};
@@ -75,7 +74,7 @@ impl Catalogue {
             reads: reads.clone(),
             cache: Cache::new(Some(redis.clone()), CacheMetrics::new(&registry).unwrap()),
             search: Arc::new(PostgresSearch::new(reads, CONNECTIONS)),
-            images: Arc::new(NotSupported),
+            pictures: None,
             verifier: signer.verifier(),
             uncached: Arc::new(tokio::sync::Semaphore::new(2)),
             stop: CancellationToken::new(),

@@ -9,6 +9,7 @@ mod events;
 mod facets;
 mod files;
 mod merchant;
+mod pictures;
 mod price;
 mod roles;
 mod search;
@@ -31,11 +32,6 @@ async fn the_synthetic_product_is_there_for_orders_only() {
             "PUT",
             "/price".to_owned(),
             Some(json!({"price_minor": 1, "currency": "EUR"})),
-        ),
-        (
-            "POST",
-            "/images".to_owned(),
-            Some(json!({"content_type": "image/png", "bytes": 1})),
         ),
         ("DELETE", String::new(), None),
     ];

@@ -4,7 +4,6 @@ use crate::catalogue::{Answer, Catalogue, TIMEOUT};
 use serde_json::{Value, json};
 use shop_contract::api::Role;
 use std::time::Duration;
-use uuid::Uuid;
 
 pub fn kettle() -> Value {
     json!({"name": "Kettle", "description": "Boils.\nQuickly.", "categories": ["kettles"], "brand": "Alder",
@@ -63,11 +62,6 @@ async fn a_product_lives_from_creation_to_removal() {
             "PUT",
             format!("{path}/price"),
             Some(json!({"price_minor": 1, "currency": "EUR"})),
-        ),
-        (
-            "POST",
-            format!("{path}/images"),
-            Some(json!({"content_type": "image/png", "bytes": 1})),
         ),
     ] {
         let gone = shop.ask(method, &path, Some(Role::Merchant), body, &[]).await;
@@ -192,20 +186,4 @@ async fn the_tree_of_categories_has_two_levels() {
         {"slug": "kitchen", "name": "Kitchen", "children": []},
     ]});
     assert_eq!((status, tree), (200, expected));
-}
-
-#[tokio::test]
-async fn images_are_refused_clearly_until_there_is_a_store() {
-    let shop = shop().await;
-    let id = shop.create(json!({})).await;
-    let image = json!({"content_type": "image/webp", "bytes": 1_000});
-    let refused = shop
-        .send("POST", &format!("/api/v1/products/{id}/images"), image.clone())
-        .await;
-    let kind = json!("urn:shop:problem:images-not-supported");
-    assert_eq!((refused.status, &refused.body["type"]), (409, &kind));
-    let unknown = shop
-        .send("POST", &format!("/api/v1/products/{}/images", Uuid::now_v7()), image)
-        .await;
-    assert_eq!(unknown.status, 404);
 }

@@ -8,14 +8,16 @@ use std::path::Path;
 use uuid::Uuid;
 
 /// Method and route, and whether only merchants and admins may.
-const ROUTES: [(&str, &str, bool); 22] = [
+const ROUTES: [(&str, &str, bool); 24] = [
     ("GET", "/api/v1/products", false),
     ("POST", "/api/v1/products", true),
     ("GET", "/api/v1/products/{id}", false),
     ("PATCH", "/api/v1/products/{id}", true),
     ("DELETE", "/api/v1/products/{id}", true),
     ("PUT", "/api/v1/products/{id}/price", true),
-    ("POST", "/api/v1/products/{id}/images", true),
+    ("POST", "/api/v1/products/pictures", true),
+    ("GET", "/api/v1/products/pictures/{id}", true),
+    ("PUT", "/api/v1/products/pictures/{id}/completion", true),
     ("GET", "/api/v1/categories", false),
     ("PUT", "/api/v1/categories/{slug}", true),
     ("DELETE", "/api/v1/categories/{slug}", true),
@@ -57,6 +59,7 @@ async fn every_route_serves_the_roles_it_names_and_no_other() {
                 (true, None) => 401,
                 (true, Some(Role::Customer | Role::Support)) => 403,
                 (true, Some(Role::Merchant | Role::Admin)) if route.ends_with("imports") => 415,
+                (true, Some(Role::Merchant | Role::Admin)) if route.contains("pictures/") => 404,
                 (true, Some(Role::Merchant | Role::Admin)) if method == "DELETE" || route.contains("imports") => 404,
                 (true, Some(Role::Merchant | Role::Admin)) if method == "GET" => 200,
                 (true, Some(Role::Merchant | Role::Admin)) => 422,

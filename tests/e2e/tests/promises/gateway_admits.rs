@@ -78,7 +78,7 @@ async fn origins(shop: &Shop) -> Result<()> {
         let allowed = format!("access-control-allow-origin: {origin}\r\n");
         let preflight = format!("origin: {origin}\r\naccess-control-request-method: PUT");
         let answer = ask(shop, &request("OPTIONS", &preflight)).await?;
-        let may_send = answer.contains(&allowed) && answer.contains("idempotency-key, x-mine");
+        let may_send = answer.contains(&allowed) && answer.contains("idempotency-key, x-amz-checksum-sha256, x-mine");
         ensure!(
             may_send == is_allowed && !answer.contains("got host"),
             "{origin}: {answer}"

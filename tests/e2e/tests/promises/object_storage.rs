@@ -1,8 +1,8 @@
 //! Objects outlive the pod of the object store, each bucket opens with its own key only, and one that is added later appears.
 
 use anyhow::{Context, Result, ensure};
-use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
-use kube::api::{Api, DeleteParams};
+use k8s_openapi::api::core::v1::Secret;
+use kube::api::Api;
 use reqwest::StatusCode;
 use rusty_s3::{Bucket, Credentials, S3Action, UrlStyle};
 use serde_json::json;
@@ -22,28 +22,23 @@ const VALID: Duration = Duration::from_secs(60);
 async fn objects_outlive_their_server_and_buckets_have_keys_of_their_own() {
     with_demo_shop(|demo| async move {
         let text = Uuid::new_v4().to_string();
-        demo.edit(json!({"storage": {"buckets": ["images"]}})).await;
-        eventually(SOON, "an object is stored", || put(&demo, "images", &text)).await;
-        eventually(SOON, "it is read", || holds(&demo, "images", &text)).await;
-        let wrong = Credentials::new("images", "wrong");
-        let refused = eventually(SOON, "an answer to a wrong key", || get(&demo, "images", &wrong)).await;
+        eventually(SOON, "an object is stored", || put(&demo, "pictures", &text)).await;
+        eventually(SOON, "it is read", || holds(&demo, "pictures", &text)).await;
+        let wrong = Credentials::new("pictures", "wrong");
+        let refused = eventually(SOON, "an answer to a wrong key", || get(&demo, "pictures", &wrong)).await;
         assert_eq!(refused.0, StatusCode::FORBIDDEN, "{}", refused.1);
 
         fault::kill(&demo.cluster, demo.namespace(), &demo.pod_names(STORAGE).await).await;
-        eventually(SOON, "a new pod has the object", || holds(&demo, "images", &text)).await;
+        eventually(SOON, "a new pod has the object", || holds(&demo, "pictures", &text)).await;
 
-        demo.edit(json!({"storage": {"buckets": ["images", "backups"]}})).await;
+        demo.edit(json!({"storage": {"buckets": ["pictures", "backups"]}}))
+            .await;
         eventually(SOON, "a bucket that was added opens", || put(&demo, "backups", &text)).await;
-        let others = key_of(&demo, "images").await.expect("the key of images");
+        let others = key_of(&demo, "pictures").await.expect("the key of pictures");
         let refused = eventually(SOON, "an answer to another's key", || get(&demo, "backups", &others)).await;
         assert_eq!(refused.0, StatusCode::FORBIDDEN, "{}", refused.1);
 
         eventually(SOON, "its free space is known", || has_free_space(&demo)).await;
-
-        // It goes when the demo shop is without a store again.
-        let claims: Api<PersistentVolumeClaim> = demo.cluster.api(demo.namespace());
-        let claim = claims.delete("data-demo-storage-0", &DeleteParams::default()).await;
-        claim.expect("the store has a volume");
     })
     .await;
 }

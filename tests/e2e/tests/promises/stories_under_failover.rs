@@ -52,7 +52,7 @@ async fn every_story_ends_well() {
         shop.comes_up().await;
         shop.edit(json!({
             "email": {"host": here, "port": mails.address.port(), "tls": "none", "from": "Tea <shop@tea.example>", "storefrontUrl": STOREFRONT},
-            "payment": {"provider": "stripe", "url": stripe.url, "secretRef": {"name": "keys"}},
+            "payment": {"provider": "stripe", "url": stripe.url, "publishableKey": "pk_test_1", "secretRef": {"name": "keys"}},
             "webhooks": [{"name": "erp", "url": format!("{}/hook", stripe.url), "secretRef": {"name": "keys"}}],
         }))
         .await;

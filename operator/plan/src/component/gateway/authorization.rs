@@ -4,6 +4,7 @@ use super::config::filter;
 use crate::shop::ValidatedShop;
 use serde_json::{Map, Value, json};
 use shop_api::spec::{AuthorizationRule, HttpMethod, Role};
+use shop_contract::api::picture::UPLOADS;
 use shop_contract::api::{
     ANALYTICS, CART, FULFILLMENTS, GUESTS, NOTIFICATIONS, ORDERS, PASSWORD_RESETS, PRODUCT_IMPORTS, RECONCILIATION,
     SESSIONS, USERS,
@@ -16,7 +17,8 @@ pub const USER: &str = "x-shop-user";
 pub const ROLE: &str = "x-shop-role";
 
 /// Below these no built-in service answers without a token, except with its OpenAPI document.
-pub const PRIVATE: [&str; 8] = [
+pub const PRIVATE: [&str; 9] = [
+    UPLOADS,
     PRODUCT_IMPORTS,
     ORDERS,
     CART,
@@ -91,6 +93,8 @@ pub fn roles(shop: &ValidatedShop) -> Value {
     // Its body may be large, and is held in memory.
     let imports = json!({"url_path": {"path": {"exact": PRODUCT_IMPORTS}}});
     policies.insert("imports".to_owned(), denial(imports, &[Role::Merchant]));
+    let uploads = json!({"url_path": {"path": {"prefix": UPLOADS}}});
+    policies.insert("uploads".to_owned(), denial(uploads, &[Role::Merchant]));
     filter(
         "roles",
         "rbac.v3.RBAC",

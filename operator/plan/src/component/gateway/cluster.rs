@@ -55,6 +55,7 @@ pub fn upstreams(shop: &ValidatedShop) -> Vec<Upstream<'_>> {
         }
         upstreams.push(upstream(&service.name, routes));
     }
+    upstreams.extend(super::pictures::upstream(shop));
     upstreams
 }
 

@@ -2,7 +2,8 @@
 //! as values.
 
 use super::{
-    authorization, client_address, cluster, cors, edge, host, overload, rate_limit, reply, route, telemetry, tls,
+    authorization, client_address, cluster, cors, edge, host, overload, pictures, rate_limit, reply, route, storefront,
+    telemetry, tls,
 };
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
@@ -38,6 +39,8 @@ pub fn resources(shop: &ValidatedShop) -> Value {
     ];
     let clusters = services
         .chain(collector)
+        .chain(pictures::store(shop))
+        .chain(storefront::cluster(shop))
         .chain(rate_limit::cluster(shop))
         .chain(edge::clusters(shop));
     Value::from_iter([
@@ -107,6 +110,9 @@ fn https(shop: &ValidatedShop) -> Value {
 fn public(shop: &ValidatedShop, name: &str, port: u16, routes: Value) -> Value {
     let mut manager = connection_manager(shop);
     manager["route_config"] = routes;
+    if shop.spec.storefront.is_some() {
+        manager["route_config"]["max_direct_response_body_size_bytes"] = json!(storefront::MAX_SETTINGS_BYTES);
+    }
     client_address::find(&mut manager, shop);
     rate_limit::apply(&mut manager, shop);
     if let Some(cors) = &shop.spec.gateway.cors {

@@ -6,7 +6,13 @@ use shop_api::spec::Cors;
 const FILTER: &str = "envoy.filters.http.cors";
 const TYPES: &str = "type.googleapis.com/envoy.extensions.filters.http.cors.v3";
 /// What the built-in services read and write, as far as a browser does not allow it anyway.
-const READ: [&str; 4] = ["authorization", "content-type", "if-none-match", "idempotency-key"];
+const READ: [&str; 5] = [
+    "authorization",
+    "content-type",
+    "if-none-match",
+    "idempotency-key",
+    "x-amz-checksum-sha256",
+];
 const WRITTEN: [&str; 10] = [
     "etag",
     "idempotency-replayed",

@@ -26,7 +26,7 @@ pub fn memory(pod: Bytes) -> Bytes {
     Bytes(pod.0 / 3)
 }
 
-/// Of that: for the answers themselves.
+/// Of that: for the answers themselves, and as much again for pictures.
 pub fn storage(pod: Bytes) -> Bytes {
     Bytes(pod.0 / 16)
 }

@@ -9,12 +9,14 @@ mod cors;
 mod edge;
 mod host;
 mod overload;
+mod pictures;
 mod pod;
 mod programming;
 mod rate_limit;
 mod reply;
 mod route;
 mod service_policy;
+mod storefront;
 mod telemetry;
 #[cfg(test)]
 mod tests;
@@ -37,6 +39,7 @@ pub use programming::{Programming, View, degradations, lacks_next_key, programmi
 use shop_api::spec::{GatewayServiceType, IpFamilyPolicy};
 use shop_contract::gateway::{MADE_FOR, RESOURCES, VERSION};
 use shop_contract::port::{GATEWAY, GATEWAY_RATE_LIMIT, GATEWAY_TLS, SERVICE_ADMIN};
+pub use storefront::PATHS as STOREFRONT_PATHS;
 pub use tls::{PUBLIC_CERTIFICATE, PUBLIC_KEY};
 
 pub const NAME: &str = "gateway";

@@ -5,7 +5,7 @@ use super::cluster::{self, Upstream};
 use super::config::{BUFFER, seconds};
 use super::config::{fits, not};
 use super::telemetry::{self, CHECKOUT};
-use super::{edge, rate_limit, service_policy};
+use super::{edge, pictures, rate_limit, service_policy, storefront};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
@@ -51,7 +51,9 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
         .chain(malformed())
         .chain(checkouts(shop, &upstreams))
         .chain(imports(shop, &upstreams))
+        .chain(pictures::routes(shop))
         .chain(prefixes.into_iter().flat_map(all))
+        .chain(storefront::routes(shop))
         .collect()
 }
 

@@ -32,6 +32,18 @@ pub fn journeys() -> Vec<Value> {
         ("checkout", Some("POST"), vec![with_query.as_str()]),
         ("cart", None, vec!["/api/v1/cart"]),
         ("account", None, USER.routes.to_vec()),
+        // No journey, but so many that they would hide the failures of `other`.
+        (
+            "files",
+            Some("GET"),
+            vec![
+                "/pictures/",
+                "/assets/",
+                "/storefront.json",
+                "/manifest.webmanifest",
+                "/sw.js",
+            ],
+        ),
     ];
     let mut journeys = vec![journey("checkout", Some("POST"), json!({"exact": CHECKOUT}))];
     for (name, method, prefixes) in by_prefix {
@@ -41,6 +53,7 @@ pub fn journeys() -> Vec<Value> {
                 .map(|prefix| journey(name, method, json!({"prefix": prefix}))),
         );
     }
+    journeys.push(json!({"name": "files", "headers": [{"name": "accept", "string_match": {"prefix": "text/html"}}]}));
     journeys
 }
 

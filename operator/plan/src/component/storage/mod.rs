@@ -1,6 +1,7 @@
 //! The object store (S3): one server of versitygw with a volume, or an external one. Access keys and buckets are made
 //! through its API by a task, and made again when somebody deletes them. A shop has one only when its spec says so.
 
+mod client;
 mod engine;
 mod health;
 mod pod;
@@ -18,9 +19,11 @@ use crate::names;
 use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Waiting, Wave};
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
+pub(super) use client::pictures;
 pub use engine::Engine;
 pub use settings::{REGION, Server, Settings};
 use shop_contract::port::{FREE_SPACE, STORAGE};
+use shop_contract::service::Uses;
 pub use tasks::Task;
 pub use view::{ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Store, View, secret_key};
 
@@ -67,13 +70,14 @@ impl Component for Storage {
     fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
         let backups =
             super::postgres::backup::settings::uses_own_store(shop).then_some([Caller::Databases, Caller::Rehearsals]);
+        let pictures = pictures(shop).map(|_| [Caller::Gateway, Caller::UsersOf(Uses::Pictures)]);
         vec![
             Listener::new(
                 NAME,
                 STORAGE,
                 [Caller::Operator, Caller::CustomServices]
                     .into_iter()
-                    .chain(backups.into_iter().flatten()),
+                    .chain(backups.into_iter().chain(pictures).flatten()),
             ),
             Listener::new(NAME, FREE_SPACE, [Caller::Collector]),
         ]

@@ -10,6 +10,7 @@ use axum::extract::Request;
 use axum::http::{Method, StatusCode};
 use axum::response::{IntoResponse, Response};
 use limit::{Limit, Priority};
+use shop_contract::api::picture::PICTURES;
 use shop_contract::api::{ANALYTICS, NOTIFICATIONS, ORDERS, PRODUCTS, RECOMMENDATIONS, RECONCILIATION};
 use shop_contract::degradation::Degradation;
 use shop_contract::policy::LATENCY_TARGET;
@@ -52,10 +53,16 @@ impl Admission {
             ORDERS if priority == Priority::Checkout => "checkout",
             route => route,
         };
-        let is_admitted = self.limit().admit(route, priority, target, since);
+        // Pictures wait for their store, under a bound of their own, and take no place of the others.
+        let admission = if route.starts_with(PICTURES) {
+            Self::new()
+        } else {
+            self.clone()
+        };
+        let is_admitted = admission.limit().admit(route, priority, target, since);
         is_admitted.then(|| {
             Arc::new(Admitted {
-                admission: self.clone(),
+                admission,
                 route: route.to_owned(),
                 target,
                 since,

@@ -21,8 +21,8 @@ async fn a_new_release_waits_for_the_maintenance_window() {
             demo.settles().await;
             let old = version(&demo).await.expect("the shop has a version");
             let operator = Operator::of(&demo.cluster).await;
-            // The demo shop has no object store, so no pod restarts for this.
-            operator.upgrade_with("images.storage=registry.invalid/none:1").await;
+            // Another release, for which no pod restarts.
+            operator.upgrade_with("images.unused=registry.invalid/none:1").await;
             let upgraded = AssertUnwindSafe(waits_and_is_upgraded(&demo, &old))
                 .catch_unwind()
                 .await;
