@@ -82,7 +82,11 @@ pub fn stand_ins(place: &Place) -> Result<(&'static str, PathBuf)> {
 const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 19] = [
+pub const LONG: [&str; 23] = [
+    "alerts_reach_their_receivers",
+    "deleted_children_come_back",
+    "idle_shop_is_quiet",
+    "sixty_customers",
     "stories_under_failover",
     "rehearses_restores",
     "restore_point",
