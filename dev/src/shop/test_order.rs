@@ -13,7 +13,7 @@ use crate::kube::Kube;
 use crate::wait::{self, Look};
 
 /// After a power cut a slow machine starts everything at the same time.
-const TIMEOUT: Duration = Duration::from_secs(300);
+const TIMEOUT: Duration = Duration::from_secs(600);
 /// What a newcomer finds in the shop.
 pub const PRODUCTS: u32 = 200;
 const QUANTITY: u32 = 1000;
