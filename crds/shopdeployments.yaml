@@ -3029,36 +3029,44 @@ spec:
                                 x-kubernetes-int-or-string: true
                             type: object
                         type: object
+                      revision:
+                        description: >-
+                          At first 0. Another number moves the database, which evens its shards out and
+                          leaves bloat behind.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
                       storage:
                         default: {}
                         description: The volume of each instance.
                         properties:
                           className:
-                            description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                            description: "A StorageClass; default: the one it has, at first the cluster's default. A change moves the database."
                             maxLength: 253
                             minLength: 1
                             type: string
                           size:
                             description: |-
-                              Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                              raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                              Bytes, such as `20Gi`; sized by the audience at creation. More restarts nothing, if the StorageClass allows expansion.
+                              Less moves the database.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                         type: object
-                        x-kubernetes-validations:
-                        - fieldPath: .size
-                          message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
-                          rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
-                        - fieldPath: .className
-                          message: "cannot be changed after creation: create a new shop with the other class"
-                          rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                       synchronous:
                         description: |-
                           A commit waits until a standby has it, so that a failover loses nothing; default: true when there is a standby.
                           A change restarts nothing.
                         type: boolean
+                      version:
+                        description: "Of PostgreSQL, 17 or 18; default: the one it has, at first 17. A change moves the database."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be one of 17, 18
+                          rule: self in [17, 18]
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .synchronous
@@ -3066,11 +3074,45 @@ spec:
                       rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
                   image:
                     description: |-
-                      Image with Postgres 17, Patroni, PgBouncer and flock of util-linux; default: the one the operator was installed with.
+                      Image with each `version` of Postgres, Patroni, PgBouncer and flock of util-linux; default: the one the operator was installed with.
                       A change restarts every instance: replicas first, then a switchover per shard (writes pause about a second each).
                     maxLength: 512
                     minLength: 1
                     type: string
+                  moves:
+                    description: |-
+                      How databases move when their shards, version, revision or volumes change. Taking that edit back, or the field out,
+                      undoes a move that has not ended. A change here restarts nothing.
+                    properties:
+                      hold:
+                        default: false
+                        description: Copy and verify, but do not switch yet; default false.
+                        type: boolean
+                      maxPause:
+                        description: >-
+                          An attempt that cannot stop and drain a database in this time is given up and
+                          repeated; default `400ms`.
+                        maxLength: 12
+                        minLength: 2
+                        pattern: >-
+                          ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be between 50ms and 3s
+                          rule: duration(self) >= duration('50ms') && duration(self) <= duration('3s')
+                      undoWindow:
+                        description: >-
+                          For so long after the switch the former servers follow the new ones. Then they
+                          are deleted with their volumes; default `24h`.
+                        maxLength: 12
+                        minLength: 2
+                        pattern: >-
+                          ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be between 2m and 720h
+                          rule: duration(self) >= duration('2m') && duration(self) <= duration('720h')
+                    type: object
                   orders:
                     default:
                       parameters: {}
@@ -3433,10 +3475,17 @@ spec:
                                 x-kubernetes-int-or-string: true
                             type: object
                         type: object
+                      revision:
+                        description: >-
+                          At first 0. Another number moves the database, which evens its shards out and
+                          leaves bloat behind.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
                       shards:
-                        description: |-
-                          Primaries, 1 to 256; sized by the audience. Cannot be changed after creation; a shop made again over the volumes of an
-                          earlier one has its number.
+                        description: >-
+                          Primaries, 1 to 256; sized by the audience. A change, by a factor of 4 at most,
+                          moves the database.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -3448,39 +3497,37 @@ spec:
                         description: The volume of each instance.
                         properties:
                           className:
-                            description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                            description: "A StorageClass; default: the one it has, at first the cluster's default. A change moves the database."
                             maxLength: 253
                             minLength: 1
                             type: string
                           size:
                             description: |-
-                              Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                              raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                              Bytes, such as `20Gi`; sized by the audience at creation. More restarts nothing, if the StorageClass allows expansion.
+                              Less moves the database.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                         type: object
-                        x-kubernetes-validations:
-                        - fieldPath: .size
-                          message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
-                          rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
-                        - fieldPath: .className
-                          message: "cannot be changed after creation: create a new shop with the other class"
-                          rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                       synchronous:
                         description: |-
                           A commit waits until a standby has it, so that a failover loses nothing; default: true when there is a standby.
                           A change restarts nothing.
                         type: boolean
+                      version:
+                        description: "Of PostgreSQL, 17 or 18; default: the one it has, at first 17. A change moves the database."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be one of 17, 18
+                          rule: self in [17, 18]
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .synchronous
                       message: "true needs replicas of at least 1: a commit waits for a standby"
                       rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
-                    - fieldPath: .shards
-                      message: "cannot be changed after creation: moving customers between shards is not offered yet; create a new shop"
-                      rule: "!has(oldSelf.shards) || !has(self.shards) || self.shards == oldSelf.shards"
                   payments:
                     default:
                       parameters: {}
@@ -3843,36 +3890,44 @@ spec:
                                 x-kubernetes-int-or-string: true
                             type: object
                         type: object
+                      revision:
+                        description: >-
+                          At first 0. Another number moves the database, which evens its shards out and
+                          leaves bloat behind.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
                       storage:
                         default: {}
                         description: The volume of each instance.
                         properties:
                           className:
-                            description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                            description: "A StorageClass; default: the one it has, at first the cluster's default. A change moves the database."
                             maxLength: 253
                             minLength: 1
                             type: string
                           size:
                             description: |-
-                              Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                              raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                              Bytes, such as `20Gi`; sized by the audience at creation. More restarts nothing, if the StorageClass allows expansion.
+                              Less moves the database.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                         type: object
-                        x-kubernetes-validations:
-                        - fieldPath: .size
-                          message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
-                          rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
-                        - fieldPath: .className
-                          message: "cannot be changed after creation: create a new shop with the other class"
-                          rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                       synchronous:
                         description: |-
                           A commit waits until a standby has it, so that a failover loses nothing; default: true when there is a standby.
                           A change restarts nothing.
                         type: boolean
+                      version:
+                        description: "Of PostgreSQL, 17 or 18; default: the one it has, at first 17. A change moves the database."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be one of 17, 18
+                          rule: self in [17, 18]
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .synchronous
@@ -4179,14 +4234,16 @@ spec:
                 properties:
                   image:
                     description: |-
-                      Image with RabbitMQ 4 (`/usr/sbin/rabbitmq-server`), flock of util-linux and the Erlang modules `shop_membership`
-                      and `shop_replicas`: best built on the operator's own; default: the one the operator was installed with. A change
-                      restarts every node, one at a time.
+                      Image with RabbitMQ 4 (`/usr/sbin/rabbitmq-server`), flock of util-linux and the Erlang modules
+                      `shop_membership`, `shop_replicas` and `shop_resize`: best built on the operator's own; default: the one the
+                      operator was installed with. A change restarts every node, one at a time.
                     maxLength: 512
                     minLength: 1
                     type: string
                   nodes:
-                    description: "Nodes: 1, 3, 5 or 7; sized by the audience. Odd, because queues need a majority. Cannot be changed after creation."
+                    description: |-
+                      Nodes: 1, 3, 5 or 7; sized by the audience at creation. Odd, because queues need a majority. A change adds or
+                      removes nodes while the shop runs, and restarts nothing.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -4550,10 +4607,6 @@ spec:
                       message: "cannot be changed after creation: create a new shop with the other class"
                       rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                 type: object
-                x-kubernetes-validations:
-                - fieldPath: .nodes
-                  message: "cannot be changed after creation: growing a broker is not offered yet; create a new shop"
-                  rule: "!has(oldSelf.nodes) || !has(self.nodes) || self.nodes == oldSelf.nodes"
               redis:
                 default:
                   resources:
@@ -4919,7 +4972,9 @@ spec:
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                         'role']))
                   shards:
-                    description: "Primaries: 1 for a single server, 3 to 100 for a cluster; sized by the audience. Cannot be changed after creation."
+                    description: |-
+                      Primaries: 1 for a single server, 3 to 100 for a cluster; sized by the audience at creation. A change moves
+                      slots while the shop runs. A single server cannot become a cluster, nor a cluster a single server.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -4957,8 +5012,8 @@ spec:
                   message: "must be 0 when shards is 1: a single server has no replica"
                   rule: "!has(self.shards) || self.shards != 1 || !has(self.replicas) || self.replicas == 0"
                 - fieldPath: .shards
-                  message: "cannot be changed after creation: moving slots between primaries is not offered yet; create a new shop"
-                  rule: "!has(oldSelf.shards) || !has(self.shards) || self.shards == oldSelf.shards"
+                  message: cannot change between 1 (a single server) and a cluster; leave it out to go on
+                  rule: "!has(oldSelf.shards) || !has(self.shards) || (self.shards == 1) == (oldSelf.shards == 1)"
               repairsPerHour:
                 description: |-
                   Orders that reconciliation may repair in an hour, 0 to 60000; default 100. Further ones wait, and an alert fires. With 0 it only
@@ -6880,6 +6935,9 @@ spec:
                           - null
                           type: string
                       type: object
+                    moves:
+                      description: The database whose move that run rehearses.
+                      type: string
                     name:
                       default: ""
                       type: string
@@ -6905,6 +6963,100 @@ spec:
                 default: ""
                 description: One line a person reads first.
                 type: string
+              moves:
+                description: The last move of each database to other servers.
+                items:
+                  properties:
+                    change:
+                      default: ""
+                      description: Such as `2 → 4 shards`.
+                      type: string
+                    copiedPercent:
+                      default: 0
+                      description: An estimate by bytes.
+                      maximum: 255.0
+                      minimum: 0.0
+                      type: integer
+                    database:
+                      default: ""
+                      type: string
+                    isStuck:
+                      default: false
+                      description: The message names a fault.
+                      type: boolean
+                    isSwitched:
+                      default: false
+                      description: The new servers serve.
+                      type: boolean
+                    message:
+                      default: ""
+                      type: string
+                    nextIndex:
+                      default: 0
+                      description: No later move numbers its shards below this.
+                      maximum: 65535.0
+                      minimum: 0.0
+                      type: integer
+                    pauseMilliseconds:
+                      default: 0
+                      description: The longest time for which it was closed.
+                      minimum: 0.0
+                      type: integer
+                    phase:
+                      default: Preparing
+                      enum:
+                      - Copying
+                      - Verifying
+                      - Verified
+                      - Switching
+                      - Switched
+                      - Completed
+                      - Cancelled
+                      - Preparing
+                      type: string
+                    shards:
+                      default: []
+                      description: Each shard before and after.
+                      items:
+                        properties:
+                          firstBucket:
+                            default: 0
+                            maximum: 65535.0
+                            minimum: 0.0
+                            type: integer
+                          index:
+                            default: 0
+                            maximum: 65535.0
+                            minimum: 0.0
+                            type: integer
+                          isNew:
+                            default: false
+                            type: boolean
+                          lastBucket:
+                            default: 0
+                            maximum: 65535.0
+                            minimum: 0.0
+                            type: integer
+                          mebibytes:
+                            default: 0
+                            description: When the move began; for a new shard an estimate.
+                            minimum: 0.0
+                            type: integer
+                          trafficPercent:
+                            default: 0
+                            description: Of the orders of the week before.
+                            maximum: 255.0
+                            minimum: 0.0
+                            type: integer
+                        type: object
+                      type: array
+                    verifiedRows:
+                      default: 0
+                      description: By the last comparison of both sides.
+                      minimum: 0.0
+                      type: integer
+                  type: object
+                type: array
               observedGeneration:
                 description: The `metadata.generation` this status speaks of.
                 format: int64

@@ -1,3 +1,3 @@
-# An edit asks for smaller volumes.
-edit '{postgres: {orders: {storage: {size: 1Gi}}}}'
-tell FIELD=/spec/postgres/orders/storage/size CLUE=postgres.orders.storage.size
+# An edit asks for smaller volumes of the broker.
+edit '{rabbitmq: {storage: {size: 500Mi}}}'
+tell FIELD=/spec/rabbitmq/storage/size CLUE=rabbitmq.storage.size

@@ -159,7 +159,7 @@ spec:
                       rule: duration(self) >= duration('1ms') && duration(self) <= duration('3m')
                   restoreTime:
                     default: 30m
-                    description: "For `restore`: how long it may take until the copy sells, from `1m` to `12h`; default `30m`."
+                    description: "For `restore` and `move`: how long it may take until the copy sells or is verified, from `1m` to `12h`; default `30m`."
                     maxLength: 12
                     minLength: 2
                     pattern: >-
@@ -241,7 +241,8 @@ spec:
                       processes; `diskHang` freezes a primary's volume; `slowNetwork` loses a tenth of the pod's packets; `dependencyDown`
                       refuses the clients of all pods of `redis` or `rabbitmq`; `nodeCut` takes the network from the pod's node, with all
                       that runs there; `nodeKill` also kills the shop's processes on it. `restore` is no fault: it rehearses a restore of
-                      the newest point in another namespace, by `hypothesis.restoreTime` and `guards.windows` alone. The chart's `drills.actions` must allow it.
+                      the newest point in another namespace, by `hypothesis.restoreTime` and `guards.windows` alone. `move` copies a database to new
+                      servers, pauses it, compares both and deletes the copy. The chart's `drills.actions` must allow it.
                     enum:
                     - podKill
                     - switchover
@@ -252,6 +253,7 @@ spec:
                     - nodeCut
                     - nodeKill
                     - restore
+                    - move
                     type: string
                   component:
                     default: orders
@@ -444,10 +446,13 @@ spec:
         - message: metadata.name must have at most 63 characters
           rule: self.metadata.name.size() <= 63
         - fieldPath: .spec.target.component
-          message: must be one of catalog, orders, payments for a shard, switchover or diskHang
+          message: >-
+            must be one of catalog, orders, payments for a shard, switchover, diskHang or
+            move
           rule: >-
             self.spec.target.component in ["catalog", "orders", "payments"] ||
-            !(has(self.spec.target.shard) || self.spec.target.action in ['switchover', 'diskHang'])
+            !(has(self.spec.target.shard) || self.spec.target.action in ['switchover', 'diskHang',
+            'move'])
         - fieldPath: .spec.target.component
           message: must be redis or rabbitmq for dependencyDown
           rule: >-
@@ -457,7 +462,7 @@ spec:
           message: "must be shorter than spec.target.duration: a run would pass merely because the fault ends"
           rule: >-
             duration(self.spec.hypothesis.recoveryTime) <
-            duration(self.spec.target.duration) || self.spec.target.action in ['podKill', 'switchover', 'restore']
+            duration(self.spec.target.duration) || self.spec.target.action in ['podKill', 'switchover', 'restore', 'move']
         - fieldPath: .spec.hypothesis.recoveryTime
           message: "must be shorter than spec.stop.outage: a run that could pass would be stopped"
           rule: duration(self.spec.hypothesis.recoveryTime) < duration(self.spec.stop.outage)

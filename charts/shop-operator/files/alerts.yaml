@@ -552,6 +552,18 @@ groups:
             http://localhost:3000/d/shop-backups?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRecoverable.md
 
+      # A step that fails is tried again, and seems well meanwhile.
+      - alert: ShopMoveStuck
+        expr: max by (namespace, shop, database) (max_over_time(shop_move_stuck[5m])) == 1
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: The move of {{ $labels.database }} of {{ $labels.namespace }}/{{ $labels.shop }} does not go on
+          description: Customers notice nothing, but two sets of servers run and migrations wait.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMoveStuck.md
+
       - alert: ShopDrillFailed
         expr: max by (namespace, shop, drill) (shop_drill_passed) == 0
         labels: {severity: warning}

@@ -4,7 +4,7 @@
 {{- $name := printf "%s-drills" (include "shop-operator.name" .) }}
 {{- $image := required "drills need images.drill" .Values.images.drill }}
 {{- $actions := $drills.actions | default (list "podKill" "switchover") }}
-{{- $injects := without $actions "podKill" "switchover" "restore" }}
+{{- $injects := without $actions "podKill" "switchover" "restore" "move" }}
 {{- $rehearsals := include "shop-operator.rehearsals" . }}
 {{- $hitsNodes := or (has "nodeCut" $actions) (has "nodeKill" $actions) }}
 {{- $selector := dict "app.kubernetes.io/name" "shop-drill" "app.kubernetes.io/instance" .Release.Name }}

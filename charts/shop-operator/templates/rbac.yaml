@@ -22,9 +22,6 @@ rules:
   {{- if not $scoped }}
   # To replace a local volume whose node was deleted.
   - apiGroups: [""]
-    resources: [persistentvolumeclaims]
-    verbs: [delete]
-  - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get]
   - apiGroups: [""]

@@ -82,7 +82,9 @@ pub fn stand_ins(place: &Place) -> Result<(&'static str, PathBuf)> {
 const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 23] = [
+pub const LONG: [&str; 25] = [
+    "moves::",
+    "resizes::",
     "alerts_reach_their_receivers",
     "deleted_children_come_back",
     "idle_shop_is_quiet",

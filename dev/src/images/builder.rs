@@ -113,13 +113,15 @@ impl Builder {
         )
     }
 
-    pub fn build(&self, context: &Path, reference: &str, log: &Path) -> Result<()> {
-        command::logged(&mut self.build_command(context, reference), log)
+    pub fn build(&self, context: &Path, reference: &str, version: Option<&str>, log: &Path) -> Result<()> {
+        command::logged(&mut self.build_command(context, reference, version), log)
     }
 
-    fn build_command(&self, context: &Path, reference: &str) -> Command {
+    fn build_command(&self, context: &Path, reference: &str, version: Option<&str>) -> Command {
         let mut command = self.command();
-        command.arg("build");
+        command
+            .arg("build")
+            .args(version.map(|it| format!("--build-arg=VERSION={it}")));
         match self {
             Builder::Buildah { .. } => {
                 // No network or process namespaces are needed, and layers of single steps are not kept.
@@ -176,7 +178,7 @@ mod tests {
     fn each_builder_is_told_file_name_and_folder() {
         let context = Path::new("images/redis");
         for builder in [Builder::Podman, Builder::Docker] {
-            let words = words(&builder.build_command(context, "localhost/shop/redis:k"));
+            let words = words(&builder.build_command(context, "localhost/shop/redis:k", None));
             assert_eq!(words[0], "build");
             let end = [
                 "--file",

@@ -134,7 +134,7 @@ fn items(request: &Request<'_>, keys: &BTreeMap<&'static str, String>) -> Result
             key,
         })
     };
-    recipe::ALL.iter().map(item).collect()
+    recipe::wanted().map(item).collect()
 }
 
 fn seen(request: &Request<'_>, recipe: &Recipe, key: &str) -> Option<Manifest> {
@@ -211,16 +211,17 @@ fn without_cargo(request: &Request<'_>, builder: &Builder, work: &Path, items: &
 /// Builds one image unless the builder still has it, and pushes it.
 fn one(request: &Request<'_>, builder: &Builder, item: &Item, context: &Path) -> Result<()> {
     let name = item.recipe.name;
-    let position = recipe::ALL
-        .iter()
+    let position = recipe::wanted()
         .position(|recipe| recipe.name == name)
         .unwrap_or_default()
         + 1;
-    (request.progress)(&format!("{name} {position}/{}", recipe::ALL.len()));
+    (request.progress)(&format!("{name} {position}/{}", recipe::wanted().count()));
     let local = recipe::reference(None, name, &item.key);
     if !builder.has(&local) {
-        retry_once(request.log, || builder.build(context, &local, request.log))
-            .with_context(|| format!("image {name} cannot be built"))?;
+        retry_once(request.log, || {
+            builder.build(context, &local, item.recipe.version(), request.log)
+        })
+        .with_context(|| format!("image {name} cannot be built"))?;
     }
     let Some(registry) = request.registry else {
         return Ok(());

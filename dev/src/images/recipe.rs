@@ -81,6 +81,10 @@ const DRILL: Program = Program {
     package: "shop-drills",
     binary: "shop-drill",
 };
+const MOVER: Program = Program {
+    package: "shop-mover",
+    binary: "shop-mover",
+};
 const SERVER: Program = Program {
     package: "shop-server",
     binary: "shop-server",
@@ -96,8 +100,17 @@ pub const ALL: &[Recipe] = &[
     program("gateway", "gateway", GATEWAY_AGENT),
     program("shop-operator", "operator", OPERATOR),
     program("drill", "drill", DRILL),
+    program("mover", "mover", MOVER),
     program("server", "server", SERVER),
 ];
+
+/// With packages of a Debian that is not released yet, which may break it on any day. So only with `SHOP_POSTGRES_18=1`.
+const POSTGRES_18: Recipe = program("postgres-18", "postgres", SENTINEL);
+
+pub fn wanted() -> impl Iterator<Item = &'static Recipe> {
+    ALL.iter()
+        .chain(std::env::var_os("SHOP_POSTGRES_18").map(|_| &POSTGRES_18))
+}
 
 /// Programs that run on this machine, in no image; compiled with the others, because they share their dependencies.
 const PLUGIN: Program = Program {
@@ -137,6 +150,11 @@ impl Recipe {
             hash.text(&node::key(&checkout.join(web::SOURCE))?);
         }
         Ok(hash.short())
+    }
+
+    /// The argument `VERSION` of its Containerfile.
+    pub fn version(&self) -> Option<&str> {
+        self.name.strip_prefix(self.folder)?.strip_prefix('-')
     }
 
     pub fn has_storefront(&self) -> bool {

@@ -68,7 +68,13 @@ pub fn databases(kube: &Kube, shard_map: &Value) -> Result<Value> {
         orders.push(json!({"shard": index, "host": host, "port": port}));
     }
     let single = |database: &str| -> Result<Value> {
-        let (host, port) = primary(kube, &format!("{NAME}-{database}-0"))?;
+        let path = format!("jsonpath={{.status.components[?(@.name=='postgres/{database}')].shards[0].index}}");
+        let index: u16 = kube
+            .run(&["-n", NAMESPACE, "get", "shop", NAME, "-o", &path])?
+            .trim()
+            .parse()
+            .unwrap_or_default();
+        let (host, port) = primary(kube, &format!("{NAME}-{database}-{index}"))?;
         Ok(json!({"host": host, "port": port}))
     };
     Ok(json!({"orders": orders, "catalog": single("catalog")?, "payments": single("payments")?}))

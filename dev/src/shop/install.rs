@@ -21,7 +21,7 @@ pub const NAMESPACE: &str = "shop-system";
 pub const RELEASE: &str = "shop-operator";
 const CRDS: &str = "shop-operator-crds";
 const ALL_ACTIONS: &str =
-    "{podKill,switchover,processHang,diskHang,slowNetwork,dependencyDown,nodeCut,nodeKill,restore}";
+    "{podKill,switchover,processHang,diskHang,slowNetwork,dependencyDown,nodeCut,nodeKill,restore,move}";
 
 /// Returns what to show: chart and version.
 pub fn ensure(place: &Place, kube: &Kube, images: &BTreeMap<String, String>) -> Result<String> {

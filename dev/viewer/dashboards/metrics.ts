@@ -20,12 +20,14 @@ const OF_BACKUPS = [
   "shop_backup_rehearsal_loss_seconds",
 ];
 
+const OF_MOVES = ["shop_move_copied_ratio", "shop_move_switched", "shop_move_stuck", "shop_move_pause_seconds"];
+
 const OF_POLICIES = ["shop_autoscaler_pods", "envoy_shop_degraded", "envoy_http_local_rate_limit_rate_limited", "envoy_http_ext_authz_failure_mode_allowed"];
 
 const OF_EDITS = ["shop_size_overridden", "shop_last_edit_monthly_cost", "shop_last_edit_restarts"];
 
 /** These have no series until the first event. */
-export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total", ...OF_DRILLS, ...OF_BACKUPS, ...OF_POLICIES, ...OF_EDITS];
+export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total", ...OF_DRILLS, ...OF_BACKUPS, ...OF_MOVES, ...OF_POLICIES, ...OF_EDITS];
 
 /** An event may show as a new series of these, rather than as a changed value. */
 export const APPEARING = [...ABSENT_AT_FIRST, "shop_drift_total", "shop_synthetic_order_failure"];
@@ -47,5 +49,6 @@ export const CONSTANT: Record<string, string> = {
   envoy_server_live: "always 1: its series come and go",
   ...Object.fromEntries(OF_EDITS.map((metric) => [metric, "follows from the spec"])),
   ...Object.fromEntries(OF_BACKUPS.map((metric) => [metric, "the demo has no backups"])),
+  ...Object.fromEntries(OF_MOVES.map((metric) => [metric, "only a move changes it"])),
   ...Object.fromEntries(OF_DRILLS.map((metric) => [metric, "only a drill changes it"])),
 };

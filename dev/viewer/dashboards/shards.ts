@@ -19,6 +19,7 @@ import {
 } from "./kit";
 import { COUNT, FULLNESS, volumeUsed } from "./shared";
 
+const moved = (metric: string) => max(of(metric), "database");
 const rowsWritten = `${rate(pg("pg_stat_database_tup_inserted_total"), "part")} + ${rate(pg("pg_stat_database_tup_updated_total"), "part")}`;
 const size = max(pg("pg_database_size_bytes"), "part");
 const position = pg("patroni_xlog_location");
@@ -148,6 +149,26 @@ export default dashboard(
         query: { "{{part}}": size },
         unit: "bytes",
         links: [see("Capacity", "shop-capacity")],
+      }),
+    ],
+    "Moves",
+    [
+      5,
+      table("Last move of each database", {
+        about: "To other shards, volumes or versions; `kubectl shop moves` tells more. Normal: none is stuck.",
+        labels: { database: { title: "Database" } },
+        columns: {
+          Copied: { query: moved("shop_move_copied_ratio"), unit: "percentunit" },
+          Serving: {
+            query: moved("shop_move_switched"),
+            unit: "none",
+            states: { 0: ["Former servers", "green"], 1: ["New servers", "green"] },
+          },
+          Stuck: { query: moved("shop_move_stuck"), unit: "none", states: { 0: ["No", "green"], 1: ["Yes", "red"] } },
+          "Longest pause": { query: moved("shop_move_pause_seconds"), unit: "s" },
+        },
+        sortBy: "Stuck",
+        empty: "No database has moved",
       }),
     ],
   ],

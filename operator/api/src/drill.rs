@@ -88,7 +88,8 @@ pub struct Target {
     /// processes; `diskHang` freezes a primary's volume; `slowNetwork` loses a tenth of the pod's packets; `dependencyDown`
     /// refuses the clients of all pods of `redis` or `rabbitmq`; `nodeCut` takes the network from the pod's node, with all
     /// that runs there; `nodeKill` also kills the shop's processes on it. `restore` is no fault: it rehearses a restore of
-    /// the newest point in another namespace, by `hypothesis.restoreTime` and `guards.windows` alone. The chart's `drills.actions` must allow it.
+    /// the newest point in another namespace, by `hypothesis.restoreTime` and `guards.windows` alone. `move` copies a database to new
+    /// servers, pauses it, compares both and deletes the copy. The chart's `drills.actions` must allow it.
     pub action: Action,
     /// A database (`orders`, `catalog`, `payments`), whose primary is hit, or any other part, such as `gateway`, `redis`,
     /// `rabbitmq` or `order-work`, of which each run hits the next pod; default `orders`.
@@ -118,6 +119,7 @@ pub enum Action {
     NodeCut,
     NodeKill,
     Restore,
+    Move,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -132,7 +134,7 @@ pub struct Hypothesis {
     /// Acknowledged orders that may be missing afterwards (RPO); default 0.
     #[schemars(range(max = 1_000_000))]
     pub lost_orders: u32,
-    /// For `restore`: how long it may take until the copy sells, from `1m` to `12h`; default `30m`.
+    /// For `restore` and `move`: how long it may take until the copy sells or is verified, from `1m` to `12h`; default `30m`.
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["1m", "12h"])]))]
     pub restore_time: String,
@@ -275,10 +277,13 @@ pub struct DrillSummary {
     /// When the run began that is under way.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub running_since: Option<String>,
+    /// The database whose move that run rehearses.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub moves: Option<String>,
 }
 
 impl Action {
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::PodKill,
         Self::Switchover,
         Self::ProcessHang,
@@ -288,6 +293,7 @@ impl Action {
         Self::NodeCut,
         Self::NodeKill,
         Self::Restore,
+        Self::Move,
     ];
 
     pub fn named(name: &str) -> Option<Self> {
@@ -296,7 +302,7 @@ impl Action {
 
     /// It lasts until it is taken back, which takes a privileged pod on the node.
     pub fn is_lasting(self) -> bool {
-        !matches!(self, Self::PodKill | Self::Switchover | Self::Restore)
+        !matches!(self, Self::PodKill | Self::Switchover | Self::Restore | Self::Move)
     }
 
     pub fn hits_node(self) -> bool {
@@ -312,8 +318,11 @@ impl fmt::Display for Action {
 
 impl Run {
     /// It has no fault, and may take hours.
-    pub fn is_restore(&self) -> bool {
-        self.fault.split(' ').next().and_then(Action::named) == Some(Action::Restore)
+    pub fn is_rehearsal(&self) -> bool {
+        matches!(
+            self.fault.split(' ').next().and_then(Action::named),
+            Some(Action::Restore | Action::Move)
+        )
     }
 }
 

@@ -9,6 +9,7 @@ mod crd;
 pub mod drill;
 mod integration;
 pub mod maintenance;
+pub mod moves;
 pub mod network;
 pub mod policy;
 pub mod quantity;

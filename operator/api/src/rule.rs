@@ -313,6 +313,13 @@ pub fn one_or_a_cluster() -> Rule {
     )
 }
 
+pub const SINGLE_OR_CLUSTER: &str = "cannot change between 1 (a single server) and a cluster; leave it out to go on";
+
+pub fn stays_single_or_a_cluster() -> Rule {
+    let holds = "!has(oldSelf.shards) || !has(self.shards) || (self.shards == 1) == (oldSelf.shards == 1)";
+    rule(holds, SINGLE_OR_CLUSTER).field_path(".shards")
+}
+
 pub fn a_single_server_has_no_replica() -> Rule {
     let rule = rule(
         "!has(self.shards) || self.shards != 1 || !has(self.replicas) || self.replicas == 0",
@@ -345,10 +352,10 @@ pub fn only_a_database_has_a_primary() -> Rule {
     let rule = rule(
         format!(
             "self.spec.target.component in {databases:?} \
-             || !(has(self.spec.target.shard) || self.spec.target.action in ['switchover', 'diskHang'])"
+             || !(has(self.spec.target.shard) || self.spec.target.action in ['switchover', 'diskHang', 'move'])"
         ),
         format!(
-            "must be one of {} for a shard, switchover or diskHang",
+            "must be one of {} for a shard, switchover, diskHang or move",
             databases.join(", ")
         ),
     );
@@ -366,7 +373,7 @@ pub fn only_dependencies_go_down() -> Rule {
 pub fn recovery_before_the_fault_ends() -> Rule {
     let why = "a run would pass merely because the fault ends";
     let mut rule = shorter("hypothesis.recoveryTime", "target.duration", why);
-    rule.rule += " || self.spec.target.action in ['podKill', 'switchover', 'restore']";
+    rule.rule += " || self.spec.target.action in ['podKill', 'switchover', 'restore', 'move']";
     rule
 }
 

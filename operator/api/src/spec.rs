@@ -211,6 +211,7 @@ impl ShopDeploymentSpec {
             (database.replicas, database.synchronous) = (None, None);
             database.parameters.retain(|name, _| name == "shared_buffers");
         }
+        postgres.moves = None;
         redis.replicas = None;
         let sections = [
             &mut self.service_metadata,
@@ -261,7 +262,7 @@ impl Default for ShopDeploymentSpec {
 }
 
 /// What the shop is for; sizes everything that is not written elsewhere. A change restarts what changes its size, one pod at
-/// a time; what is fixed after creation (shards, volumes, nodes of the broker) keeps its size.
+/// a time; shards, volumes and nodes of the broker change only where they are written.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Audience {

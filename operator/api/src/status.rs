@@ -61,6 +61,9 @@ pub struct ShopDeploymentStatus {
     /// When it last went back to a point; RFC 3339. Earlier access tokens are refused: their accounts and roles may be gone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restored_at: Option<String>,
+    /// The last move of each database to other servers.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub moves: Vec<crate::moves::MoveStatus>,
     /// Where the gateway answers inside the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,

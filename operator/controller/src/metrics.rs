@@ -4,7 +4,7 @@ mod by_shop;
 mod figures;
 
 use by_shop::ByShop;
-use figures::{BACKUP_FIGURES, DRILL_FIGURES, seconds};
+use figures::{BACKUP_FIGURES, DRILL_FIGURES, MOVE_FIGURES, seconds};
 use prometheus::{CounterVec, HistogramOpts, HistogramVec, IntGauge, Opts, Registry, TextEncoder};
 use shop_api::ShopDeploymentStatus;
 use shop_api::status::ComponentStatus;
@@ -37,6 +37,8 @@ pub struct Metrics {
     drills: Vec<ByShop>,
     /// In that of [`BACKUP_FIGURES`].
     backups: Vec<ByShop>,
+    /// In that of [`MOVE_FIGURES`].
+    moves: Vec<ByShop>,
     backup_state: ByShop,
     autoscaler_pods: ByShop,
     capacity_needed: ByShop,
@@ -147,6 +149,10 @@ impl Metrics {
                 .iter()
                 .map(|(name, help, _)| ByShop::new(name, help, &[]))
                 .collect::<Result<_, _>>()?,
+            moves: MOVE_FIGURES
+                .iter()
+                .map(|(name, help, _)| ByShop::new(name, help, &["database"]))
+                .collect::<Result<_, _>>()?,
             backup_state: ByShop::new(
                 "shop_backup_state",
                 "The reason of the condition Recoverable, always 1.",
@@ -226,7 +232,10 @@ impl Metrics {
             &self.edit_restarts,
             &self.backup_state,
         ];
-        all.into_iter().chain(&self.drills).chain(&self.backups)
+        all.into_iter()
+            .chain(&self.drills)
+            .chain(&self.backups)
+            .chain(&self.moves)
     }
 
     /// What a status says of its shop.
@@ -249,6 +258,12 @@ impl Metrics {
         }
         for (gauge, (_, _, value)) in self.backups.iter().zip(BACKUP_FIGURES) {
             gauge.set(shop, status.backup.as_ref().and_then(value).map(|it| ([], it)));
+        }
+        for (gauge, (_, _, value)) in self.moves.iter().zip(MOVE_FIGURES) {
+            gauge.set(
+                shop,
+                status.moves.iter().filter_map(|it| Some(([&*it.database], value(it)?))),
+            );
         }
         let recoverable = status.condition(shop_api::condition::RECOVERABLE);
         self.backup_state.set(shop, recoverable.map(|it| ([&*it.reason], 1.0)));

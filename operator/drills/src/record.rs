@@ -122,16 +122,21 @@ pub async fn in_shop(context: &Context, namespace: &str, shop: &str, drills: &[&
         let (name, mut due_at) = (drill.name_any(), status.due_at.clone());
         let mut running_since = status.under_way().map(|run| run.started_at.clone());
         // It holds no autoscaler still, and is not overdue while it takes its time.
-        if status.under_way().is_some_and(Run::is_restore) {
+        if status.under_way().is_some_and(Run::is_rehearsal) {
             let limit = 2 * crate::duration(&drill.spec.hypothesis.restore_time);
             due_at = due_at.and_then(|it| Some((it.parse::<Timestamp>().ok()? + limit).to_string()));
             running_since = None;
         }
-        (last_run.is_some() || due_at.is_some() || running_since.is_some()).then_some(DrillSummary {
+        let moves = status
+            .under_way()
+            .and_then(|run| run.fault.strip_prefix("move of "))
+            .map(str::to_owned);
+        (last_run.is_some() || moves.is_some() || due_at.is_some() || running_since.is_some()).then_some(DrillSummary {
             name,
             due_at,
             last_run,
             running_since,
+            moves,
         })
     };
     let (api, all) = (

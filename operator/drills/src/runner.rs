@@ -222,6 +222,11 @@ impl Runner {
             let source = rehearsal::Source::read(context, &world).await?;
             return Ok(Some((world, Work::Restore(source))));
         }
+        if spec.target.action == Action::Move {
+            victim::is_well(&world)?;
+            victim::is_in_window(spec, Timestamp::now())?;
+            return Ok(Some((world, Work::Move(spec.target.component.clone()))));
+        }
         let victim = Victim::of(&spec.target, run.number, &world)?;
         victim::guards(spec, &victim, &world, Timestamp::now())?;
         if due.is_scheduled {

@@ -169,7 +169,7 @@ fn is_superseded(status: &FailoverDrillStatus, request: Timestamp, now: Timestam
 /// Why a scheduled run does not follow these drills: whoever has just seen one go wrong does not want the next.
 pub fn recent_trouble(others: &[&FailoverDrill], now: Timestamp) -> Option<String> {
     others.iter().find_map(|other| {
-        let run = last_begun(other.status.as_ref()?).filter(|run| !run.is_restore())?;
+        let run = last_begun(other.status.as_ref()?).filter(|run| !run.is_rehearsal())?;
         let verdict = run.verdict.filter(|verdict| *verdict != Verdict::Passed)?;
         let is_recent = now.duration_since(run.started_at.parse().ok()?) < 2 * STARTING_DEADLINE;
         is_recent.then(|| {

@@ -75,7 +75,8 @@ impl Victim {
             | Action::ProcessHang
             | Action::DiskHang
             | Action::SlowNetwork
-            | Action::Restore => false,
+            | Action::Restore
+            | Action::Move => false,
         };
         let others = world.pods.iter().filter(|pod| pod::name(pod) != pod::name(meant));
         Ok(Self {
@@ -172,6 +173,12 @@ pub fn is_well(world: &World) -> Result<()> {
         status.observed_generation == world.generation,
         "the operator has not seen the last edit of {name} yet"
     );
+    if let Some(it) = status.moves.iter().find(|it| !it.phase.has_ended()) {
+        anyhow::bail!(
+            "{} of {name} is moving, and would be copied anew after a failover",
+            it.database
+        );
+    }
     for (kind, wanted) in [
         (READY, "True"),
         (DEGRADED, "False"),

@@ -60,7 +60,10 @@ impl World {
             name: name.into(),
             generation: shop.metadata.generation,
             spec: shop.data["spec"].clone(),
-            shards: records::read(name, &status, &pods, &patroni(context, namespace, name).await?),
+            shards: records::read(name, &status, &pods, &patroni(context, namespace, name).await?)
+                .into_iter()
+                .filter(|it| it.serves)
+                .collect(),
             status,
             pods,
         })

@@ -12,8 +12,16 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
 
-const SHAPE: Shape = Shape { shards: 3, replicas: 1 };
-const SINGLE: Shape = Shape { shards: 1, replicas: 0 };
+const SHAPE: Shape = Shape {
+    shards: 3,
+    replicas: 1,
+    spare: 0,
+};
+const SINGLE: Shape = Shape {
+    shards: 1,
+    replicas: 0,
+    spare: 0,
+};
 static FEW_AT_A_TIME: Semaphore = Semaphore::const_new(3);
 
 /// Six servers on three machines, as pods of a StatefulSet are spread.
@@ -38,10 +46,14 @@ fn auth(cluster: &RedisCluster) -> Auth {
 
 /// Reconciles as the operator does, until nothing is missing.
 async fn settle(members: &[Server], auth: &Auth) -> View {
+    settle_as(SHAPE, members, auth).await
+}
+
+async fn settle_as(shape: Shape, members: &[Server], auth: &Auth) -> View {
     let end = Instant::now() + Duration::from_secs(180);
     loop {
-        let report = ensure(members, SHAPE, auth).await;
-        let view = read(members, SHAPE, auth).await;
+        let report = ensure(members, shape, auth).await;
+        let view = read(members, shape, auth).await;
         match (&report, view) {
             (Ok(Report { waiting: None, .. }), Ok(view)) if view.serving && view.problems.is_empty() => return view,
             (report, view) => assert!(Instant::now() < end, "not healthy after 180 s: {report:?}, {view:?}"),
@@ -290,8 +302,32 @@ async fn a_single_server_answers_or_is_named() {
         error.class() == Class::Transient && error.to_string().contains("redis-0"),
         "{error}"
     );
-    let error = ensure(&[member], Shape { shards: 2, replicas: 1 }, &auth)
+    let error = ensure(&[member], Shape { shards: 2, ..SHAPE }, &auth)
         .await
         .unwrap_err();
     assert_eq!(error.class(), Class::Invalid, "{error}");
+}
+
+#[tokio::test]
+async fn gains_a_shard_and_parts_with_it() {
+    let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
+    let mut cluster = RedisCluster::start(4).await.unwrap();
+    let (all, auth) = (members(&cluster), auth(&cluster));
+    let shape = |shards, spare| Shape {
+        shards,
+        replicas: 0,
+        spare,
+    };
+    settle_as(shape(3, 0), &all[..3], &auth).await;
+    let view = settle_as(shape(4, 0), &all, &auth).await;
+    assert!(view.members.iter().all(|node| node.slots == 4096), "{view:?}");
+    let Server { ip, port, .. } = &all[3];
+    let url = format!("redis://{}:{}@{ip}:{port}/", auth.user, auth.password);
+    let mut last = redis::Client::open(url).unwrap().get_connection().unwrap();
+    let taken = (0..200).filter(|key| redis::cmd("SET").arg(*key).arg(1).exec(&mut last).is_ok());
+    assert!(taken.count() > 0);
+    assert_eq!(settle_as(shape(3, 1), &all, &auth).await.shards(), 3);
+    assert_eq!(redis::cmd("DBSIZE").query::<u64>(&mut last).unwrap(), 0);
+    cluster.remove(3);
+    assert!(settle_as(shape(3, 0), &all[..3], &auth).await.is_whole(3));
 }

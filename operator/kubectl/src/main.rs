@@ -9,6 +9,7 @@ mod completion;
 mod database;
 mod drill;
 mod logs;
+mod moves;
 mod order;
 mod report;
 mod request;
@@ -80,6 +81,13 @@ enum Command {
     },
     /// The members of each database: role, node and lag
     Shards(shards::Arguments),
+    /// How far databases have come on their way to other shards, volumes or versions
+    Moves {
+        #[command(flatten)]
+        named: Named,
+        #[command(flatten)]
+        format: Format,
+    },
     /// All that is known of an order: history, payment, stock, mails, events and trace
     Order(order::Arguments),
     /// The logs of all parts, in the order of time
@@ -202,6 +210,7 @@ async fn run(
         }
         Command::Capacity { named, format } => capacity::show(&find(&named.name).await?, format).await?,
         Command::Shards(it) => shards::show(&find(&it.named.name).await?, &it).await?.into(),
+        Command::Moves { named, format } => moves::show(&find(&named.name).await?, format),
         Command::Order(it) => order::show(&find(&None).await?, &it).await?,
         Command::Logs(it) => logs::logs(&find(&None).await?, it).await?.into(),
         Command::Trace(it) => logs::trace(&find(&None).await?, it.id).await?.into(),

@@ -31,11 +31,15 @@ pub async fn all(shop: &Shop) -> Result<Vec<Shard>> {
     Ok(read(&shop.name, &shop.status, &pods, &records))
 }
 
+pub async fn serving(shop: &Shop) -> Result<Vec<Shard>> {
+    Ok(all(shop).await?.into_iter().filter(|it| it.serves).collect())
+}
+
 /// `orders-0`, `orders/0`, or `catalog` for the only shard of a database.
 pub async fn named(shop: &Shop, name: &str) -> Result<Shard> {
     let mut all = all(shop).await?;
     let names = Vec::from_iter(all.iter().map(|shard| shard.name.as_str())).join(", ");
-    all.retain(|shard| shard.name == name.replace('/', "-") || shard.database == name);
+    all.retain(|shard| shard.name == name.replace('/', "-") || (shard.database == name && shard.serves));
     let only = all.pop().filter(|_| all.is_empty());
     only.ok_or_else(|| refuse(format!("{name} is no shard of {}, which has {names}", shop.name)))
 }
@@ -53,6 +57,10 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
         let rows = Vec::from_iter(shards.iter().flat_map(rows));
         screen.table(["shard", "member", "role", "state", "node", "lag"], &rows);
         for shard in &shards {
+            if !shard.serves {
+                screen.entry(&shard.name, "does not serve: kubectl shop moves");
+                continue;
+            }
             let has_none = |role| !shard.members.iter().any(|member| member.role == role && member.ready);
             let now = jiff::Timestamp::now();
             if let Some(words) = shard.policy.and_then(|policy| policy.exhaustion(&shard.failovers, now)) {

@@ -3,7 +3,7 @@
 
 use crate::capacity::{self, Capacity};
 use crate::component;
-use crate::component::postgres::backup;
+use crate::component::postgres::{backup, moves};
 use crate::contract::{Component, ComponentPlan, PlanError};
 use crate::digest::digest_of_json;
 use crate::health::{Health, State};
@@ -93,6 +93,7 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         .extend(synthetic_order::plan_synthetic_order(shop, &plan.health));
     plan.tasks.extend(backup::restore_point(shop, seen));
     backup::in_place::plan(shop, seen, &mut plan);
+    moves::plan(shop, seen, &mut plan);
     plan.objects
         .sort_by(|a, b| (a.wave, a.kind(), a.name()).cmp(&(b.wave, b.kind(), b.name())));
     Ok(plan)

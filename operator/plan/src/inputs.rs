@@ -20,9 +20,14 @@ impl Images {
             .chain(["gateway", "server", crate::names::OPERATOR])
     }
 
-    /// Each by its name, for offline plans and tests.
+    /// Each by its name, also those that only moves need, for offline plans and tests.
     pub fn named(image: impl Fn(&str) -> String) -> Self {
-        Self(Self::names().map(|name| (name.to_owned(), image(name))).collect())
+        Self(
+            Self::names()
+                .chain(["mover", "postgres-18"])
+                .map(|name| (name.to_owned(), image(name)))
+                .collect(),
+        )
     }
 
     pub fn of(&self, name: &str) -> String {

@@ -34,6 +34,10 @@ pub const AUTOSCALING_ANNOTATION: &str = "shop-operator.io/autoscaling";
 pub const REPLICAS_ANNOTATION: &str = "shop-operator.io/replicas";
 /// Annotation on a StatefulSet whose primaries share the data, and on its volume claims: how many there are.
 pub const SHARDS_ANNOTATION: &str = "shop-operator.io/shards";
+/// On a pod of RabbitMQ that can follow a change of the number of nodes. Those of earlier releases cannot.
+pub const RESIZABLE_ANNOTATION: &str = "shop-operator.io/resizable";
+/// Annotation on the StatefulSets and claims of a database: their [`shop_api::moves::Layout`], unless it is the original.
+pub const LAYOUT_ANNOTATION: &str = "shop-operator.io/layout";
 /// Annotation on a StatefulSet: the size that is asked for its volumes. They may have been grown beyond it by hand.
 pub const VOLUME_SIZE_ANNOTATION: &str = "shop-operator.io/volume-size";
 /// Annotations of what outlives its shop: volume claims and passwords. Argo CD takes whatever has the label

@@ -49,6 +49,8 @@ pub struct Observed {
     pub shard_map: Seen<shop_contract::shard_map::ShardMap>,
     /// What the shop is run by while its present spec is refused.
     pub accepted_spec: Seen<AcceptedSpec>,
+    /// By database. They are known whenever the accepted spec is.
+    pub moves: BTreeMap<String, crate::component::postgres::moves::Journal>,
     /// All other shops of this installation, for the order of upgrades.
     pub others: Vec<Arc<Peer>>,
     /// How each datastore does, by its StatefulSet; one that nobody runs is not there. `Unknown` until this process has
@@ -99,6 +101,7 @@ impl Observed {
             certificates: Seen::Absent,
             shard_map: Seen::Absent,
             accepted_spec: Seen::Absent,
+            moves: BTreeMap::new(),
             others: Vec::new(),
             datastores: Seen::Known(BTreeMap::new()),
             synthetic_order: Seen::Absent,

@@ -51,6 +51,8 @@ pub enum Task {
     },
     /// Delete the claim of a local volume whose node was deleted, so that its member starts with an empty one elsewhere.
     ReplaceVolume { claim: String, uid: String, node: String },
+    /// Delete the claim of a server that is gone for good, and whose data are known to be elsewhere.
+    DeleteVolume { claim: String, uid: String },
     /// A synthetic customer in each shard of `orders` places an order through the gateway.
     PlaceSyntheticOrder {
         gateway: String,
@@ -110,6 +112,7 @@ impl Task {
                 ..Summary::new("restart_pod", &format!("{pod} {uid}"))
             },
             Task::GrowVolume { claim, .. } => Summary::new("grow_volume", claim),
+            Task::DeleteVolume { claim, .. } => Summary::new("delete_volume", claim),
             Task::ReplaceVolume { claim, node, .. } => Summary {
                 disruption: Some(Disruption {
                     datastore: None,

@@ -6,7 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// What a crate may depend on, besides crates of others.
-const ALLOWED: [(&str, &[&str]); 11] = [
+const ALLOWED: [(&str, &[&str]); 12] = [
+    (
+        "shop-mover",
+        &["shop-api", "shop-contract", "shop-kit-network", "shop-kit-tls"],
+    ),
     ("shop-contract", &[]),
     ("shop-sentinel", &[]),
     (

@@ -11,6 +11,7 @@ pub mod degradation;
 pub mod edge;
 pub mod env;
 pub mod event;
+pub mod gate;
 pub mod gateway;
 pub mod order_number;
 pub mod policy;

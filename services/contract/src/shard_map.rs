@@ -54,17 +54,23 @@ pub enum ShardMapError {
     Layout(String),
 }
 
+/// The first and the last bucket of one of `count` equal shards.
+pub fn even_range(position: u16, count: u16) -> (u16, u16) {
+    let edge = |position: u16| (u32::from(position) * u32::from(BUCKETS) / u32::from(count)) as u16;
+    (edge(position), edge(position + 1) - 1)
+}
+
 impl ShardMap {
     /// Buckets in equal, adjacent ranges over `count` shards.
     pub fn even(generation: u64, count: u16, address: impl Fn(u16) -> (Address, Address)) -> Self {
         let count = count.max(1);
-        let edge = |index: u16| (u32::from(index) * u32::from(BUCKETS) / u32::from(count)) as u16;
+
         let shards = (0..count)
             .map(|index| {
                 let (pooler, primary) = address(index);
                 Shard {
                     index,
-                    buckets: vec![(edge(index), edge(index + 1) - 1)],
+                    buckets: vec![even_range(index, count)],
                     pooler,
                     primary,
                 }

@@ -16,7 +16,7 @@ const SERVER: &str = "/usr/bin/shop-server";
 
 /// Puts a product into the catalogue, once, and sets its stock.
 pub async fn add_product(shop: &Shop, product: Uuid, quantity: u32) -> Result<()> {
-    let mut connection = postgres::connect(shop, CATALOG, 0).await?;
+    let mut connection = postgres::connect_to(shop, CATALOG).await?;
     let statement = "insert into products (id, name, description, price_minor, currency, status) \
                      values ($1, 'A tested thing', 'Ordered by end-to-end tests', 1250, 'EUR', 'unlisted') \
                      on conflict (id) do update set status = 'unlisted'";

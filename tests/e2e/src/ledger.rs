@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use uuid::Uuid;
 
 use crate::Shop;
-use crate::postgres::{connect, shard_map};
+use crate::postgres::{connect, connect_to, shard_map};
 
 /// An order of the product.
 #[derive(Clone, Debug, FromRow)]
@@ -57,14 +57,14 @@ async fn sales(shop: &Shop, product: Uuid) -> Result<Vec<Sale>> {
 }
 
 pub async fn stock(shop: &Shop, product: Uuid) -> Result<Stock> {
-    let mut connection = connect(shop, CATALOG, 0).await?;
+    let mut connection = connect_to(shop, CATALOG).await?;
     let stock = sqlx::query_as(STOCK).bind(product).fetch_one(&mut connection).await?;
     connection.close().await?;
     Ok(stock)
 }
 
 async fn charges(shop: &Shop, orders: &[Uuid]) -> Result<BTreeMap<Uuid, Charges>> {
-    let mut connection = connect(shop, PAYMENTS, 0).await?;
+    let mut connection = connect_to(shop, PAYMENTS).await?;
     let charges: Vec<Charges> = sqlx::query_as(CHARGES).bind(orders).fetch_all(&mut connection).await?;
     connection.close().await?;
     Ok(charges.into_iter().map(|charges| (charges.order_id, charges)).collect())

@@ -18,6 +18,18 @@ pub async fn connect(shop: &Shop, database: &str, shard: u16) -> Result<PgConnec
     connection.with_context(|| format!("primary of {database} shard {shard}"))
 }
 
+/// The same for a database without shards, wherever it has moved to.
+pub async fn connect_to(shop: &Shop, database: &str) -> Result<PgConnection> {
+    let components = shop.get().await?.status.unwrap_or_default().components;
+    let own = components.iter().find(|it| it.name == format!("postgres/{database}"));
+    connect(
+        shop,
+        database,
+        own.and_then(|it| it.shards.first()).map_or(0, |it| it.index),
+    )
+    .await
+}
+
 /// The same through one pod of a pooler.
 pub async fn through(shop: &Shop, database: &str, pooler: &Pod) -> Result<PgConnection> {
     let address = pooler.status.as_ref().and_then(|status| status.pod_ip.as_deref());

@@ -92,7 +92,7 @@ pub fn set_parameter(admin: &mut Admin<'_>) -> Result<String> {
 
 /// While the spec is refused the shop goes on with the last good one, and is repaired by it.
 pub fn ask_for_less_storage(admin: &mut Admin<'_>) -> Result<String> {
-    let less = json!({"postgres": {"orders": {"storage": {"size": "1Gi"}}}});
+    let less = json!({"rabbitmq": {"storage": {"size": "500Mi"}}});
     admin.edit(&less)?;
     admin.until("the edit is refused", || {
         let shop = admin.shop()?;

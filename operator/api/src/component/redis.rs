@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [
     rule::a_single_server_has_no_replica(),
-    rule::immutable("shards", "moving slots between primaries is not offered yet; create a new shop")
+    rule::stays_single_or_a_cluster()
 ]))]
 pub struct Redis {
     /// Image with Valkey (`/usr/bin/valkey-server` and `valkey-cli`); default: the one the operator was installed with.
@@ -24,7 +24,8 @@ pub struct Redis {
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// Primaries: 1 for a single server, 3 to 100 for a cluster; sized by the audience. Cannot be changed after creation.
+    /// Primaries: 1 for a single server, 3 to 100 for a cluster; sized by the audience at creation. A change moves
+    /// slots while the shop runs. A single server cannot become a cluster, nor a cluster a single server.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::one_or_a_cluster()]))]
     pub shards: Option<u16>,

@@ -40,6 +40,14 @@ pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task,
         }
         Task::RestartPod { pod, uid, reason } => restart(context, key, pod, uid, reason).await,
         Task::GrowVolume { claim, from, to, .. } => grow(context, key, claim, from, to).await,
+        Task::DeleteVolume { claim, uid } => {
+            let api: Api<PersistentVolumeClaim> = Api::namespaced(context.client.clone(), &key.namespace);
+            let note = format!("volume {claim} is no longer needed");
+            if was_there(api.delete(claim, &only(uid)).await)? {
+                tell(context, key, false, "VolumeDeleted", &note).await;
+            }
+            Ok(note)
+        }
         Task::ReplaceVolume { claim, uid, node } => {
             let outcome = replace(context, key, claim, uid, node).await?;
             memory.lock().deleted_nodes.replaced(claim);
@@ -48,14 +56,13 @@ pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task,
         Task::PlaceSyntheticOrder {
             gateway,
             synthetic_key,
-            shards,
+            shards: _,
             generation,
             interval: _,
         } => {
             let wanted = Wanted {
                 gateway,
                 key: secrets::value(memory, synthetic_key)?,
-                shards,
                 generation: *generation,
             };
             synthetic_order::place(context, key, memory, wanted, map).await

@@ -32,7 +32,7 @@ const PARALLEL_SHARDS: usize = 8;
 pub struct Wanted<'a> {
     pub gateway: &'a str,
     pub key: String,
-    pub shards: &'a [u16],
+
     pub generation: i64,
 }
 
@@ -88,7 +88,7 @@ pub async fn place(
 /// The first failure, by the order of the shards, ends it.
 async fn order_in_each(shop: &Client, map: &ShardMap, wanted: &Wanted<'_>) -> Result<String, Failure> {
     let order = |shard: u16| order_in(shop, map, &wanted.key, shard);
-    let orders: Vec<_> = wanted.shards.iter().copied().map(order).collect();
+    let orders: Vec<_> = map.shards.iter().map(|it| it.index).map(order).collect();
     let told: Vec<String> = stream::iter(orders).buffered(PARALLEL_SHARDS).try_collect().await?;
     Ok(told.last().cloned().unwrap_or_default())
 }
@@ -103,7 +103,8 @@ async fn order_in(shop: &Client, map: &ShardMap, key: &str, shard: u16) -> Resul
     let shop = shop.as_synthetic(&customer).await?;
     let started = Instant::now();
     let order = shop.buy(SYNTHETIC_PRODUCT, PAYS).await?;
-    if order.shard != shard {
+    // Services hear of a move first.
+    if order.shard != shard && map.shards.iter().any(|it| it.index == order.shard) {
         let message = format!("order {} lies in shard {}, expected {shard}", order.id, order.shard);
         return Err(in_shard(message));
     }

@@ -2,6 +2,7 @@
 
 use shop_api::backup::BackupStatus;
 use shop_api::drill::{DrillSummary, Measured, Verdict};
+use shop_api::moves::MoveStatus;
 
 type Figure<Of> = (&'static str, &'static str, fn(&Of) -> Option<f64>);
 
@@ -66,6 +67,29 @@ pub const DRILL_FIGURES: [Figure<DrillSummary>; 6] = [
         "shop_drill_due_timestamp_seconds",
         "The first time of a drill's schedule since its last result.",
         |drill| seconds(drill.due_at.as_ref()?),
+    ),
+];
+
+pub const MOVE_FIGURES: [Figure<MoveStatus>; 4] = [
+    (
+        "shop_move_copied_ratio",
+        "How much of a database is copied, by bytes; absent when its move has ended.",
+        |it| (!it.phase.has_ended()).then(|| f64::from(it.copied_percent) / 100.0),
+    ),
+    (
+        "shop_move_switched",
+        "1 when the new servers of its last move serve.",
+        |it| Some(it.is_switched.into()),
+    ),
+    (
+        "shop_move_stuck",
+        "1 while a fault keeps its move from going on.",
+        |it| Some(it.is_stuck.into()),
+    ),
+    (
+        "shop_move_pause_seconds",
+        "The longest time for which its last move has closed it.",
+        |it| Some(it.pause_milliseconds as f64 / 1000.0),
     ),
 ];
 

@@ -16,7 +16,7 @@ use k8s_openapi::api::core::v1::{ConfigMap, Pod};
 use shop_contract::shard_map::{self, ShardMap};
 use shop_plan::accepted::{self, AcceptedSpec};
 use shop_plan::component::is_of_datastore;
-use shop_plan::component::postgres::ROLE_LABEL;
+use shop_plan::component::postgres::{self, ROLE_LABEL, moves::Journal};
 use shop_plan::digest::digest_of;
 use shop_plan::names;
 use shop_plan::observed::{Observed, Seen};
@@ -38,6 +38,10 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
         memory.pods_changed = true;
         memory.pace.hurry();
     }
+    let journal = |database: &str| {
+        let found = config_map(cache, key, &postgres::names::mover(&key.name, database));
+        Some((database.to_owned(), Journal::read(found.known()?)?))
+    };
     Observed {
         stateful_sets,
         deployments: cache.list(key, "Deployment"),
@@ -55,6 +59,7 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
             accepted::read(&config_map(cache, key, &names::accepted_spec(&key.name))),
             &mut memory.accepted_spec,
         ),
+        moves: shop_contract::database::ALL.into_iter().filter_map(journal).collect(),
         others: Vec::new(),
         datastores: memory.datastores.clone(),
         synthetic_order: memory.synthetic_order.clone().map_or_else(

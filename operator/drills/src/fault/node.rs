@@ -60,7 +60,9 @@ impl<'a> NodeFault<'a> {
                 );
                 return Ok(fault);
             }
-            Action::ProcessHang | Action::PodKill | Action::Switchover | Action::Restore => return Ok(fault),
+            Action::ProcessHang | Action::PodKill | Action::Switchover | Action::Restore | Action::Move => {
+                return Ok(fault);
+            }
         };
         ensure!(!fault.networks.is_empty(), "the pod has no network of its own");
         for network in &fault.networks {
@@ -79,9 +81,12 @@ impl<'a> NodeFault<'a> {
         let networks = match order.action {
             Action::NodeCut | Action::NodeKill => File::open("/proc/self/ns/net").into_iter().collect(),
             Action::SlowNetwork | Action::DependencyDown => order.pods.iter().filter_map(of_pod).collect(),
-            Action::ProcessHang | Action::DiskHang | Action::PodKill | Action::Switchover | Action::Restore => {
-                Vec::new()
-            }
+            Action::ProcessHang
+            | Action::DiskHang
+            | Action::PodKill
+            | Action::Switchover
+            | Action::Restore
+            | Action::Move => Vec::new(),
         };
         let volume = |pid: &u32| File::open(format!("/proc/{pid}/root{DATA}")).ok();
         let volume = (order.action == Action::DiskHang).then(|| processes(&order.pods).iter().find_map(volume));

@@ -69,7 +69,7 @@ impl Journal {
     }
 
     pub fn interruption(&self) -> Option<&'static str> {
-        let limit = if lock(&self.run).is_restore() {
+        let limit = if lock(&self.run).is_rehearsal() {
             RESTORE_UNWATCHED_AT_MOST
         } else {
             UNWATCHED_AT_MOST

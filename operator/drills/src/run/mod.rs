@@ -4,6 +4,7 @@ mod customers;
 mod experiment;
 mod history;
 mod journal;
+mod moving;
 pub mod rehearsal;
 mod verdict;
 mod witnesses;
@@ -31,12 +32,15 @@ const TRY_FOR: Duration = Duration::from_secs(300);
 pub enum Work {
     Fault(Victim),
     Restore(rehearsal::Source),
+    /// Of this database.
+    Move(String),
 }
 
 impl Work {
     pub fn words(&self) -> String {
         match self {
             Work::Fault(victim) => victim.words(),
+            Work::Move(database) => format!("{} of {database}", Action::Move),
             Work::Restore(source) => format!("{} of {}", Action::Restore, source.point),
         }
     }
@@ -56,6 +60,7 @@ pub async fn carry_out(
         let _over = is_over.drop_guard_ref();
         match &work {
             Work::Fault(victim) => conduct(&context, &journal, &drill, &world, victim).await,
+            Work::Move(_) => (moving::conduct(&context, &journal, &drill.spec, &world).await, None),
             Work::Restore(source) => (rehearsal::conduct(&context, &journal, &drill.spec, source).await, None),
         }
     };
@@ -111,7 +116,7 @@ async fn watch(
         Some(now) if now.annotations().get(ABORT_ANNOTATION) == Some(&run.number.to_string()) => {
             journal.interrupt("somebody has aborted it");
         }
-        Some(now) if run.is_restore() && now.status.as_ref().and_then(|it| it.under_way()).is_none() => {
+        Some(now) if run.is_rehearsal() && now.status.as_ref().and_then(|it| it.under_way()).is_none() => {
             journal.interrupt("its runner has lost the lock");
         }
         Some(_) => {}
@@ -122,7 +127,7 @@ async fn watch(
     let shop = ask(world::shops(context, &world.namespace).get_metadata_opt(&world.name)).await?;
     match shop.filter(|shop| shop.metadata.deletion_timestamp.is_none()) {
         None => journal.interrupt("the shop was deleted"),
-        Some(shop) if shop.metadata.generation != world.generation && !run.is_restore() => {
+        Some(shop) if shop.metadata.generation != world.generation && drill.spec.target.action != Action::Restore => {
             journal.interrupt("the shop was edited")
         }
         Some(_) => {}

@@ -51,8 +51,8 @@ pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Resul
             )
         };
         let told = tokio::time::timeout(FREE_SPACE_TIMEOUT, asking).await;
-        if let Ok(Ok((free, backup))) = told {
-            (view.free_space, view.backup) = (Some(free), backup);
+        if let Ok(Ok((free, backup, contents))) = told {
+            (view.free_space, view.backup, view.contents) = (Some(free), backup, contents);
         }
     }
     Ok(view)

@@ -5,6 +5,7 @@ use super::{Login, PostgresError, connect};
 use futures::future::try_join_all;
 use serde_json::Value;
 use shop_contract::database::{ORDERS, RELAY_LOCK};
+use shop_contract::gate;
 use shop_plan::component::postgres::backup::{POINT_NAME, Report};
 use sqlx::{AssertSqlSafe, PgConnection, Row};
 use std::time::Duration;
@@ -76,7 +77,9 @@ pub async fn make(logins: &[(String, Login)]) -> Result<String, PostgresError> {
 async fn mark(sessions: &mut [Session<'_>], name: &str) -> Result<(), PostgresError> {
     let hold = format!(
         "begin; set local lock_timeout = '{HELD_SECONDS}s'; set local idle_in_transaction_session_timeout = '{HELD_SECONDS}s';
-         select pg_advisory_xact_lock({RELAY_LOCK})"
+         select pg_advisory_xact_lock_shared({});
+         do $$ begin if not has_schema_privilege('pg_database_owner', 'public', 'usage') then raise 'it has just moved'; end if; end $$;
+         select pg_advisory_xact_lock({RELAY_LOCK})", gate::LOCK
     );
     try_join_all(sessions.iter_mut().map(|it| it.run("holding events", hold.clone()))).await?;
     for is_orders in [true, false] {

@@ -23,6 +23,8 @@ use std::time::Duration;
 use tokio::time::timeout;
 use topology::Step;
 
+/// The global parameter that `shop_resize` reads, see `images/rabbitmq`.
+const LEAVING: &str = "shop_leaving";
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
 const ENSURE_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -77,6 +79,14 @@ pub(crate) async fn read_view(broker: &Broker, secrets: &Secrets<'_>) -> Result<
 pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
     match task {
         Task::EnsureTopology(broker) => ensure_all(broker, secrets).await,
+        Task::SetLeaving(broker, pod) => {
+            let pod = pod.as_deref();
+            let set = |password| async move { Ok(set_leaving(&Admin::of(broker, password, secrets), pod).await?) };
+            secrets
+                .with_either(&broker.admin_password, Error::is_wrong_password, set)
+                .await?;
+            Ok(String::new())
+        }
         Task::Purge(broker, _) => {
             let purge = |password| async move { Ok(purge(&Admin::of(broker, password, secrets)).await?) };
             secrets
@@ -84,6 +94,22 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
                 .await?;
             Ok(String::new())
         }
+    }
+}
+
+async fn set_leaving(admin: &Admin, pod: Option<&str>) -> Result<(), RabbitError> {
+    let request = Request {
+        method: if pod.is_some() {
+            reqwest::Method::PUT
+        } else {
+            reqwest::Method::DELETE
+        },
+        path: ["global-parameters", LEAVING].map(str::to_owned).into(),
+        body: serde_json::json!({"name": LEAVING, "value": pod}),
+    };
+    match Api::new(admin)?.send(&request, "naming the node that leaves").await {
+        Err(RabbitError::Refused { status: 404, .. }) if pod.is_none() => Ok(()),
+        sent => sent,
     }
 }
 
@@ -127,6 +153,7 @@ pub async fn read(admin: &Admin, wanted: &Wanted) -> Result<View, RabbitError> {
     let seen = within(READ_TIMEOUT, admin, "reading the topology", seen::read(&api, wanted)).await?;
     let steps = topology::steps(&seen, admin, wanted);
     let leaderless = topology::leaderless(&seen);
+    let replicas = seen.queues.iter().map(|queue| queue.members.len()).max();
     Ok(View {
         missing: steps
             .iter()
@@ -137,6 +164,11 @@ pub async fn read(admin: &Admin, wanted: &Wanted) -> Result<View, RabbitError> {
         leaderless,
         under_replicated: topology::under_replicated_queues(&seen, wanted.nodes),
         running_nodes: seen.running_nodes,
+        stopped_nodes: seen.stopped_nodes,
+        leaving: seen.leaving,
+        replicas: replicas
+            .and_then(|most| u16::try_from(most).ok())
+            .filter(|most| *most > 0),
         free_space: seen.free_space,
         alarms: seen.alarms,
     })

@@ -1,7 +1,7 @@
 //! What the management interface tells, as plain values. Reads only; fields nobody compares are not kept.
 
 use super::api::Api;
-use super::{RabbitError, Wanted};
+use super::{LEAVING, RabbitError, Wanted};
 use futures::try_join;
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -12,6 +12,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seen {
     pub running_nodes: Vec<String>,
+    pub stopped_nodes: Vec<String>,
+    pub leaving: Option<String>,
     pub free_space: BTreeMap<String, u64>,
     pub alarms: Vec<String>,
     pub vhost: bool,
@@ -129,19 +131,22 @@ impl Seen {
 
 pub(super) async fn read(api: &Api<'_>, wanted: &Wanted) -> Result<Seen, RabbitError> {
     let user_path = ["users", wanted.user.as_str()];
-    let (nodes, user, permissions, vhost) = try_join!(
+    let (nodes, user, permissions, vhost, parameters) = try_join!(
         api.get::<Vec<Node>>(&["nodes"]),
         api.get(&user_path),
         api.get::<Vec<Permission>>(&["permissions"]),
         api.get::<Value>(&["vhosts", VHOST]),
+        api.get::<Vec<Value>>(&["global-parameters"]),
     )?;
-    let mut nodes = nodes.unwrap_or_default();
-    nodes.retain(|node| node.running);
+    let (nodes, stopped): (Vec<Node>, Vec<Node>) = nodes.into_iter().flatten().partition(|node| node.running);
+    let leaving = parameters.iter().flatten().find(|one| one["name"] == LEAVING);
     let free_space = |node: &Node| Some((node.name.clone(), node.disk_free.as_u64()?));
     let mut seen = Seen {
         free_space: nodes.iter().filter_map(free_space).collect(),
         alarms: nodes.iter().filter_map(Node::alarm).collect(),
         running_nodes: nodes.into_iter().map(|node| node.name).collect(),
+        stopped_nodes: stopped.into_iter().map(|node| node.name).collect(),
+        leaving: leaving.and_then(|one| one["value"].as_str()).map(str::to_owned),
         vhost: vhost.is_some(),
         user,
         permissions: permissions

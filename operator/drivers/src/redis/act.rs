@@ -19,6 +19,8 @@ pub(super) async fn take(step: &Step, server: &Server, auth: &Auth) -> Result<()
         Step::TakeOver { .. } => link.ask(&["CLUSTER", "FAILOVER", "TAKEOVER"]).await,
         Step::Forget { id, .. } => link.ask(&["CLUSTER", "FORGET", id]).await,
         Step::Replicate { primary_id, .. } => link.ask(&["CLUSTER", "REPLICATE", primary_id]).await,
+        Step::MoveSlots { ranges, .. } => link.claim(ranges).await,
+        Step::Reset { .. } => link.ask(&["CLUSTER", "RESET", "HARD"]).await,
         Step::AddSlots { ranges, .. } => {
             let ends: Vec<String> = ranges
                 .iter()

@@ -63,6 +63,20 @@ impl<'a> Link<'a> {
         }
     }
 
+    /// Takes slots that another primary holds, in one transaction. The claim with the higher epoch wins everywhere.
+    pub async fn claim(&mut self, ranges: &[(u16, u16)]) -> Result<(), RedisError> {
+        let ends = Vec::from_iter(ranges.iter().flat_map(|(first, last)| [*first, *last]));
+        let (mut commands, action) = (redis::pipe(), "taking slots");
+        commands.atomic();
+        commands.cmd("CLUSTER").arg("DELSLOTSRANGE").arg(&ends);
+        commands.cmd("CLUSTER").arg("ADDSLOTSRANGE").arg(&ends);
+        commands.cmd("CLUSTER").arg("BUMPEPOCH");
+        match timeout(ANSWER_TIMEOUT, commands.exec_async(&mut self.connection)).await {
+            Ok(answer) => answer.map_err(|error| named(self.server, action, &error)),
+            Err(_) => Err(late(self.server, action, ANSWER_TIMEOUT)),
+        }
+    }
+
     pub async fn report(&mut self) -> Result<NodeReport, RedisError> {
         let info: String = self.ask(&["CLUSTER", "INFO"]).await?;
         let keys: u64 = self.ask(&["DBSIZE"]).await?;

@@ -1,7 +1,7 @@
 //! Redis (or Valkey): forms, heals and reads a cluster, or looks at a single server.
 //!
 //! `link` asks, `seen` reads the answers, `decide` and `pair` say what to do next without any input or output, `act`
-//! does it; this file holds the verbs. Deletes keys only for a restore, and never resets a server.
+//! does it; this file holds the verbs. Keys are lost only in a restore and with a slot that moves.
 
 mod act;
 mod decide;
@@ -182,7 +182,7 @@ fn single(servers: &[Server], shape: Shape) -> Option<&Server> {
 }
 
 fn check(servers: &[Server], shape: Shape) -> Result<(), RedisError> {
-    let Shape { shards, replicas } = shape;
+    let Shape { shards, replicas, .. } = shape;
     let invalid = |rule: &str| {
         let value = format!("{} servers for {shards} shards with {replicas} replicas", servers.len());
         Err(RedisError::Invalid {

@@ -65,7 +65,7 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<String> {
     if let Command::List = command {
         return points(shop).await;
     }
-    for shard in shards::all(shop).await? {
+    for shard in shards::serving(shop).await? {
         agent(shop, &shard, &["full"], ANSWERS_WITHIN).await?;
     }
     Ok("requested: status.backup.lastBackup moves on when all are done, and later points begin with them\n".into())

@@ -33,7 +33,7 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
         (Some((database, name)), _) => (database.clone(), format!("table:{name}")),
         (None, id) => (shards::of_customer(shop, id).await?, format!("customer:{id}")),
     };
-    let mut shards = shards::all(shop).await?;
+    let mut shards = shards::serving(shop).await?;
     shards.retain(|it| it.database == place || it.name == place);
     let (overwrite, limit) = (wanted.overwrite.join(","), wanted.timeout.unsigned_abs());
     // It waits for all shards, also when one fails.

@@ -52,7 +52,7 @@ pub enum Command {
 #[derive(clap::Args)]
 pub struct Request {
     /// The name of a FailoverDrill, or an action for which one is made: podKill, switchover, processHang, diskHang,
-    /// slowNetwork, dependencyDown, nodeCut, nodeKill, restore
+    /// slowNetwork, dependencyDown, nodeCut, nodeKill, restore, move
     #[arg(value_name = "DRILL|ACTION")]
     what: String,
     #[command(flatten)]
@@ -130,7 +130,7 @@ pub async fn confirm_if_under_way(shop: &Shop, only_warn: bool) -> Result<()> {
     });
     let Some(drill) = drills
         .iter()
-        .find(|drill| under_way(drill).is_some_and(|run| !run.is_restore()))
+        .find(|drill| under_way(drill).is_some_and(|run| !run.is_rehearsal()))
     else {
         return Ok(());
     };

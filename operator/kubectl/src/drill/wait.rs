@@ -22,7 +22,7 @@ const BEGINS_WITHIN: Duration = Duration::from_secs(32 * 60);
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 pub fn ends_within(run: &Run) -> Duration {
-    if run.is_restore() {
+    if run.is_rehearsal() {
         RESTORE_ENDS_WITHIN
     } else {
         ENDS_WITHIN

@@ -53,7 +53,7 @@ struct Step {
 }
 
 pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<Answer> {
-    let (id, shards) = (arguments.id, shards::all(shop).await?);
+    let (id, shards) = (arguments.id, shards::serving(shop).await?);
     let ask = async |shard: &Shard| (shard.name.clone(), query(shop, shard, id).await);
     let order = gather(
         id,

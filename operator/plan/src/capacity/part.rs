@@ -88,6 +88,9 @@ fn of(shop: &ValidatedShop, object: &Object, seen: &Observed) -> Option<Part> {
     let body = object.applied()?;
     let planned = u16::try_from(body["spec"]["replicas"].as_u64()?).ok()?;
     let label = body["metadata"]["labels"][names::NAME].as_str()?;
+    if shop.datastores.databases.iter().any(|it| it.is_only_for_move(label)) {
+        return None;
+    }
     let containers = body["spec"]["template"]["spec"]["containers"].as_array()?;
     let requests = |name| containers.iter().map(move |it| &it["resources"]["requests"][name]);
     let bytes = |value: &Value| Some(quantity::bytes(value.as_str()?).ok()?.0);

@@ -7,6 +7,7 @@
 mod common_objects;
 mod fragment;
 pub mod gateway;
+mod leftover;
 pub mod observability;
 pub mod postgres;
 mod prerequisites;

@@ -87,7 +87,11 @@ impl Sizing {
             capacity: planned.plan.capacity.clone(),
             overridden,
             kept: kept(shop, inputs, &planned.shop),
-            doubts: doubts(&shop.spec).into_iter().chain(never_scaled_up(planned)).collect(),
+            doubts: doubts(&shop.spec)
+                .into_iter()
+                .chain(never_scaled_up(planned))
+                .chain(crate::component::postgres::moves::announcements(&planned.shop))
+                .collect(),
             sized,
             before: None,
         }
@@ -163,7 +167,7 @@ impl Display for Sizing {
         let was = String::from_iter(other_size.map(|it| format!("{} → ", it.size)));
         writeln!(f, "size {was}{}: {}", capacity.size, capacity.requests())?;
         list(f, "as written (and by the audience alone)", &self.overridden)?;
-        list(f, "stays as created (only volume sizes can be raised)", &self.kept)?;
+        list(f, "stays as created (until you write another value)", &self.kept)?;
         list(f, "connections", &capacity.connections)?;
         let losses = Vec::from_iter(self.lost_redundancy().into_iter().chain(self.lost_parts()));
         list(

@@ -216,6 +216,9 @@ fn waits_for(shop: &ValidatedShop, found: &Passwords, seen: &Observed, plan: &Pl
     if let Some((id, _)) = datastores.find(|(_, health)| health.state != State::Ready) {
         return Some(format!("{id} to be well"));
     }
+    if let Some(name) = crate::component::postgres::moves::with_unwell_side(shop, seen) {
+        return Some(format!("both sides of the move of {name} to be well"));
+    }
     if let Some((task, _)) = pending_task(plan, seen) {
         return Some(task);
     }

@@ -69,7 +69,7 @@ impl Component for Toy {
                 wave: Wave::Data,
                 body: Body::Applied(body),
             }],
-            rollouts: vec![rollout(&name, self.replicas, true, seen)],
+            rollouts: vec![rollout(&name, 17, self.replicas, true, seen)],
             ..ComponentPlan::default()
         })
     }
@@ -716,7 +716,7 @@ fn a_volume_that_went_with_its_node_is_replaced_while_the_others_have_the_data()
         }
         world.seen.claims = Seen::Known(serde_json::from_value(json!(claims)).expect("claims"));
         change(&mut world.seen);
-        let rollouts = [rollout("demo-orders-0", replicas, true, &world.seen)];
+        let rollouts = [rollout("demo-orders-0", 17, replicas, true, &world.seen)];
         let tasks =
             super::lost_volume::replace(&id.into(), &rollouts, &Health::new(state, "", 1, replicas), &world.seen);
         Vec::from_iter(tasks.iter().map(Task::key))

@@ -121,7 +121,7 @@ pub fn keep_pod_counts(shop: &mut ValidatedShop, seen: &Observed) {
         }
     }
     for database in &mut shop.datastores.databases {
-        let pods = live(&format!("{}-0-pooler", database.name)).unwrap_or(u16::MAX);
+        let pods = live(&format!("{}-{}-pooler", database.name, database.first)).unwrap_or(u16::MAX);
         database.pooler.replicas = database.pooler.replicas.min(pods.max(2));
     }
 }

@@ -1,7 +1,7 @@
 //! A line for each component and shard, the columns of `kubectl get shop`, the release, and where the gateway answers.
 
 use super::Running;
-use crate::component::observability;
+use crate::component::{observability, postgres};
 use crate::health::Health;
 use crate::names;
 use crate::object::ComponentId;
@@ -28,6 +28,7 @@ pub fn fill(status: &mut ShopDeploymentStatus, running: Running, seen: &Observed
         .iter()
         .map(|database| u32::from(database.shards))
         .sum();
+    status.moves = postgres::moves::status(shop, &status.moves);
     status.shards = format!("{orders}/{}", shop.orders().shards);
     status.primaries = format!("{primaries}/{wanted}");
     status.services = format!(

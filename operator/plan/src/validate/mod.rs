@@ -17,8 +17,9 @@ mod traffic;
 
 pub use all_in_one::NAME as ALL_IN_ONE;
 pub(crate) use pods::sections;
+pub(crate) use problem::immutable;
 pub use problem::{Problem, Problems};
-pub use shape::{ImmutableShape, Shape};
+pub use shape::{ImmutableShape, Shape, Volume};
 
 use crate::capacity::Demand;
 use crate::component::Datastores;
@@ -38,6 +39,7 @@ const MOST_CPU: u64 = 60_000;
 pub(crate) struct Context<'a> {
     pub shop: &'a str,
     pub spec: &'a ShopDeploymentSpec,
+    pub status: Option<&'a ShopDeploymentStatus>,
     pub inputs: &'a Inputs,
     pub shape: &'a ImmutableShape,
     pub tier: Tier,
@@ -78,6 +80,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     let tier = sizing::tier(&shop.spec.audience);
     let context = Context {
         shop: &name,
+        status: shop.status.as_ref(),
         spec: &shop.spec,
         inputs,
         shape,

@@ -51,21 +51,6 @@ impl Problems {
             .map_err(|rule| self.add(field, &written.0, rule))
             .ok()
     }
-
-    /// A field that keeps what it was at creation; sizing may say something else later, and that is ignored.
-    pub fn immutable<T: PartialEq + std::fmt::Debug + Copy>(
-        &mut self,
-        field: &str,
-        written: Option<T>,
-        existing: Option<T>,
-    ) -> Option<T> {
-        if let (Some(written), Some(existing)) = (written, existing)
-            && written != existing
-        {
-            self.add(field, format!("{written:?}"), immutable(format_args!("{existing:?}")));
-        }
-        existing.or(written)
-    }
 }
 
 /// The rule of a field that keeps what it was at creation, with the way out.

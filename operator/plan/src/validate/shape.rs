@@ -4,7 +4,8 @@
 //! made again over them gets its old shape.
 //! See docs/decisions/immutable-fields.md.
 
-use crate::component::CLAIM;
+use crate::component::postgres::moves::Journal;
+use crate::component::{CLAIM, View};
 use crate::observed::{Observed, Seen};
 use crate::policy::certificates;
 use crate::shop::Bytes;
@@ -12,6 +13,7 @@ use crate::{names, pod, quantity};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, PersistentVolumeClaimSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use shop_api::moves::Layout;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -20,14 +22,20 @@ pub struct ImmutableShape {
     pub stateful_sets: BTreeMap<String, Shape>,
     /// Of each that has left volume claims: what these tell of it.
     pub claims: BTreeMap<String, Shape>,
-    /// Shards of `orders` by the published map.
+    /// Shards of `orders` by the published map, until they have moved.
     pub mapped_shards: Option<u16>,
     /// Whether the datastores speak TLS; `None` while none runs.
     pub is_encrypted: Option<bool>,
+    pub moves: BTreeMap<String, Journal>,
+    /// Of the data in each datastore that runs, if it has told.
+    pub bytes: BTreeMap<String, Option<u64>>,
+    /// The datastores were asked.
+    pub is_asked: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Shape {
+    pub layout: Option<Layout>,
     pub shards: Option<u16>,
     pub replicas: Option<u16>,
     pub volume: Option<Volume>,
@@ -62,10 +70,18 @@ impl ImmutableShape {
             let has_volumes = have_volumes.contains(name) || set.metadata.uid.is_none();
             (name.to_owned(), Shape::of(set, has_volumes))
         };
-        let mapped = seen.shard_map.known();
+        let mapped = seen
+            .shard_map
+            .known()
+            .filter(|map| map.shards.iter().any(|it| it.index == 0));
+        let bytes = |view: &Seen<View>| Some(view.known()?.postgres()?.contents.as_ref()?.bytes);
+        let views = seen.datastores.known().into_iter().flatten();
         Ok(Self {
             stateful_sets: all(&seen.stateful_sets)?.iter().map(shape).collect(),
             claims,
+            moves: seen.moves.clone(),
+            bytes: views.map(|(set, view)| (set.clone(), bytes(view))).collect(),
+            is_asked: seen.datastores.known().is_some(),
             is_encrypted: certificates::are_in_use(seen),
             mapped_shards: mapped.and_then(|map| u16::try_from(map.shards.len()).ok()),
         })
@@ -94,6 +110,7 @@ impl Shape {
             volume.size = volume.size.min(asked);
         }
         Self {
+            layout: annotation(&set.metadata, names::LAYOUT_ANNOTATION),
             shards: annotation(&set.metadata, names::SHARDS_ANNOTATION),
             replicas: annotation(&set.metadata, names::REPLICAS_ANNOTATION),
             volume,
@@ -101,6 +118,7 @@ impl Shape {
     }
 
     fn add(&mut self, claim: &PersistentVolumeClaim, ordinal: u32) {
+        self.layout = self.layout.or(annotation(&claim.metadata, names::LAYOUT_ANNOTATION));
         let annotated = annotation(&claim.metadata, names::SHARDS_ANNOTATION);
         self.shards = self.shards.max(annotated);
         self.replicas = self.replicas.max(u16::try_from(ordinal.saturating_add(1)).ok());
@@ -126,8 +144,8 @@ fn name(meta: &ObjectMeta) -> &str {
     meta.name.as_deref().unwrap_or_default()
 }
 
-fn annotation(meta: &ObjectMeta, key: &str) -> Option<u16> {
-    meta.annotations.as_ref()?.get(key)?.parse().ok()
+fn annotation<T: serde::de::DeserializeOwned>(meta: &ObjectMeta, key: &str) -> Option<T> {
+    serde_json::from_str(meta.annotations.as_ref()?.get(key)?).ok()
 }
 
 /// `data-demo-orders-1-0` → StatefulSet `demo-orders-1`, ordinal 0.

@@ -201,11 +201,11 @@ fn a_larger_audience_never_moves_what_is_fixed() {
 }
 
 #[test]
-fn asking_for_another_number_of_shards_is_refused() {
-    let found = over("postgres: {orders: {shards: 4}}", &existing()).expect_err("shards are fixed");
-    let wanted = "spec.postgres.orders.shards: Invalid value: 4: cannot be changed after creation: it is 2; leave it out \
-                  to go on with that";
-    assert_eq!(found.iter().map(Problem::to_string).collect::<Vec<_>>(), [wanted]);
+fn cache_and_broker_are_resized_but_a_cluster_stays_one() {
+    let shop = over("{redis: {shards: 4}, rabbitmq: {nodes: 1}}", &existing()).expect("it is valid");
+    assert_eq!((shop.datastores.redis.shards, shop.datastores.rabbitmq.nodes), (4, 1));
+    let found = over("redis: {shards: 1}", &existing()).expect_err("it is a cluster");
+    assert!(found[0].to_string().contains("cannot change between"), "{}", found[0]);
 }
 
 #[test]
@@ -315,7 +315,7 @@ fn a_volume_its_owner_has_grown_does_not_contradict_the_spec() {
 }
 
 #[test]
-fn a_volume_may_grow_and_not_shrink() {
+fn a_volume_grows_and_shrinks_only_by_a_move() {
     let of = |size: &str| {
         over(
             &format!("postgres: {{orders: {{storage: {{size: {size}}}}}}}"),
@@ -323,16 +323,17 @@ fn a_volume_may_grow_and_not_shrink() {
         )
     };
     assert_eq!(of("6Gi").expect("it grows").orders().storage.size, Bytes(6 << 30));
-    let found = of("4Gi").expect_err("it would shrink");
-    let wanted = "spec.postgres.orders.storage.size: Invalid value: 4Gi: cannot be lowered, because a volume does not \
-                  shrink: it is 5Gi; leave it out to go on with that";
-    assert_eq!(found.iter().map(Problem::to_string).collect::<Vec<_>>(), [wanted]);
+    let lowered = of("4Gi").expect("it moves");
+    assert_eq!(
+        Vec::from_iter(lowered.orders().sides().map(|it| it.storage.size.0 >> 30)),
+        [5, 4]
+    );
 }
 
 #[test]
 fn a_fixed_field_that_is_taken_out_again_goes_on_with_what_there_is() {
     let of = |spec: &str| over(spec, &existing());
-    assert!(of("{postgres: {orders: {shards: 4}}, redis: {shards: 6}, rabbitmq: {nodes: 5}}").is_err());
+    assert!(of("redis: {shards: 1}").is_err());
     assert_eq!(
         fixed(&of("audience: {dailyActiveUsers: 10M}").expect("nothing contradicts")),
         (2, 3, 3)

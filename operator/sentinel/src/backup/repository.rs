@@ -11,7 +11,7 @@ use std::process::Command;
 /// Seconds for a question. After a failure pgBackRest tries again for `io-timeout`, and only then tells why.
 const PATIENCE: u32 = 40;
 
-#[derive(Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize)]
 pub struct Repository {
     /// `orders-0`
     pub stanza: String,

@@ -39,9 +39,25 @@ pub fn run(wanted: &Restore) -> Result<()> {
     let parts = parts(repository, point)?;
     let shards = parts.keys().filter(|it| it.starts_with("orders-")).count();
     ensure!(
-        parts.keys().eq(&wanted.stanzas),
+        parts.len() == wanted.stanzas.len(),
         "the point needs spec.postgres.orders.shards: {shards}"
     );
+    // After a move its shards have other indexes, in the same order.
+    let index = |stanza: &String| {
+        stanza
+            .strip_prefix(repository.database())?
+            .strip_prefix('-')?
+            .parse::<u16>()
+            .ok()
+    };
+    let first = parts.keys().filter_map(index).min().unwrap_or_default();
+    let mut repository = repository.clone();
+    repository.stanza = format!(
+        "{}-{}",
+        repository.database(),
+        first + index(&repository.stanza).unwrap_or_default()
+    );
+    let repository = &repository;
     let settings = format!("shared_buffers = {}", crate::variable("SHARED_BUFFERS")?);
     let server = start(repository, point, 0, &settings)?;
     let script = [include_str!("sql/new_shop.sql"), EVENTS].concat();
@@ -91,7 +107,8 @@ pub fn clean_up() -> Result<()> {
 /// A server with the data of the point, if there is room for them and so many bytes `more`. Nobody else can reach it.
 pub fn start(repository: &Repository, point: &str, more: u64, settings: &str) -> Result<Child> {
     let part = parts(repository, point)?.remove(&repository.stanza);
-    let Part { backup, timeline, .. } = part.context("the point lacks this database")?;
+    let Part { backup, timeline, .. } =
+        part.context("the database has moved since this point: restore it into a new shop")?;
     let (_, backups) = repository.info()?.unwrap_or_default();
     let found = backups.iter().find(|it| it.label == backup);
     let found = found.with_context(|| format!("the backup of the point {point} {HAS_EXPIRED}"))?;
@@ -120,12 +137,19 @@ pub fn start(repository: &Repository, point: &str, more: u64, settings: &str) ->
         };
         return Err(cause(repository, format!("{damage}{error}")));
     }
+    let version = fs::read_to_string(format!("{WORK}/PG_VERSION"))?;
+    let (version, own) = (version.trim(), output(Command::new("postgres").arg("--version"), "")?);
+    ensure!(
+        own.contains(&format!(") {version}.")),
+        "the point needs spec.postgres.{}.version: {version}",
+        repository.database()
+    );
     fs::create_dir(PRIVATE)?;
     fs::write(format!("{PRIVATE}/access"), "local all postgres peer")?;
     let settings = format!(
         "listen_addresses = ''\nunix_socket_directories = '{PRIVATE}'\nhba_file = '{PRIVATE}/access'\nhot_standby = off\n\
          wal_level = logical\nwal_log_hints = on\nmax_connections = 10\nmax_wal_size = 128MB\nautovacuum = off\n\
-         max_locks_per_transaction = 1024\nlog_min_error_statement = panic\n{settings}\n"
+         max_logical_replication_workers = 0\nmax_locks_per_transaction = 1024\nlog_min_error_statement = panic\n{settings}\n"
     );
     fs::write(format!("{PRIVATE}/settings"), settings)?;
     // It fetches WAL with the settings of `restore`, and ends if that runs out before the point.

@@ -12,6 +12,7 @@ use lapin::types::FieldTable;
 use lapin::{Connection, ErrorKind, ExchangeKind};
 use shop_contract::event::{OUTBOX_MARK, QUEUES};
 use shop_kit_postgres::Pool;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -24,9 +25,18 @@ pub(crate) struct Refill {
     looked: Option<Instant>,
     /// Everything was published again, but the marker could not be made.
     unmarked: bool,
+    /// The tier of a shard that had published its events before a move.
+    former: Option<Arc<str>>,
 }
 
 impl Refill {
+    pub fn after(former: Option<Arc<str>>) -> Self {
+        Self {
+            former,
+            ..Self::default()
+        }
+    }
+
     /// After a new connection, which may lead to another broker.
     pub fn check_now(&mut self) {
         self.looked = None;
@@ -37,9 +47,18 @@ impl Refill {
         if self.looked.is_some_and(|looked| looked.elapsed() < CHECK_INTERVAL) {
             return Ok(());
         }
-        let database = pool.tier().trim_start_matches("postgres/");
-        let marker = format!("{OUTBOX_MARK}{database}/{}", tables.outbox);
+        let marker_of = |tier: &str| {
+            format!(
+                "{OUTBOX_MARK}{}/{}",
+                tier.trim_start_matches("postgres/"),
+                tables.outbox
+            )
+        };
+        let marker = marker_of(pool.tier());
         if answer(&marker, is_lost(connection, &marker)).await? {
+            if let Some(former) = self.former.as_deref().map(marker_of) {
+                self.unmarked |= !answer(&former, is_lost(connection, &former)).await?;
+            }
             if !self.unmarked {
                 let events = backlog::mark_unpublished(pool, tables).await?;
                 tracing::info!(marker, events, "publishing again what RabbitMQ has lost");

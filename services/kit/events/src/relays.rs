@@ -13,6 +13,7 @@ use shop_contract::event::EXCHANGE;
 use shop_kit_postgres::{Pool, ShardedPool};
 use shop_kit_telemetry::Scope;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
@@ -29,7 +30,7 @@ const COMMITS_WITHIN: Duration = Duration::from_millis(100);
 /// After a failure.
 const RETRY: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(5));
 /// Between two looks for shards that are new in the map.
-const SHARD_MAP_INTERVAL: Duration = Duration::from_secs(2);
+const SHARD_MAP_INTERVAL: Duration = Duration::from_secs(1);
 const METRICS_INTERVAL: Duration = Duration::from_secs(15);
 /// In units of `METRICS_INTERVAL`.
 const PURGE_EVERY: u32 = 4;
@@ -44,13 +45,18 @@ pub async fn relay_all_shards(
 ) {
     let mut running: BTreeMap<u16, JoinHandle<()>> = BTreeMap::new();
     let mut tick = tokio::time::interval(SHARD_MAP_INTERVAL);
+    let mut before = shards.all();
     while !stop.is_cancelled() {
         running.retain(|_, task| !task.is_finished());
-        for shard in shards.all() {
+        let now = shards.all();
+        let left = before.iter().find(|it| now.iter().all(|other| other.index != it.index));
+        let former = left.map(|it| it.pool.tier().clone());
+        before = now;
+        for shard in &before {
             running.entry(shard.index).or_insert_with(|| {
                 let source = Source::Shard(shards.clone(), shard.index);
                 let relay = Relay::new(source, tables, &broker, &metrics, shard.pool.tier());
-                tokio::spawn(Scope::current().run(relay.run(stop.clone())))
+                tokio::spawn(Scope::current().run(relay.run(former.clone(), stop.clone())))
             });
         }
         tokio::select! {
@@ -67,7 +73,7 @@ pub async fn relay_all_shards(
 pub async fn relay_one(pool: Pool, tables: Tables, broker: Broker, metrics: EventMetrics, stop: CancellationToken) {
     let tier = pool.tier().clone();
     let relay = Relay::new(Source::One(pool), tables, &broker, &metrics, &tier);
-    relay.run(stop).await;
+    relay.run(None, stop).await;
 }
 
 enum Source {
@@ -93,10 +99,10 @@ impl Relay {
     }
 
     /// Ends at `stop`, or when the shard left the map.
-    async fn run(self, stop: CancellationToken) {
+    async fn run(self, former: Option<Arc<str>>, stop: CancellationToken) {
         let ended = stop.child_token();
         let relay = async {
-            self.publish(&ended).await;
+            self.publish(Refill::after(former), &ended).await;
             ended.cancel();
         };
         tokio::join!(relay, self.measure_and_purge(&ended));
@@ -113,11 +119,11 @@ impl Relay {
         }
     }
 
-    async fn publish(&self, stop: &CancellationToken) {
+    async fn publish(&self, mut refill: Refill, stop: &CancellationToken) {
         let mut broker: Option<(Connection, Channel)> = None;
         let mut appended = wake::listen();
         let (mut idle, mut retry, mut expected_until) = (POLL.0, RETRY.0, Instant::now());
-        let (mut pace, mut refill) = (Pace::new(Instant::now()), Refill::default());
+        let mut pace = Pace::new(Instant::now());
         while let Some(pool) = self.pool() {
             let (wait, may_wake) = match self.relay(&pool, &mut broker, &mut refill).await {
                 Ok(0) if Instant::now() < expected_until => (pace.pause(), true),

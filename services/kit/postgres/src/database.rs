@@ -2,8 +2,11 @@
 //! versions of one service's tables, because several services share a database.
 
 use crate::migrate::UNREACHABLE;
+use crate::routes::Routes;
 use crate::{DatabaseSettings, OrdersSettings, Pool, Shard, ShardedPool, ShardsError, StoreError};
 use crate::{migrate, migrate_shards};
+use shop_contract::bucket::Bucket;
+use shop_contract::shard_map::ShardMap;
 use sqlx::migrate::Migrator;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -11,7 +14,9 @@ use tokio_util::sync::CancellationToken;
 impl DatabaseSettings {
     /// Must be called inside a runtime.
     pub fn pool(&self) -> Pool {
-        Pool::lazy(&self.tier(), &self.pooler, &self.credentials, self.timeouts)
+        let map = ShardMap::even(0, 1, |_| (self.pooler.clone(), self.primary.clone()));
+        let routes = Routes::new(map, Some(self.tier()), &self.credentials, self.timeouts);
+        routes.of_bucket(Bucket(0)).expect("one shard has all buckets").pool
     }
 
     pub async fn migrate(&self, migrator: Migrator, table: &'static str, deadline: Instant) -> Result<(), StoreError> {

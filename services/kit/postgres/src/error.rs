@@ -101,6 +101,12 @@ pub(crate) fn not_executed(error: &sqlx::Error) -> bool {
     }
 }
 
+/// A database that is closed for a move knows no table, function or type.
+pub(crate) fn may_be_closed(error: &sqlx::Error) -> bool {
+    let code = error.as_database_error().and_then(|error| error.code());
+    matches!(code.as_deref(), Some("42P01" | "42883" | "42704" | "42501"))
+}
+
 /// What a former primary answers to a statement that writes.
 pub(crate) fn is_read_only(error: &sqlx::Error) -> bool {
     let code = error.as_database_error().and_then(|error| error.code());

@@ -3,7 +3,7 @@
 //! delay and no error.
 //! See docs/decisions/connection-pooling.md.
 
-use crate::error::{is_read_only, not_executed};
+use crate::error::{is_read_only, may_be_closed, not_executed};
 use crate::pool::within;
 use crate::span::{self, Summary};
 use crate::{Pool, Unanswered};
@@ -38,9 +38,10 @@ impl Pool {
     }
 
     async fn ask_until_executed(&self, statement: Statement) -> Result<Vec<Part>, Unanswered> {
-        let mut attempts = self.attempts();
+        let (mut attempts, mut doubts) = (self.attempts(), 0);
         loop {
-            let mut connection = self.acquire(&mut attempts).await.map_err(Unanswered::unsent)?;
+            let pool = self.current();
+            let mut connection = pool.acquire(&mut attempts).await.map_err(Unanswered::unsent)?;
             let answer = connection.fetch_many(statement.clone()).try_collect::<Vec<Part>>();
             let error = match within(self.limit(), answer).await {
                 Ok(parts) => {
@@ -49,8 +50,15 @@ impl Pool {
                 }
                 Err(error) => error,
             };
+            if may_be_closed(&error) && doubts < 2 {
+                drop(connection);
+                // A database that is open may only just have opened, or the statement is wrong.
+                let was_closed = pool.wait_at_gate(&mut attempts).await.map_err(Unanswered::unsent)?;
+                doubts += u8::from(!was_closed);
+                continue;
+            }
             if !not_executed(&error) {
-                self.failed(&error);
+                pool.failed(&error);
                 return Err(Unanswered { error, sent: true });
             }
             // Kept during the pause, so that only a few of those who wait log in again and again. But whoever reads
@@ -59,7 +67,7 @@ impl Pool {
                 connection.close();
                 attempts.again().await
             } else {
-                self.refused();
+                pool.refused();
                 let again = attempts.again().await;
                 connection.close();
                 again

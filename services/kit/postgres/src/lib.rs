@@ -15,6 +15,7 @@ mod pool;
 mod purge;
 mod query;
 mod reads;
+mod routes;
 mod settings;
 mod sharded;
 mod span;

@@ -53,6 +53,10 @@ pub(crate) async fn attempt(
 /// Whoever waits for a table's lock has everybody else waiting behind, so that is given up soon and tried again. Not sooner
 /// than `deadlock_timeout`, after which autovacuum gives way. The wait for another migration has no limit.
 async fn run(connection: &mut PgConnection, migrator: &Migrator) -> Result<(), MigrateError> {
+    sqlx::query("select set_config('application_name', $1, false)")
+        .bind(shop_contract::gate::MIGRATION)
+        .execute(&mut *connection)
+        .await?;
     connection.lock().await?;
     sqlx::query("set lock_timeout = '2s'").execute(&mut *connection).await?;
     migrator.run_direct(None, &mut *connection, false).await?;

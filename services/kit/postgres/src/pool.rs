@@ -3,15 +3,16 @@
 use crate::acquire_timeout::Attempts;
 use crate::connections::{Connections, PooledConnection};
 use crate::database::shard_of_tier;
+use crate::routes::Purpose;
 use crate::spare::Spare;
 use crate::{Credentials, StoreError, Timeouts, Transaction};
 use shop_contract::shard_map::Address;
 use sqlx::postgres::{PgConnectOptions, PgPoolOptions};
-use sqlx::{AssertSqlSafe, Connection, PgConnection, SqlSafeStr, SqlStr};
+use sqlx::{Connection, PgConnection};
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// A connection that does not answer for this long after its use is closed. Without it, a peer that vanished (a node
 /// that was cut off) would occupy the pool until the kernel gives up, a quarter of an hour later.
@@ -32,6 +33,9 @@ pub struct Pool {
     /// For the answer to one statement.
     limit: Duration,
     is_away: Arc<AtomicBool>,
+    pub(crate) purpose: Purpose,
+    /// When its database was last found open. Whoever holds this looks for all.
+    pub(crate) open_at: Arc<tokio::sync::Mutex<Instant>>,
 }
 
 impl Pool {
@@ -64,6 +68,15 @@ impl Pool {
             tier: tier.into(),
             limit: timeouts.statement * 2,
             is_away: Arc::default(),
+            purpose: Purpose::Server,
+            open_at: Arc::new(Instant::now().into()),
+        }
+    }
+
+    pub(crate) fn with(&self, purpose: Purpose) -> Self {
+        Self {
+            purpose,
+            ..self.clone()
         }
     }
 
@@ -82,7 +95,7 @@ impl Pool {
     }
 
     pub(crate) fn attempts(&self) -> Attempts {
-        self.connections.attempts()
+        self.current().connections.attempts()
     }
 
     pub(crate) async fn acquire(&self, attempts: &mut Attempts) -> Result<PooledConnection, sqlx::Error> {
@@ -104,7 +117,12 @@ impl Pool {
     }
 
     pub async fn begin(&self) -> Result<Transaction, StoreError> {
-        Transaction::begin(self, SqlStr::from_static("begin")).await
+        Transaction::begin(self, "begin").await
+    }
+
+    /// For reading; all its statements see the same moment.
+    pub async fn begin_snapshot(&self) -> Result<Transaction, StoreError> {
+        Transaction::begin(self, "begin isolation level repeatable read read only").await
     }
 
     /// Once the server was waited for in vain, this fails at once until it answers again. For the work of a queue that other
@@ -122,7 +140,10 @@ impl Pool {
     }
 
     async fn probe(self) {
-        while !self.connections.pool().is_closed() && self.begin().await.is_err_and(|error| error.is_unavailable()) {
+        while !self.connections.pool().is_closed()
+            && !self.has_left()
+            && self.begin().await.is_err_and(|error| error.is_unavailable())
+        {
             tokio::time::sleep(PROBE_PAUSE).await;
         }
         self.is_away.store(false, Relaxed);
@@ -133,7 +154,7 @@ impl Pool {
         let limit = limit.as_millis();
         // Compiling a statement can take longer than that.
         let statement = format!("begin read only; set local jit to off; set local statement_timeout to {limit}");
-        Transaction::begin(self, AssertSqlSafe(statement).into_sql_str()).await
+        Transaction::begin(self, &statement).await
     }
 
     /// A transaction whose commit waits for no disk: a crash or a failover may undo it, whole, for a moment after. For
@@ -141,7 +162,7 @@ impl Pool {
     /// See docs/decisions/durability.md.
     pub async fn begin_async_commit(&self) -> Result<Transaction, StoreError> {
         let statement = "begin; set local synchronous_commit to off";
-        Transaction::begin(self, SqlStr::from_static(statement)).await
+        Transaction::begin(self, statement).await
     }
 
     pub fn connect_options(&self) -> PgConnectOptions {
@@ -154,7 +175,7 @@ impl Pool {
     }
 
     pub async fn close(&self) {
-        self.connections.close().await;
+        self.current().connections.close().await;
     }
 }
 

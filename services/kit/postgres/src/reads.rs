@@ -51,6 +51,8 @@ impl Reads {
                     tracing::warn!("reading from the primary instead: {error}");
                     *self.down_until() = Some(Instant::now() + COOLDOWN);
                 }
+                // On a standby, a move closes the database also to transactions that are under way.
+                Err(StoreError::Failed { detail, .. }) if detail.contains("does not exist") => {}
                 answered => return answered,
             }
         }

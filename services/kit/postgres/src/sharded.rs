@@ -1,15 +1,15 @@
 //! The shards of `orders`. In: the shard map's file, read again whenever it changes. Out: the shard of a customer.
 //! Never goes back to a lower generation; a map that cannot be read leaves the last good one in force.
 
-use crate::database::shard_tier;
 use crate::map_file::{MapFile, POLL};
+use crate::routes::{Purpose, Routes};
 use crate::{OrdersSettings, Pool, ShardsError, StoreError};
 use shop_contract::bucket::{Bucket, bucket_of, bucket_of_key};
-use shop_contract::shard_map::{Address, ShardMap};
+use shop_contract::shard_map::ShardMap;
 use shop_kit_telemetry::Scope;
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
@@ -23,25 +23,15 @@ pub struct Shard {
 /// Cloning shares everything.
 #[derive(Clone)]
 pub struct ShardedPool {
-    settings: Arc<OrdersSettings>,
-    routes: Arc<RwLock<Routes>>,
-}
-
-struct Routes {
-    map: ShardMap,
-    pools: BTreeMap<u16, (Address, Pool)>,
+    routes: Arc<Routes>,
 }
 
 impl ShardedPool {
     /// Reads the map, which has to be there, and watches it until `stop`.
     pub fn open(settings: OrdersSettings, stop: CancellationToken) -> Result<Self, ShardsError> {
         let file = MapFile::new(&settings.shard_map);
-        let map = file.read()?;
-        let pools = pools_for(&map, &BTreeMap::new(), &settings);
-        let routes = Arc::new(RwLock::new(Routes { map, pools }));
         let this = Self {
-            settings: Arc::new(settings),
-            routes,
+            routes: Routes::new(file.read()?, None, &settings.credentials, settings.timeouts),
         };
         tokio::spawn(this.clone().watch(file, stop));
         Ok(this)
@@ -67,7 +57,9 @@ impl ShardedPool {
     ) -> Result<Vec<(Shard, Vec<T>)>, StoreError> {
         let mut groups: BTreeMap<u16, (Shard, Vec<T>)> = BTreeMap::new();
         for item in items {
-            let shard = self.of_user(user_of(&item))?;
+            let mut shard = self.of_user(user_of(&item))?;
+            // A move may part them.
+            shard.pool.purpose = Purpose::Shard(self.routes.clone(), shard.index);
             let (_, group) = groups.entry(shard.index).or_insert_with(|| (shard, Vec::new()));
             group.push(item);
         }
@@ -80,44 +72,37 @@ impl ShardedPool {
     }
 
     pub fn all(&self) -> Vec<Shard> {
-        let routes = self.routes();
-        routes
-            .pools
-            .iter()
-            .map(|(index, (_, pool))| Shard {
-                index: *index,
-                pool: pool.clone(),
-            })
-            .collect()
+        self.routes.all()
+    }
+
+    /// Reads every shard at the same time, and the new ones instead if they take over meanwhile.
+    pub async fn read_all<T, F>(&self, read: impl Fn(Shard) -> F) -> Vec<Result<T, StoreError>>
+    where
+        F: Future<Output = Result<T, StoreError>>,
+    {
+        loop {
+            let generation = self.generation();
+            let answers = futures::future::join_all(self.all().into_iter().map(&read)).await;
+            if self.generation() == generation {
+                return answers;
+            }
+        }
     }
 
     /// A shard by its index, when the map still has it.
     pub fn get(&self, index: u16) -> Option<Shard> {
-        let routes = self.routes();
-        routes.pools.get(&index).map(|(_, pool)| Shard {
-            index,
-            pool: pool.clone(),
-        })
+        self.all().into_iter().find(|it| it.index == index)
     }
 
     pub fn generation(&self) -> u64 {
-        self.routes().map.generation
-    }
-
-    fn routes(&self) -> RwLockReadGuard<'_, Routes> {
-        self.routes.read().unwrap_or_else(PoisonError::into_inner)
+        self.routes.generation()
     }
 
     fn of_bucket(&self, bucket: Bucket) -> Result<Shard, StoreError> {
-        let routes = self.routes();
-        let index = routes.map.shard_of(bucket).map(|shard| shard.index);
-        let found = index.and_then(|index| routes.pools.get(&index).map(|(_, pool)| (index, pool.clone())));
-        found
-            .map(|(index, pool)| Shard { index, pool })
-            .ok_or_else(|| StoreError::Unavailable {
-                tier: "postgres/orders".into(),
-                detail: format!("bucket {} is in no shard of the map", bucket.0),
-            })
+        self.routes.of_bucket(bucket).ok_or_else(|| StoreError::Unavailable {
+            tier: "postgres/orders".into(),
+            detail: format!("bucket {} is in no shard of the map", bucket.0),
+        })
     }
 
     async fn watch(self, mut file: MapFile, stop: CancellationToken) {
@@ -129,52 +114,18 @@ impl ShardedPool {
             }
             match file.changed() {
                 Ok(None) => {}
-                Ok(Some(map)) => self.take(map),
+                Ok(Some(map)) => self.routes.take(map),
                 Err(error) => tracing::error!("{error}; the last good map stays in force"),
             }
         }
     }
-
-    /// Takes a newer map; pools of unmoved shards stay.
-    fn take(&self, map: ShardMap) {
-        let mut routes = self.routes.write().unwrap_or_else(PoisonError::into_inner);
-        if map.generation < routes.map.generation {
-            let (new, now) = (map.generation, routes.map.generation);
-            tracing::warn!(new, now, "shard map of a lower generation ignored");
-            return;
-        }
-        routes.pools = pools_for(&map, &routes.pools, &self.settings);
-        tracing::info!(
-            generation = map.generation,
-            shards = map.shards.len(),
-            "shard map taken"
-        );
-        routes.map = map;
-    }
-}
-
-fn pools_for(
-    map: &ShardMap,
-    known: &BTreeMap<u16, (Address, Pool)>,
-    settings: &OrdersSettings,
-) -> BTreeMap<u16, (Address, Pool)> {
-    let pool_for = |shard: &shop_contract::shard_map::Shard| match known.get(&shard.index) {
-        Some((address, pool)) if *address == shard.pooler => pool.clone(),
-        _ => {
-            let tier = shard_tier(shard.index);
-            Pool::lazy(&tier, &shard.pooler, &settings.credentials, settings.timeouts)
-        }
-    };
-    map.shards
-        .iter()
-        .map(|shard| (shard.index, (shard.pooler.clone(), pool_for(shard))))
-        .collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::{Credentials, Timeouts};
+    use shop_contract::shard_map::Address;
     use shop_kit_config::Secret;
     use std::time::{Duration, Instant};
 
@@ -222,7 +173,7 @@ mod tests {
         std::fs::write(&path, "{").unwrap();
         std::fs::write(&path, map(4, 2)).unwrap();
         until("generation 4", || shards.generation() == 4).await;
-        shards.take(ShardMap::parse(&map(3, 1)).unwrap());
+        shards.routes.take(ShardMap::parse(&map(3, 1)).unwrap());
         assert_eq!((shards.generation(), shards.all().len()), (4, 2));
         let shard = shards.of_user(Uuid::from_u128(7)).unwrap();
         assert_eq!(**shard.pool.tier(), *format!("postgres/orders/{}", shard.index));

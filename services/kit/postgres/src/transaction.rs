@@ -3,8 +3,9 @@
 use crate::connections::PooledConnection;
 use crate::pool::LOST;
 use crate::{Pool, StoreError, span};
+use shop_contract::gate::ENTER;
 use shop_kit_telemetry::trace::Span;
-use sqlx::{Executor, PgConnection, SqlStr};
+use sqlx::{AssertSqlSafe, Executor, PgConnection};
 use std::ops::{Deref, DerefMut};
 use std::time::Duration;
 
@@ -19,9 +20,10 @@ pub struct Transaction {
 
 impl Transaction {
     /// `statement` begins it, on another connection if one fails: nothing was done in the transaction yet.
-    pub(crate) async fn begin(pool: &Pool, statement: SqlStr) -> Result<Self, StoreError> {
+    pub(crate) async fn begin(pool: &Pool, statement: &str) -> Result<Self, StoreError> {
         let mut attempts = pool.attempts();
         loop {
+            let pool = &*pool.current();
             let mut span = pool.span("transaction");
             let connection = pool.acquire(&mut attempts).await.map_err(|error| {
                 span::fail(&mut span, &error);
@@ -33,8 +35,19 @@ impl Transaction {
                 connection: Some(connection),
                 span,
             };
-            let Err(error) = this.execute(statement.clone()).await else {
-                return Ok(this);
+            let error = match this
+                .execute(AssertSqlSafe(format!("{statement}; select where {ENTER}")))
+                .await
+            {
+                Ok(0) => {
+                    let _ = this.rollback().await;
+                    pool.wait_at_gate(&mut attempts)
+                        .await
+                        .map_err(|error| pool.error(&error))?;
+                    continue;
+                }
+                Ok(_) => return Ok(this),
+                Err(error) => error,
             };
             pool.refused();
             if !error.is_unavailable() || !attempts.again().await {

@@ -16,9 +16,9 @@ const SUPERUSER: &str = "postgres";
 /// Words: data folder, password file, settings. Both in the guard's hands, so that neither outlives the test.
 const INITIALISE_AND_SERVE: &str = r#"
 data=$1 password=$2; shift 2
-"$PROGRAMS/initdb" --pgdata "$data" --pwfile "$password" --username "$SUPERUSER" --auth scram-sha-256 \
+"$PROGRAMS/initdb" --pgdata "$data" --pwfile "$password" --username "$SUPERUSER" --auth-host scram-sha-256 --auth-local trust \
     --encoding UTF8 --locale C.UTF-8 --no-sync --no-instructions &&
-exec "$PROGRAMS/postgres" -D "$data" "$@"
+exec "$PROGRAMS/postgres" -D "$data" -k "$data" "$@"
 "#;
 static SHARED: OnceCell<Postgres> = OnceCell::const_new();
 
@@ -157,7 +157,9 @@ fn settings(ip: &str, port: u16) -> Vec<String> {
     let settings = [
         ("listen_addresses", ip),
         ("port", &port),
-        ("unix_socket_directories", ""),
+        ("wal_level", "logical"),
+        ("max_logical_replication_workers", "6"),
+        ("wal_retrieve_retry_interval", "100ms"),
         ("fsync", "off"),
         ("full_page_writes", "off"),
         ("synchronous_commit", "off"),

@@ -142,19 +142,22 @@ impl Command {
 
     pub async fn run(self, state: AppState, IdempotencyKey(key): IdempotencyKey) -> Result<Response, ApiError> {
         Scope::current().set_order(self.id);
-        let shard = match self.owner {
-            Some(owner) => state.shards.of_user(owner)?,
+        let (customer, key) = match self.owner {
+            Some(owner) => (owner, key),
             None => {
                 let found = order::find_in_all_shards(&state.shards, self.id).await?;
-                found.ok_or_else(|| no_order(self.id))?.0
+                let (_, stored) = found.ok_or_else(|| no_order(self.id))?;
+                // Kept as the customer's, so that it moves with the order. No key of a client has a space.
+                (stored.order.user_id, key.map(|key| format!("{} {key}", self.actor)))
             }
         };
+        let shard = state.shards.of_user(customer)?;
         let print = fingerprint("change", &(self.id, format!("{:?}", self.action)))?;
-        let (pool, actor) = (shard.pool.clone(), self.actor);
+        let pool = shard.pool.clone();
         let work = move |ticket: Option<Arc<Ticket>>| async move {
             self.apply(&shard, ticket.as_deref(), &state.progress).await
         };
-        once(&pool, IDEMPOTENCY, actor, key, print, work).await
+        once(&pool, IDEMPOTENCY, customer, key, print, work).await
     }
 
     async fn apply(&self, shard: &Shard, ticket: Option<&Ticket>, progress: &Progress) -> Result<Response, ApiError> {

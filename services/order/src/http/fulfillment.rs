@@ -55,8 +55,7 @@ pub async fn list(
 ) -> Result<Json<Page<Fulfillment>>, ApiError> {
     caller.require(FULFILLMENT)?;
     if let Some(number) = &listing.number {
-        let shards = state.shards.all();
-        let found = find_by_number(&shards, number).await?;
+        let found = find_by_number(&state.shards, None, number).await?;
         let is_hidden =
             |it: &StoredOrder| it.synthetic || matches!(it.state, Some(OrderState::Placed | OrderState::Cancelled(_)));
         let items = found.filter(|it| !is_hidden(it)).map(view).collect::<Result<_, _>>()?;

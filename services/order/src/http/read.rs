@@ -8,14 +8,14 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
-use futures::future::try_join_all;
+
 use serde::{Deserialize, Serialize};
 use shop_contract::api::order::{OrderActor, OrderHistory};
 use shop_contract::api::{ORDERS, Order, OrderStatus, Page, Role};
 use shop_contract::degradation::Degradation;
 use shop_contract::order_number;
 use shop_kit_http::{ApiError, PageQuery, Path, Query, page};
-use shop_kit_postgres::Shard;
+use shop_kit_postgres::{Shard, ShardedPool};
 use shop_kit_token::Caller;
 use utoipa::IntoParams;
 use uuid::Uuid;
@@ -134,22 +134,32 @@ pub async fn history(
 
 async fn visible_by_number(state: &AppState, caller: &Caller, number: &str) -> Result<Vec<OrderView>, ApiError> {
     let is_support = caller.require(SUPPORT).is_ok();
-    let shards = match is_support {
-        true => state.shards.all().to_vec(),
-        false => vec![state.shards.of_user(caller.user)?],
-    };
-    let found = find_by_number(&shards, number).await?.map(|stored| stored.order);
+    let found = find_by_number(&state.shards, (!is_support).then_some(caller.user), number)
+        .await?
+        .map(|stored| stored.order);
     Ok(found
         .filter(|order| is_support || order.user_id == caller.user)
         .collect())
 }
 
-/// `number` is that of a query.
-pub async fn find_by_number(shards: &[Shard], number: &str) -> Result<impl Iterator<Item = StoredOrder>, ApiError> {
+/// `number` is that of a query. It is looked for in the shard of `user`, or in all.
+pub async fn find_by_number(
+    shards: &ShardedPool,
+    user: Option<Uuid>,
+    number: &str,
+) -> Result<impl Iterator<Item = StoredOrder>, ApiError> {
     let rule = "number: must be 15 letters and digits, such as 1M9QZ-4K8T7-F2DXA";
     let ids = order_number::ids(number).ok_or_else(|| ApiError::new(StatusCode::BAD_REQUEST, "query", rule))?;
-    let found = try_join_all(shards.iter().map(|shard| order::find_by_number(shard, &ids))).await?;
-    Ok(found.into_iter().flatten())
+    let ids = &ids;
+    let found = match user {
+        Some(user) => vec![order::find_by_number(&shards.of_user(user)?, ids).await],
+        None => {
+            shards
+                .read_all(|shard| async move { order::find_by_number(&shard, ids).await })
+                .await
+        }
+    };
+    Ok(found.into_iter().collect::<Result<Vec<_>, _>>()?.into_iter().flatten())
 }
 
 /// An order this caller may see, and its shard.

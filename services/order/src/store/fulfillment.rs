@@ -1,7 +1,7 @@
 //! Orders of all customers that are to be shipped or are in transit, from all shards. Test orders are left out.
 
 use crate::store::row::{COLUMNS, StoredOrder, read};
-use futures::future::try_join_all;
+
 use jiff::Timestamp;
 use serde::Deserialize;
 use shop_kit_postgres::{Shard, ShardedPool, StoreError, Time};
@@ -37,8 +37,10 @@ pub async fn list(
     after: Option<Position>,
     limit: i64,
 ) -> Result<Vec<StoredOrder>, StoreError> {
-    let shards = shards.all();
-    let pages = try_join_all(shards.iter().map(|shard| list_shard(shard, status, after, limit))).await?;
+    let pages = shards
+        .read_all(|shard| async move { list_shard(&shard, status, after, limit).await })
+        .await;
+    let pages: Vec<_> = pages.into_iter().collect::<Result<_, _>>()?;
     let mut orders: Vec<StoredOrder> = pages.into_iter().flatten().collect();
     orders.sort_unstable_by_key(position);
     orders.truncate(usize::try_from(limit).unwrap_or_default());

@@ -1,7 +1,7 @@
 //! Reads orders and their history, counts those that wait for their payment, and removes the operator's test orders.
 
 use crate::store::row::{COLUMNS, StoredOrder, read};
-use futures::future::join_all;
+
 use serde::Serialize;
 use shop_contract::api::{OrderStatus, RESERVATION_TTL};
 use shop_kit_postgres::{Pool, Shard, ShardedPool, StoreError, Time};
@@ -19,12 +19,13 @@ pub async fn find(shard: &Shard, user: Option<Uuid>, id: Uuid) -> Result<Option<
 /// Looks in every shard, because an order's id does not tell its customer. A shard that does not answer is an error only
 /// when no other has the order.
 pub async fn find_in_all_shards(shards: &ShardedPool, id: Uuid) -> Result<Option<(Shard, StoredOrder)>, StoreError> {
-    let shards = shards.all();
-    let results = join_all(shards.iter().map(|shard| find(shard, None, id))).await;
+    let results = shards
+        .read_all(|shard| async move { find(&shard, None, id).await })
+        .await;
     let mut failure = None;
-    for (shard, result) in shards.iter().zip(results) {
+    for result in results {
         match result {
-            Ok(Some(order)) => return Ok(Some((shard.clone(), order))),
+            Ok(Some(order)) => return Ok(Some((shards.of_user(order.order.user_id)?, order))),
             Ok(None) => {}
             Err(error) => failure = Some(error),
         }

@@ -7,9 +7,7 @@ use sqlx::{Postgres, Row};
 
 /// All statements of the transaction see the same snapshot.
 pub(super) async fn snapshot(pool: &Pool) -> Result<Transaction, StoreError> {
-    let mut snapshot = pool.begin().await?;
-    let isolation = "set transaction isolation level repeatable read read only";
-    snapshot.execute(sqlx::query(isolation)).await?;
+    let mut snapshot = pool.begin_snapshot().await?;
     let in_recovery = sqlx::query("select pg_is_in_recovery()");
     if snapshot.fetch_one(in_recovery, |row| row.try_get(0)).await? {
         return Err(StoreError::Unavailable {

@@ -98,6 +98,7 @@ struct Batch<'a> {
 
 impl Batch<'_> {
     async fn send(&self, mail: &Mail) -> Result<(), StoreError> {
+        let pool = &self.pool.of_user(mail.user_id);
         let late = self.claimed.elapsed() + TIMEOUT >= LEASE;
         let outcome = if late || self.no_server.load(Ordering::Relaxed) {
             // Not logged: the mail that was tried says why.
@@ -105,7 +106,7 @@ impl Batch<'_> {
             without_server("the server takes none at the moment".to_owned())
         } else {
             let token = match kind::link_of(&mail.kind) {
-                Some(purpose) => Some(link::issue(self.pool, mail.user_id, purpose, &mail.recipient).await?),
+                Some(purpose) => Some(link::issue(pool, mail.user_id, purpose, &mail.recipient).await?),
                 None => None,
             };
             let answer = self.smtp.send(mail, token.as_deref()).await;
@@ -114,7 +115,7 @@ impl Batch<'_> {
             }
             outcome(answer, mail, self.metrics)
         };
-        settle(self.pool, mail, &outcome).await
+        settle(pool, mail, &outcome).await
     }
 }
 

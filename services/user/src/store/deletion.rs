@@ -43,7 +43,31 @@ pub async fn delete(shards: &ShardedPool, id: Uuid) -> Result<bool, StoreError> 
     anonymise(&mut transaction, &[id]).await?;
     transaction.commit().await?;
     directory::try_to_settle(shards, &pool).await;
+    let shards = shards.clone();
+    // No shard that is away holds the customer up.
+    tokio::spawn(async move {
+        if let Err(error) = delete_parted_guests(&shards, id).await {
+            tracing::warn!("guests of a deleted account may stay for their year: {error}");
+        }
+    });
     Ok(true)
+}
+
+/// Those that a split has taken to another shard than the account's.
+async fn delete_parted_guests(shards: &ShardedPool, id: Uuid) -> Result<(), StoreError> {
+    for shard in shards.all() {
+        if shard
+            .pool
+            .execute(sqlx::query("select from users where merged_into = $1 and deleted_at is null").bind(id))
+            .await?
+            > 0
+        {
+            let mut transaction = shard.pool.begin().await?;
+            anonymise(&mut transaction, &[id]).await?;
+            transaction.commit().await?;
+        }
+    }
+    Ok(())
 }
 
 /// With the guests that were merged into them.

@@ -4,6 +4,7 @@ use crate::email::Email;
 use crate::store::user::{COLUMNS, account};
 use crate::store::{deletion, event, publish, session};
 use shop_contract::api::user::Account;
+use shop_contract::bucket::bucket_of;
 use shop_contract::event::{AccountEvent, USER_MERGED};
 use shop_kit_postgres::{Pool, ShardedPool, StoreError};
 use sqlx::{AssertSqlSafe, Row};
@@ -38,7 +39,17 @@ pub async fn merge_into(shards: &ShardedPool, owner: &Account, which: Which) -> 
         return Ok(());
     }
     let pool = shards.of_user(owner.id)?.pool;
-    let guests = Vec::from_iter(with_email(&pool, &owner.email).await?.iter().map(|it| it.id));
+    let mut guests = Vec::from_iter(with_email(&pool, &owner.email).await?.iter().map(|it| it.id));
+    // While the database moves, an order has to stay in its bucket.
+    let is_near = |guest: &Uuid| bucket_of(*guest) == bucket_of(owner.id);
+    if !guests.iter().all(is_near)
+        && pool
+            .execute("select from pg_namespace where nspname = 'shop_move'")
+            .await?
+            > 0
+    {
+        guests.retain(is_near);
+    }
     if guests.is_empty() {
         return Ok(());
     }

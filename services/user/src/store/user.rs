@@ -67,17 +67,16 @@ pub async fn find_by_email(shards: &ShardedPool, email: &Email) -> Result<Option
 }
 
 pub async fn staff(shards: &ShardedPool) -> Result<Vec<Account>, StoreError> {
-    let mut all = Vec::new();
-    for shard in shards.all() {
+    let read = |shard: shop_kit_postgres::Shard| async move {
         let select = format!("select {COLUMNS} from users where role <> 'customer' order by id");
-        all.extend(
-            shard
-                .pool
-                .fetch_all(sqlx::query(AssertSqlSafe(select)), account)
-                .await?,
-        );
-    }
-    Ok(all)
+        shard.pool.fetch_all(sqlx::query(AssertSqlSafe(select)), account).await
+    };
+    Ok(shards
+        .read_all(read)
+        .await
+        .into_iter()
+        .collect::<Result<Vec<_>, _>>()?
+        .concat())
 }
 
 /// Every change of credentials begins with it.

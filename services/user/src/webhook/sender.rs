@@ -122,7 +122,16 @@ impl WebhookSender {
             called => outcome(called, delivery.attempts),
         };
         self.metrics.count(&outcome);
-        if let Err(error) = settle(&pool, &delivery, &outcome).await {
+        let mut settled = settle(&pool, &delivery, &outcome).await;
+        // It may have moved meanwhile, and does not tell whereto.
+        if settled.is_err() {
+            let shards = self.shards.all();
+            settled = futures::future::join_all(shards.iter().map(|it| settle(&it.pool, &delivery, &outcome)))
+                .await
+                .into_iter()
+                .collect();
+        }
+        if let Err(error) = settled {
             tracing::warn!("a webhook may be called twice: {error}");
         }
     }

@@ -47,11 +47,19 @@ async fn a_larger_volume_restarts_nothing() {
     .await;
 }
 
-/// A misspelt size is told as that alone.
+/// Only a database can move to smaller volumes. A misspelt size is told as that alone.
 async fn cannot_shrink(demo: &Shop) {
     let shops: Api<ShopDeployment> = demo.cluster.api(demo.namespace());
-    for (size, shrinks) in [("1Gi", true), ("3Gb", false)] {
-        let edit = json!({"spec": {"postgres": {"payments": {"storage": {"size": size}}}}});
+    let own = demo
+        .cluster
+        .api::<PersistentVolumeClaim>(demo.namespace())
+        .get("data-demo-rabbitmq-0")
+        .await
+        .expect("the broker has a volume");
+    demo.edit(json!({"rabbitmq": {"storage": {"size": json!(own)["spec"]["resources"]["requests"]["storage"]}}}))
+        .await;
+    for (size, shrinks) in [("100Mi", true), ("3Gb", false)] {
+        let edit = json!({"spec": {"rabbitmq": {"storage": {"size": size}}}});
         let answer = shops
             .patch(&demo.name, &PatchParams::default(), &Patch::Merge(edit))
             .await;

@@ -92,23 +92,29 @@ fn databases(world: &World, claims: &[PersistentVolumeClaim]) -> Result<Value> {
     let written = &world.spec["postgres"];
     let mut all = json!({"image": written["image"], "pods": pods(written)});
     for name in database::ALL {
+        let shards = Vec::from_iter(world.shards.iter().filter(|it| it.database == name).map(|it| &it.name));
         let is_its =
-            |claim: &&PersistentVolumeClaim| claim.labels().get(names::NAME).is_some_and(|it| it.starts_with(name));
+            |claim: &&PersistentVolumeClaim| claim.labels().get(names::NAME).is_some_and(|it| shards.contains(&it));
+        let layout = claims
+            .iter()
+            .filter(is_its)
+            .find_map(|it| it.annotations().get(names::LAYOUT_ANNOTATION)?.parse::<Value>().ok());
         let volumes = claims.iter().filter(is_its).filter_map(|it| {
             let size = &it.status.as_ref()?.capacity.as_ref()?.get("storage")?.0;
             Some((quantity::bytes(size).ok()?, size))
         });
         let (_, size) = volumes.max().with_context(|| format!("{name} has no volume"))?;
-        let first = format!("{name}-0");
+
         let resources = json!(
             world
-                .part(&first)
+                .part(shards[0])
                 .find_map(|it| it.spec.as_ref()?.containers.first()?.resources.as_ref())
         );
         let [requests, limits] =
             ["requests", "limits"].map(|it| json!({"cpu": resources[it]["cpu"], "memory": resources[it]["memory"]}));
         all[name] = json!({
             "replicas": 0,
+            "version": layout.unwrap_or_default()["version"],
             "pods": pods(&written[name]),
             "storage": {"size": size, "className": written[name]["storage"]["className"]},
             "resources": {"requests": requests, "limits": limits},

@@ -40,6 +40,7 @@ pub(super) fn cluster(body: &Value) -> Result<View, serde_json::Error> {
         read_only: false,
         free_space: None,
         backup: None,
+        contents: None,
     })
 }
 

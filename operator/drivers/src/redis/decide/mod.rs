@@ -2,8 +2,9 @@
 //!
 //! One wave at a time: introduce, then part with the gone, then give out slots, then pair replicas; each wave is decided
 //! anew from what is seen after the last. Who does not answer is unknown, not absent: with a silent member nothing is
-//! formed, forgotten or given out. Data is never deleted; slots are given out only when nobody at all holds them.
+//! formed, forgotten or given out. Slots are given out only when nobody at all holds them, and moved when all agree.
 
+mod balance;
 mod gone;
 mod join;
 mod replicas;
@@ -38,6 +39,16 @@ pub(super) enum Step {
         at: String,
         ranges: Vec<(u16, u16)>,
     },
+    /// `at` takes slots from another primary, which drops their keys when it hears of it.
+    MoveSlots {
+        at: String,
+        from: String,
+        ranges: Vec<(u16, u16)>,
+    },
+    /// A replica becomes a new, empty server.
+    Reset {
+        at: String,
+    },
     Replicate {
         at: String,
         primary: String,
@@ -53,6 +64,8 @@ impl Step {
             | Step::TakeOver { at, .. }
             | Step::Forget { at, .. }
             | Step::AddSlots { at, .. }
+            | Step::MoveSlots { at, .. }
+            | Step::Reset { at }
             | Step::Replicate { at, .. } => at,
         }
     }
@@ -68,6 +81,8 @@ impl fmt::Display for Step {
                 let count: u32 = ranges.iter().map(|(first, last)| u32::from(last - first) + 1).sum();
                 write!(f, "give {count} slots to {at}")
             }
+            Step::MoveSlots { at, from, .. } => write!(f, "move slots from {from} to {at}"),
+            Step::Reset { at } => write!(f, "free the replica {at} for a new shard"),
             Step::Replicate { at, primary, .. } => write!(f, "make {at} a replica of {primary}"),
         }
     }
@@ -91,7 +106,7 @@ pub(super) fn decide(seen: &[Answer], shape: Shape, overdue: bool) -> Decision {
             decision.blocked.push(format!("{} does not answer: {why}", server.pod));
         }
     }
-    let wanted = usize::from(shape.shards) * (1 + usize::from(shape.replicas));
+    let wanted = usize::from(shape.shards) * (1 + usize::from(shape.replicas)) + usize::from(shape.spare);
     if seen.len() < wanted {
         decision
             .blocked
@@ -115,6 +130,9 @@ pub(super) fn decide(seen: &[Answer], shape: Shape, overdue: bool) -> Decision {
     }
     if decision.settled() && all_there {
         cluster.assign_slots(shape, &mut decision);
+    }
+    if decision.settled() && decision.blocked.is_empty() {
+        cluster.balance(shape, &mut decision);
     }
     if decision.settled() {
         cluster.pair_replicas(shape, all_there, &mut decision);

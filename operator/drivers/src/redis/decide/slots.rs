@@ -17,13 +17,6 @@ impl<'a> Cluster<'a> {
             .collect();
         let lacking = usize::from(shape.shards).saturating_sub(holders.len());
         if missing.is_empty() {
-            if lacking > 0 {
-                decision.blocked.push(format!(
-                    "{} of {} shards hold slots; moving slots to a new shard is not possible yet",
-                    holders.len(),
-                    shape.shards
-                ));
-            }
             return;
         }
         let mut takers = self.new_primaries(lacking, holders.iter().map(|(member, _)| member.node.as_str()));
@@ -73,7 +66,7 @@ impl<'a> Cluster<'a> {
     }
 
     /// `count` primaries without slots and keys, each on the machine with fewest primaries so far.
-    fn new_primaries(&self, count: usize, machines: impl Iterator<Item = &'a str>) -> Vec<&'a Server> {
+    pub(super) fn new_primaries(&self, count: usize, machines: impl Iterator<Item = &'a str>) -> Vec<&'a Server> {
         let mut used: BTreeMap<&str, usize> = BTreeMap::new();
         machines.for_each(|machine| *used.entry(machine).or_default() += 1);
         let empty = |report: &NodeReport| {
@@ -97,7 +90,7 @@ impl<'a> Cluster<'a> {
 }
 
 /// Cuts ranges into `parts` of nearly equal size, in order.
-fn share(ranges: &[(u16, u16)], parts: usize) -> Vec<Vec<(u16, u16)>> {
+pub(super) fn share(ranges: &[(u16, u16)], parts: usize) -> Vec<Vec<(u16, u16)>> {
     let slots: Vec<u16> = ranges.iter().flat_map(|(first, last)| *first..=*last).collect();
     (0..parts)
         .map(|part| {

@@ -4,7 +4,11 @@ use super::*;
 use crate::redis::seen::Line;
 use std::collections::BTreeMap;
 
-const SHAPE: Shape = Shape { shards: 3, replicas: 1 };
+const SHAPE: Shape = Shape {
+    shards: 3,
+    replicas: 1,
+    spare: 0,
+};
 
 fn member(index: usize) -> Server {
     let (pod, ip, node) = (
@@ -164,4 +168,19 @@ fn a_replica_that_copies_from_an_old_address_is_told_again() {
     };
     assert_eq!(decide(&seen, SHAPE, false).steps, [step("redis-0", "id0")]);
     assert_eq!(decide(&seen, SHAPE, true).steps, [step("redis-1", "id1")]);
+}
+
+#[test]
+fn a_replica_is_freed_for_a_new_shard_only_while_all_answer() {
+    let (mut seen, shape) = (
+        healthy(),
+        Shape {
+            shards: 6,
+            replicas: 0,
+            spare: 0,
+        },
+    );
+    assert_eq!(decide(&seen, shape, true).steps, [Step::Reset { at: "redis-3".into() }]);
+    silence(&mut seen, 0);
+    assert_eq!(decide(&seen, shape, true).steps, []);
 }

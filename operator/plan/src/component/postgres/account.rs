@@ -22,10 +22,14 @@ pub fn objects(owner: &ComponentId, shop: &ValidatedShop, seen: &Observed) -> Ve
 
 fn rules(shop: &ValidatedShop, seen: &Observed) -> Vec<PolicyRule> {
     let databases = &shop.datastores.databases;
-    let endpoints = databases.iter().flat_map(shards::ids).flat_map(|shard| {
-        let state = names::state(&shop.name, &shard);
-        state.into_iter().chain([names::scope(&shop.name, &shard)])
-    });
+    let endpoints = databases
+        .iter()
+        .flat_map(|it| it.sides())
+        .flat_map(shards::ids)
+        .flat_map(|shard| {
+            let state = names::state(&shop.name, &shard);
+            state.into_iter().chain([names::scope(&shop.name, &shard)])
+        });
     let pods = databases
         .iter()
         .flat_map(|database| Postgres::of(database).pods(shop, seen));

@@ -58,7 +58,7 @@ const PAYMENTS_NAMES: Names = Names {
 };
 
 fn database(shop: &ValidatedShop, database: &str, names: &Names) -> Vec<EnvVar> {
-    let shard = ShardId::only(database);
+    let shard = ShardId::only(shop.database(database));
     let host = |service: String| host(&shop.namespace, &service);
     vec![
         plain(names.host, host(names::pooler(&shop.name, &shard))),
@@ -79,7 +79,7 @@ fn readers(shop: &ValidatedShop) -> Vec<EnvVar> {
     if !shop.database(CATALOG).reads_standbys() {
         return Vec::new();
     }
-    let pooler = names::readers_pooler(&shop.name, &ShardId::only(CATALOG));
+    let pooler = names::readers_pooler(&shop.name, &ShardId::only(shop.database(CATALOG)));
     vec![
         plain(env::CATALOG_REPLICA_HOST, host(&shop.namespace, &pooler)),
         plain(env::CATALOG_REPLICA_PORT, port::PGBOUNCER.to_string()),

@@ -24,8 +24,7 @@ pub const SCRIPTS: [(&str, &str); 2] = [
 /// Where the file and the scripts are.
 pub const FOLDER: &str = "/etc/patroni";
 pub const DATA: &str = "/data";
-/// Of PostgreSQL, whose major version must not change under existing data.
-pub const PROGRAMS: &str = "/usr/lib/postgresql/17/bin";
+
 /// Names of a member's ports.
 pub const POSTGRES_PORT: &str = "postgres";
 pub const PATRONI_PORT: &str = "patroni";
@@ -86,6 +85,8 @@ pub struct Dynamic {
     synchronous_node_count: u32,
     /// An API server that cannot be reached costs no primary as long as all members see each other.
     failsafe_mode: bool,
+    /// Those of a move. Afterwards Patroni removes what a former primary has left.
+    ignore_slots: Option<serde_json::Value>,
     /// Patroni only keeps it.
     sentinel: Option<sentinel::Policy>,
     postgresql: DynamicPostgresql,
@@ -102,6 +103,16 @@ struct DynamicPostgresql {
 pub fn dynamic(shard: &Shard<'_>, memory: Bytes, disk: Bytes) -> Dynamic {
     let mut parameters = parameters(shard.database, memory, disk);
     parameters.remove(SHARED_BUFFERS);
+    // Each table that is being copied takes a slot of its source.
+    if shard.is_moving()
+        && shard
+            .shop
+            .database(&shard.id.database)
+            .sides()
+            .any(|it| it.shards != shard.database.shards)
+    {
+        parameters.insert("max_sync_workers_per_subscription".into(), "1".into());
+    }
     if shard.shop.spec.backup.is_some() {
         parameters.insert(
             "archive_command".into(),
@@ -118,6 +129,7 @@ pub fn dynamic(shard: &Shard<'_>, memory: Bytes, disk: Bytes) -> Dynamic {
         synchronous_mode_strict: false,
         synchronous_node_count: 1,
         failsafe_mode: true,
+        ignore_slots: shard.is_moving().then(|| serde_json::json!([{"type": "logical"}])),
         sentinel: shard.database.failover,
         postgresql: DynamicPostgresql {
             use_pg_rewind: true,
@@ -176,7 +188,7 @@ struct Watchdog {
 struct Postgresql {
     listen: String,
     data_dir: String,
-    bin_dir: &'static str,
+    bin_dir: String,
     pgpass: &'static str,
     parameters: Settings,
     use_unix_socket: bool,
@@ -260,10 +272,14 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
         postgresql: Postgresql {
             listen: format!("*:{}", ports.postgres),
             data_dir: format!("{DATA}/postgres"),
-            bin_dir: PROGRAMS,
+            bin_dir: programs(shard.database.version),
             pgpass: "/tmp/pgpass",
             parameters: with_tls(
-                &[("unix_socket_directories", SOCKETS)],
+                // For the streams of a move: all worker processes but their launcher.
+                &[
+                    ("unix_socket_directories", SOCKETS),
+                    ("max_logical_replication_workers", "7"),
+                ],
                 ["ssl_ca_file", "ssl_cert_file", "ssl_key_file"],
                 &[("ssl", "on")],
             ),
@@ -292,6 +308,11 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
 pub fn shared_buffers(shard: &Shard<'_>) -> String {
     let mut sized = parameters(shard.database, shard.database.memory, shard.database.storage.size);
     sized.remove(SHARED_BUFFERS).unwrap_or_default()
+}
+
+/// Of PostgreSQL, whose major version must not change under existing data.
+pub fn programs(version: u16) -> String {
+    format!("/usr/lib/postgresql/{version}/bin")
 }
 
 /// The command that runs the script; an argument follows.

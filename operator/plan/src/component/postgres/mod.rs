@@ -10,6 +10,7 @@ mod engine;
 mod handover;
 mod health;
 mod instances;
+pub mod moves;
 pub mod names;
 mod objects;
 mod parameters;
@@ -51,7 +52,7 @@ pub use shards::ShardId;
 use shop_contract::port::PGBOUNCER;
 use std::collections::BTreeSet;
 pub use tasks::Task;
-pub use view::{Cluster, Member, Patroni, View};
+pub use view::{Cluster, Contents, Member, Patroni, View};
 
 /// Label value of everything here.
 pub const NAME: &str = "postgres";
@@ -92,7 +93,14 @@ impl Component for Postgres {
 
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
         let mut plan = ComponentPlan::default();
-        for shard in self.shards(shop) {
+        let database = shop.database(&self.database);
+        plan.objects = moves::objects(shop, database, seen);
+        let has_ended = database.moving.as_ref().is_some_and(|it| it.has_ended());
+        for shard in if has_ended {
+            self.shards(shop)
+        } else {
+            self.all_shards(shop)
+        } {
             let instances = instances(&shard, seen);
             plan.objects.extend(objects::objects(&shard, instances.count, seen));
             for upstream in Upstream::of(&shard) {
@@ -109,6 +117,7 @@ impl Component for Postgres {
                 Some(switchover) => plan.tasks.push(switchover),
                 None => plan.rollouts.push(rollout::rollout(
                     &shard.scope(),
+                    shard.database.version,
                     instances.count,
                     shard.synchronous(),
                     seen,
@@ -119,11 +128,20 @@ impl Component for Postgres {
     }
 
     fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
-        self.shards(shop).iter().flat_map(Shard::listeners).collect()
+        self.all_shards(shop).iter().flat_map(Shard::listeners).collect()
     }
 
     fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
-        self.shards(shop).iter().flat_map(Shard::certificates).collect()
+        let mover = shop
+            .database(&self.database)
+            .moving
+            .iter()
+            .map(|_| Holder::new(&names::mover_label(&self.database), []));
+        self.all_shards(shop)
+            .iter()
+            .flat_map(Shard::certificates)
+            .chain(mover)
+            .collect()
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
@@ -138,8 +156,19 @@ impl Postgres {
         }
     }
 
+    /// Those that serve.
     fn shards<'a>(&self, shop: &'a ValidatedShop) -> Vec<Shard<'a>> {
-        let database = shop.database(&self.database);
+        self.shards_of(shop, shop.database(&self.database))
+    }
+
+    fn all_shards<'a>(&self, shop: &'a ValidatedShop) -> Vec<Shard<'a>> {
+        shop.database(&self.database)
+            .sides()
+            .flat_map(|it| self.shards_of(shop, it))
+            .collect()
+    }
+
+    fn shards_of<'a>(&self, shop: &'a ValidatedShop, database: &'a Database) -> Vec<Shard<'a>> {
         let shard = |id| Shard {
             shop,
             database,
@@ -155,7 +184,7 @@ impl Postgres {
             let scope = shard.scope();
             (0..instances(shard, seen).count).map(move |ordinal| pod_name(&scope, ordinal))
         };
-        self.shards(shop).iter().flat_map(of).collect()
+        self.all_shards(shop).iter().flat_map(of).collect()
     }
 }
 
@@ -213,6 +242,8 @@ impl Shard<'_> {
         // Services migrate past the pooler, and members pause it.
         let mut clients = Vec::from_iter(uses.map(|(uses, _)| Caller::UsersOf(*uses)));
         clients.extend([members.clone(), Caller::Collector, Caller::Operator]);
+        // Its mover, and the other side.
+        clients.extend(self.is_moving().then_some(Caller::Databases));
         // Also a pooler that the spec no longer has: it may still run.
         let poolers = [Upstream::Primary, Upstream::Standbys].map(|upstream| upstream.label(self));
         let direct = poolers.iter().cloned().map(Caller::Own).chain([Caller::Drills]);
@@ -235,9 +266,13 @@ impl Shard<'_> {
         listeners
     }
 
+    fn is_moving(&self) -> bool {
+        self.shop.database(&self.id.database).moving.is_some()
+    }
+
     /// `orders shard 1`, or just `catalog`.
     fn words(&self) -> String {
-        if self.database.shards > 1 {
+        if self.database.shards > 1 || self.is_moving() {
             format!("{} shard {}", self.id.database, self.id.index)
         } else {
             self.id.database.clone()

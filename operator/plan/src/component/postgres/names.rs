@@ -43,3 +43,13 @@ pub fn pooler(shop: &str, shard: &ShardId) -> String {
 pub fn readers_pooler(shop: &str, shard: &ShardId) -> String {
     format!("{}-readers-pooler", scope(shop, shard))
 }
+
+/// The `name` label of a database's mover.
+pub fn mover_label(database: &str) -> String {
+    format!("{database}-{}", super::moves::MOVER)
+}
+
+/// Its Deployment, and the ConfigMap of the move.
+pub fn mover(shop: &str, database: &str) -> String {
+    format!("{shop}-{}", mover_label(database))
+}

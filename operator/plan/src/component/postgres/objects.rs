@@ -5,11 +5,12 @@ use super::config::{PATRONI_PORT, POSTGRES_PORT};
 use super::{Shard, config, names, pod};
 use crate::component::common_objects::{Backends, port_named};
 use crate::component::workload::{Stateful, claim_of, stateful_set};
-use crate::names::KEPT_ANNOTATIONS;
+use crate::names::{KEPT_ANNOTATIONS, LAYOUT_ANNOTATION};
 use crate::object::{Body, Object};
 use crate::observed::Observed;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use serde_json::json;
+use shop_api::moves::Layout;
 use shop_contract::port::{PATRONI, POSTGRES};
 
 pub fn objects(shard: &Shard<'_>, instances: u32, seen: &Observed) -> Vec<Object> {
@@ -42,12 +43,16 @@ pub fn objects(shard: &Shard<'_>, instances: u32, seen: &Observed) -> Vec<Object
         let has_successor = view.known().is_none_or(|view| view.has_successor(shard.synchronous()));
         objects.push(owner.budget_of(&scope, has_successor.into()));
     }
+    let layout = Some(shard.database.layout()).filter(|it| *it != Layout::original(it.shards));
     let wanted = Stateful {
         name: &scope,
         pods_service: names::pods(shop, &shard.id),
         replicas: instances,
         storage: &shard.database.storage,
-        annotations: [].into(),
+        annotations: layout
+            .iter()
+            .map(|it| (LAYOUT_ANNOTATION.into(), json!(it).to_string()))
+            .collect(),
     };
     objects.push(stateful_set(&owner, &wanted, pod::pod(shard), seen));
     objects

@@ -30,7 +30,7 @@ pub fn parameters(database: &Database, memory: Bytes, disk: Bytes) -> BTreeMap<S
 const FIXED: &[(&str, &str)] = &[
     // What it sets overrides the spec and Patroni on one member, even the wait for the standby, and nobody would know.
     ("allow_alter_system", "off"),
-    // Backups need archiving, and moving customers between shards will need logical decoding. To switch them on later would
+    // Backups need archiving, and moves need logical decoding. To switch them on later would
     // restart every database. Without backups each piece of WAL counts as archived at once, so none piles up.
     ("archive_command", "/bin/true"),
     ("archive_mode", "on"),

@@ -39,7 +39,7 @@ pub fn pod(shard: &Shard<'_>) -> Pod {
             "/dev/shm",
             &crate::shop::Bytes(shard.database.memory.0 / 4).to_string(),
         );
-    let volumes = backup::with_secrets(shop, volumes);
+    let volumes = backup::with_secrets(shard, volumes);
     let selector = shard.owner().selector();
     let spec = PodSpec {
         service_account_name: Some(names::account(&shop.name)),

@@ -37,6 +37,8 @@ pub struct Shard {
     pub database: String,
     #[serde(skip)]
     pub scope: String,
+    /// Else it is on the other side of a move.
+    pub serves: bool,
     /// Commits wait for a standby.
     pub synchronous: bool,
     /// Patroni leaves failover to people.
@@ -110,8 +112,17 @@ pub fn read(shop: &str, status: &ShopDeploymentStatus, pods: &[Pod], records: &[
             .iter()
             .filter_map(move |shard| Some(id(database?, shard.index)))
     });
-    let ids = BTreeSet::from_iter(of_pods.chain(of_status));
-    ids.iter().map(|id| shard(shop, id, pods, records)).collect()
+    let serving = BTreeSet::from_iter(of_status);
+    let moved = |id: &ShardId| {
+        status.moves.iter().any(|it| it.database == id.database) && serving.iter().any(|it| it.database == id.database)
+    };
+    let ids = BTreeSet::from_iter(of_pods.chain(serving.clone()));
+    ids.iter()
+        .map(|id| Shard {
+            serves: serving.contains(id) || !moved(id),
+            ..shard(shop, id, pods, records)
+        })
+        .collect()
 }
 
 fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard {
@@ -166,6 +177,7 @@ fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard
         }
     };
     Shard {
+        serves: true,
         policy: Policy::deserialize(&config["sentinel"]).ok(),
         failovers: annotations(&scope).map(failovers).unwrap_or_default(),
         takeover: annotations(&scope).and_then(takeover).map(str::to_owned),

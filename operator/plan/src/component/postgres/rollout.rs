@@ -8,10 +8,14 @@ use crate::contract::Rollout;
 use crate::observed::{Observed, Seen};
 
 /// `instances`: how many the StatefulSet is to have. `synchronous`: commits are to wait for a standby.
-pub fn rollout(scope: &str, instances: u32, synchronous: bool, seen: &Observed) -> Rollout {
+pub fn rollout(scope: &str, version: u16, instances: u32, synchronous: bool, seen: &Observed) -> Rollout {
     let view = seen.datastore(scope, component::View::postgres);
     // An image with another major version has no such folder, and could not open the data.
-    let versions = format!("{} --version; {}/postgres --version", pod::PROGRAM, config::PROGRAMS);
+    let versions = format!(
+        "{} --version; {}/postgres --version",
+        pod::PROGRAM,
+        config::programs(version)
+    );
     Rollout {
         stateful_set: scope.into(),
         preflight: vec!["/bin/sh".into(), "-ec".into(), versions],

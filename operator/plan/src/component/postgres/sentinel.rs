@@ -68,6 +68,12 @@ pub fn validate(spec: &Failover, databases: &mut [Database], problems: &mut Prob
             cool_down_seconds: cool_down.as_secs(),
             max_per_hour,
         });
+        if let Some(it) = &mut database.moving {
+            it.other.failover = database.failover.map(|policy| Policy {
+                voters: it.other.pooler.replicas + 1,
+                ..policy
+            });
+        }
     }
 }
 
@@ -81,7 +87,7 @@ pub fn count_voters(databases: &mut [Database], seen: &Observed) {
             its.filter(|it| pod::node(it).is_some() && !pod::is_replaced(it))
                 .count() as u16
         };
-        let least = (0..database.shards).map(scheduled).min().unwrap_or_default();
+        let least = database.layout().indexes().map(scheduled).min().unwrap_or_default();
         if let Some(policy) = &mut database.failover {
             policy.voters = least.max(2).min(database.pooler.replicas) + 1;
         }

@@ -1,14 +1,15 @@
 //! The section `spec.postgres`, validated: what the user wrote over what the audience asks for.
 
-use super::shards::ShardId;
+use super::moves::{Move, Pending, Wish, image_name};
 use super::size::{Size, sizes};
 use super::{names, pg_settings, sentinel};
 use crate::object::ComponentId;
 use crate::shop::{Bytes, Storage};
 use crate::topology::connections::{self, RESERVED};
-use crate::validate::{Context, Problems, Shape, compute};
+use crate::validate::{Context, Problems, compute};
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::Serialize;
+use shop_api::moves::Layout;
 use shop_api::rule::RESERVED_PARAMETERS;
 use shop_api::spec;
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
@@ -25,7 +26,15 @@ pub struct Database {
     /// `catalog`, `orders` or `payments`.
     pub name: String,
     pub image: String,
+    /// These four are its [`Layout`].
+    pub first: u16,
     pub shards: u16,
+    pub version: u16,
+    pub revision: u16,
+    #[serde(skip)]
+    pub moving: Option<Box<Move>>,
+    #[serde(skip)]
+    pub pending: Option<Pending>,
     /// Standbys beside the primary, per shard.
     pub replicas: u16,
     pub storage: Storage,
@@ -55,6 +64,35 @@ pub struct Pooler {
 }
 
 impl Database {
+    pub fn layout(&self) -> Layout {
+        let Self {
+            first,
+            shards,
+            version,
+            revision,
+            ..
+        } = *self;
+        Layout {
+            first,
+            shards,
+            version,
+            revision,
+        }
+    }
+
+    /// Itself, and during a move the servers that do not serve.
+    pub fn sides(&self) -> impl Iterator<Item = &Self> {
+        [self].into_iter().chain(self.moving.as_ref().map(|it| &it.other))
+    }
+
+    /// Of the pods with this label `name`.
+    pub fn is_only_for_move(&self, label: &str) -> bool {
+        let is_of = |id| format!("{label}-").starts_with(&format!("{}-", names::label(&id)));
+        self.moving
+            .as_ref()
+            .is_some_and(|it| label == names::mover_label(&self.name) || super::shards::ids(&it.other).any(is_of))
+    }
+
     pub fn component(&self) -> ComponentId {
         super::component(&self.name)
     }
@@ -68,43 +106,56 @@ impl Database {
 
 pub(in crate::component) fn databases(context: &Context, problems: &mut Problems) -> Vec<Database> {
     let spec = &context.spec.postgres;
-    let field = "spec.postgres.orders.shards";
-    let shards = problems.immutable(field, spec.orders.shards, existing_shards(context));
-    let [catalog, orders, payments] = sizes(context, shards);
-    let shards = problems.between(field, shards, orders.shards, (1, 256));
-    let mut databases = vec![
-        database(context, CATALOG, &spec.catalog, catalog, problems),
-        database(
-            context,
-            ORDERS,
-            &spec.orders.database,
-            Size { shards, ..orders },
-            problems,
-        ),
-        database(context, PAYMENTS, &spec.payments, payments, problems),
+    let shards = spec
+        .orders
+        .shards
+        .map(|it| problems.between("spec.postgres.orders.shards", Some(it), it, (1, 256)));
+    let all = [
+        (CATALOG, &spec.catalog, None),
+        (ORDERS, &spec.orders.database, shards),
+        (PAYMENTS, &spec.payments, None),
     ];
+    let mut databases = Vec::from_iter(all.into_iter().enumerate().map(|(position, (name, spec, shards))| {
+        let size = problems.bytes(
+            &format!("spec.postgres.{name}.storage.size"),
+            spec.storage.size.as_ref(),
+        );
+        let (wish, new) = (
+            Wish {
+                context,
+                name,
+                shards,
+                size,
+                spec,
+            },
+            sizes(context, shards)[position],
+        );
+        wish.resolve((new.shards, new.storage), problems, |layout, storage, problems| {
+            database(
+                &wish,
+                layout,
+                storage,
+                sizes(context, Some(layout.shards))[position],
+                problems,
+            )
+        })
+    }));
     sentinel::validate(&context.spec.policies.failover, &mut databases, problems);
     databases
 }
 
-/// Customers are where the map says; claims may be left from an earlier shop with more shards.
-fn existing_shards(context: &Context) -> Option<u16> {
-    let shape = context.shape;
-    let up_to = |sets: &BTreeMap<String, Shape>| sets.keys().filter_map(|set| shards_up_to(context.shop, set)).max();
-    up_to(&shape.stateful_sets).max(shape.mapped_shards.or(up_to(&shape.claims)))
-}
-
-/// How many shards of `orders` there must be for this StatefulSet to be one of theirs.
-fn shards_up_to(shop: &str, stateful_set: &str) -> Option<u16> {
-    let index = stateful_set
-        .strip_prefix(shop)?
-        .strip_prefix('-')?
-        .strip_prefix(ORDERS)?;
-    let index: u16 = index.strip_prefix('-')?.parse().ok()?;
-    Some(index.saturating_add(1))
-}
-
-fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, problems: &mut Problems) -> Database {
+fn database(wish: &Wish, layout: Layout, storage: Storage, size: Size, problems: &mut Problems) -> Database {
+    let (
+        Wish {
+            context, name, spec, ..
+        },
+        Layout {
+            first,
+            shards,
+            version,
+            revision,
+        },
+    ) = (*wish, layout);
     let field = format!("spec.postgres.{name}");
     let at = |part: &str| format!("{field}.{part}");
     let replicas = problems.between(&at("replicas"), spec.replicas, size.replicas, (0, MOST_STANDBYS));
@@ -120,23 +171,18 @@ fn database(context: &Context, name: &str, spec: &spec::Database, size: Size, pr
         pg_settings::Limits { memory, connections },
         problems,
     );
-    let volume = |index| {
-        let shard = ShardId {
-            database: name.into(),
-            index,
-        };
-        context.shape.volume(&names::scope(context.shop, &shard))
-    };
-    // A shard whose StatefulSet is being replaced does not speak for the others.
-    let existing = (0..size.shards)
-        .filter_map(volume)
-        .min_by_key(|volume| (volume.claimed, volume.size));
+
     Database {
         name: name.into(),
-        image: context.image(context.spec.postgres.image.as_ref(), super::NAME),
-        shards: size.shards,
+        image: context.image(context.spec.postgres.image.as_ref(), &image_name(version)),
+        first,
+        shards,
+        version,
+        revision,
+        moving: None,
+        pending: None,
         replicas,
-        storage: compute::storage(&at("storage"), &spec.storage, size.storage, existing, problems),
+        storage,
         resources,
         memory,
         parameters: spec.parameters.clone(),

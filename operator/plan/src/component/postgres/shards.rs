@@ -3,14 +3,16 @@
 
 use super::names;
 use super::settings::Database;
+use crate::component::View;
 use crate::names::host;
+use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 use serde::{Deserialize, Serialize};
 use shop_contract::database::{CATALOG, PAYMENTS};
 use shop_contract::port;
 use shop_contract::shard_map::{Address, ShardMap};
 
-/// One database cluster: `catalog` or `payments` (always shard 0), or a shard of `orders`.
+/// One database cluster: `catalog` or `payments` , or a shard of `orders`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ShardId {
     pub database: String,
@@ -18,18 +20,18 @@ pub struct ShardId {
 }
 
 impl ShardId {
-    /// The only shard of a database that has one.
-    pub fn only(database: &str) -> Self {
+    /// The shard of a database that has one.
+    pub fn only(database: &Database) -> Self {
         Self {
-            database: database.into(),
-            index: 0,
+            database: database.name.clone(),
+            index: database.first,
         }
     }
 }
 
 /// Every shard of a database, in order.
 pub fn ids(database: &Database) -> impl Iterator<Item = ShardId> {
-    (0..database.shards).map(move |index| ShardId {
+    database.layout().indexes().map(move |index| ShardId {
         database: database.name.clone(),
         index,
     })
@@ -46,10 +48,13 @@ pub struct Ports {
 }
 
 pub fn ports(shard: &ShardId) -> Ports {
-    let place = match shard.database.as_str() {
-        CATALOG => 0,
-        PAYMENTS => 1,
-        _ => 2 + shard.index,
+    // Each move takes new indexes.
+    let place = match (shard.database.as_str(), shard.index) {
+        (CATALOG, 0) => 0,
+        (PAYMENTS, 0) => 1,
+        (CATALOG, index) => 900 + index % 50,
+        (PAYMENTS, index) => 950 + index % 50,
+        (_, index) => 2 + index % 898,
     };
     Ports {
         postgres: port::POSTGRES + place,
@@ -60,29 +65,88 @@ pub fn ports(shard: &ShardId) -> Ports {
 
 /// The first map of a shop: buckets evenly over the shards, generation 1.
 pub fn even_map(shop: &ValidatedShop) -> ShardMap {
-    ShardMap::even(1, shop.orders().shards, |index| addresses(shop, index))
+    let (database, first) = (&shop.orders().name, shop.orders().first);
+    let id = |position| ShardId {
+        database: database.clone(),
+        index: first + position,
+    };
+    let mut map = ShardMap::even(1, shop.orders().shards, |it| addresses(shop, &id(it)));
+    map.shards.iter_mut().for_each(|it| it.index += first);
+    map
+}
+
+/// The map to publish. One that exists keeps its buckets until a mover reports another. Where customers may have moved, one
+/// that is lost is asked of the shards.
+pub fn map(shop: &ValidatedShop, seen: &Observed) -> Result<ShardMap, String> {
+    let orders = shop.orders();
+    let moved = orders.moving.as_ref().and_then(|it| it.report.map.as_ref());
+    let is_its = |map: &&ShardMap| {
+        orders.moving.is_some()
+            || map.shards.iter().all(|it| it.index >= orders.first)
+                && map.shards.iter().any(|it| it.index == orders.first)
+    };
+    if let Seen::Unknown(why) = &seen.shard_map {
+        return Err(format!("the shard map is left as it is: it cannot be read: {why}"));
+    }
+    if let Some(newest) = moved
+        .into_iter()
+        .chain(seen.shard_map.known().filter(is_its))
+        .max_by_key(|it| it.generation)
+    {
+        return Ok(with_addresses(shop, newest.clone()));
+    }
+    let mut map = even_map(shop);
+    let has_volumes = seen.claims.known().is_some_and(|it| !it.is_empty());
+    let is_first = match shop.map_generation {
+        0 => !has_volumes && shop.spec.restore_from.is_none(),
+        generation => generation == 1,
+    };
+    if is_first && orders.first == 0 && orders.moving.is_none() {
+        return Ok(map);
+    }
+    map.generation = shop.map_generation.max(1);
+    for (shard, id) in map.shards.iter_mut().zip(ids(orders)) {
+        let view = seen.datastore(&names::scope(&shop.name, &id), View::postgres);
+        let Some(contents) = view.known().and_then(|it| it.contents.as_ref()) else {
+            return Err(format!(
+                "the shard map is published when {} has told its buckets",
+                names::label(&id)
+            ));
+        };
+        if let Some(buckets) = contents.note.buckets {
+            shard.buckets = vec![buckets];
+            map.generation = map.generation.max(2);
+        }
+        if let Some(told) = contents.note.map.clone().filter(|it| it.generation >= map.generation) {
+            return Ok(with_addresses(shop, told));
+        }
+    }
+    map.check().map_err(|error| format!("the shards disagree: {error}"))?;
+    Ok(map)
 }
 
 /// The same buckets, where their shards answer now.
 pub fn with_addresses(shop: &ValidatedShop, mut map: ShardMap) -> ShardMap {
     for shard in &mut map.shards {
-        (shard.pooler, shard.primary) = addresses(shop, shard.index);
+        (shard.pooler, shard.primary) = addresses(
+            shop,
+            &ShardId {
+                database: shop.orders().name.clone(),
+                index: shard.index,
+            },
+        );
     }
     map
 }
 
-/// Of the pooler and of the primary of a shard of `orders`.
-fn addresses(shop: &ValidatedShop, index: u16) -> (Address, Address) {
-    let shard = ShardId {
-        database: shop.orders().name.clone(),
-        index,
-    };
+/// Of the pooler and of the primary of a shard.
+pub(super) fn addresses(shop: &ValidatedShop, shard: &ShardId) -> (Address, Address) {
     let at = |service: String, port| Address {
         host: host(&shop.namespace, &service),
         port,
     };
     (
-        at(names::pooler(&shop.name, &shard), port::PGBOUNCER),
-        at(names::scope(&shop.name, &shard), port::POSTGRES),
+        at(names::pooler(&shop.name, shard), port::PGBOUNCER),
+        at(names::scope(&shop.name, shard), port::POSTGRES),
     )
 }

@@ -27,6 +27,15 @@ pub struct View {
     pub free_space: Option<u64>,
     /// From beside the primary.
     pub backup: Option<Box<super::backup::Report>>,
+    /// By the primary, if that answers.
+    pub contents: Option<Box<Contents>>,
+}
+
+/// Of the shop's database on a server.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Contents {
+    pub bytes: u64,
+    pub note: shop_contract::gate::Note,
 }
 
 /// A shard: its members, and how to log in to whoever is the primary.
@@ -172,6 +181,9 @@ impl View {
     pub fn steady(&self) -> Self {
         let mut steady = self.clone();
         steady.free_space = None;
+        if let Some(it) = &mut steady.contents {
+            it.bytes = 0;
+        }
         for member in &mut steady.members {
             member.lag_bytes = member.lag_bytes.map(|lag| lag / FAR_BEHIND);
         }
@@ -200,6 +212,7 @@ impl View {
             read_only: false,
             free_space: None,
             backup: None,
+            contents: Some(Box::default()),
         }
     }
 }

@@ -38,7 +38,7 @@ impl Component for Prerequisites {
             component: service::NAME,
             name: ID.into(),
         };
-        let map = wanted_map(shop, &seen.shard_map);
+        let map = shards::map(shop, seen);
         let mut plan = ComponentPlan {
             objects: vec![secret(&owner), accepted_spec(&owner)],
             incomplete: map.is_err(),
@@ -66,10 +66,11 @@ impl Component for Prerequisites {
         let mut problems = certificates::problems(shop, seen);
         problems.extend(passwords::problems(shop, seen));
         problems.extend(rotate::problem(shop));
-        match (&seen.shard_map, wanted_map(shop, &seen.shard_map)) {
+        match (&seen.shard_map, shards::map(shop, seen)) {
             (Seen::Known(_), _) if problems.is_empty() => Health::new(State::Ready, "", 0, 0),
             (Seen::Known(_), _) => Health::new(State::Degraded, problems.join("; "), 0, 0),
             (Seen::Absent, Ok(_)) => Health::new(State::Progressing, "the shard map is not published yet", 0, 0),
+            (Seen::Absent, Err(why)) if !shop.has_sold => Health::new(State::Progressing, why, 0, 0),
             (Seen::Absent, Err(why)) => Health::new(State::Unavailable, why, 0, 0),
             (Seen::Unknown(why), _) => Health::unknown(format!("the shard map cannot be read: {why}")),
         }
@@ -103,21 +104,6 @@ fn secret(owner: &Owner<'_>) -> Object {
             labels: owner.labels(),
             keys,
         },
-    }
-}
-
-/// The map to publish. One that exists keeps its buckets, whatever an even distribution would be today. One that was
-/// deleted or spoilt is written again only if it was the first: the status remembers its generation.
-fn wanted_map(shop: &ValidatedShop, published: &Seen<ShardMap>) -> Result<ShardMap, String> {
-    let first = shards::even_map(shop);
-    match published {
-        Seen::Known(found) => Ok(shards::with_addresses(shop, found.clone())),
-        Seen::Absent if shop.map_generation <= first.generation => Ok(first),
-        Seen::Absent => Err(format!(
-            "the shard map is lost, and customers have moved since the first one: create ConfigMap {} from a backup",
-            names::shard_map(&shop.name)
-        )),
-        Seen::Unknown(why) => Err(format!("the shard map is left as it is: it cannot be read: {why}")),
     }
 }
 

@@ -1,11 +1,23 @@
 //! The shard map once customers are distributed by it, the keys of the Secret, Patroni's rights.
 
-use super::{Prerequisites, wanted_map};
+use super::Prerequisites;
 use crate::component::postgres::shards;
 use crate::contract::Component;
 use crate::fixtures::{empty_world, shop};
 use crate::object::Body;
-use crate::observed::Seen;
+use crate::observed::{Observed, Seen};
+use crate::shop::ValidatedShop;
+use shop_contract::shard_map::ShardMap;
+
+fn wanted_map(shop: &ValidatedShop, published: &Seen<ShardMap>) -> Result<ShardMap, String> {
+    shards::map(
+        shop,
+        &Observed {
+            shard_map: published.clone(),
+            ..empty_world()
+        },
+    )
+}
 
 #[test]
 fn customers_stay_where_the_published_map_says() {
@@ -24,13 +36,13 @@ fn customers_stay_where_the_published_map_says() {
 }
 
 #[test]
-fn a_lost_map_is_made_again_only_if_nobody_has_moved() {
+fn a_lost_map_is_not_guessed_once_customers_have_moved() {
     let mut shop = shop();
     shop.map_generation = 1;
     assert_eq!(wanted_map(&shop, &Seen::Absent).unwrap(), shards::even_map(&shop));
     shop.map_generation = 2;
     let lost = wanted_map(&shop, &Seen::Absent).unwrap_err();
-    assert!(lost.contains("demo-shard-map from a backup"), "{lost}");
+    assert!(lost.contains("orders-0 has told its buckets"), "{lost}");
     assert_eq!(Prerequisites.health(&shop, &empty_world()).message, lost);
 }
 

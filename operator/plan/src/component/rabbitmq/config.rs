@@ -14,6 +14,8 @@ pub const ENVIRONMENT_FILE: &str = "rabbitmq-env.conf";
 pub const MEMBERSHIP: &str = "shop_membership";
 /// The one that keeps a node's replicas of queues running.
 pub const REPLICAS: &str = "shop_replicas";
+/// The one that removes a node from the cluster.
+pub const RESIZE: &str = "shop_resize";
 
 pub fn files(shop: &ValidatedShop) -> [(&'static str, String); 5] {
     [
@@ -25,22 +27,16 @@ pub fn files(shop: &ValidatedShop) -> [(&'static str, String); 5] {
     ]
 }
 
+/// The same for any number of nodes, so that a change of it restarts none.
 pub fn file(shop: &ValidatedShop) -> String {
-    let nodes = shop.datastores.rabbitmq.nodes;
     let sized = [
         ("management.tcp.port", RABBITMQ_MANAGEMENT.to_string()),
         ("prometheus.tcp.port", RABBITMQ_METRICS.to_string()),
         ("vm_memory_high_watermark.absolute", memory(shop).to_string()),
-        ("cluster_formation.target_cluster_size_hint", nodes.to_string()),
-        (
-            "quorum_queue.continuous_membership_reconciliation.target_group_size",
-            nodes.to_string(),
-        ),
     ];
-    let cluster = if nodes > 1 { CLUSTER_SETTINGS } else { &[] };
     let fixed = COMMON_SETTINGS
         .iter()
-        .chain(cluster)
+        .chain(CLUSTER_SETTINGS)
         .map(|(name, value)| (*name, (*value).to_owned()));
     fixed
         .chain(sized)
@@ -150,4 +146,9 @@ const CLUSTER_SETTINGS: &[(&str, &str)] = &[
         "5000",
     ),
     ("quorum_queue.continuous_membership_reconciliation.interval", "15000"),
+    // The most nodes there can be: a replica on each.
+    (
+        "quorum_queue.continuous_membership_reconciliation.target_group_size",
+        "7",
+    ),
 ];

@@ -16,7 +16,7 @@ pub fn health(shop: &ValidatedShop, seen: &Observed) -> Health {
     };
     let view = view(shop, seen);
     let (state, message) = match &view {
-        _ if pods.ready < majority(shop) => without_majority(&pods, &view, wanted),
+        _ if pods.ready < needed(shop, view.known().copied()) => without_majority(&pods, &view, wanted),
         Seen::Known(view) => with_majority(shop, seen, view, &pods),
         Seen::Unknown(why) => (State::Unknown, format!("its management API cannot be asked: {why}")),
         Seen::Absent => (State::Progressing, "its management API does not answer yet".into()),
@@ -27,6 +27,12 @@ pub fn health(shop: &ValidatedShop, seen: &Observed) -> Health {
         format!("rabbitmq: {message}")
     };
     Health::new(state, message, pods.ready, wanted)
+}
+
+/// Nodes that have no replicas yet, or none any more, do not count for the majority.
+fn needed(shop: &ValidatedShop, view: Option<&View>) -> u32 {
+    let replicas = view.and_then(|view| view.replicas).unwrap_or(u16::MAX);
+    majority(shop).min(u32::from(replicas) / 2 + 1)
 }
 
 fn without_majority(pods: &WorkloadStatus<'_>, view: &Seen<&View>, wanted: u32) -> (State, String) {
@@ -51,7 +57,7 @@ fn without_majority(pods: &WorkloadStatus<'_>, view: &Seen<&View>, wanted: u32) 
 fn with_majority(shop: &ValidatedShop, seen: &Observed, view: &View, pods: &WorkloadStatus<'_>) -> (State, String) {
     let (wanted, ready, running) = (shop.datastores.rabbitmq.nodes, pods.ready, view.running_nodes.len());
     let in_cluster = format!("{running} of {wanted} nodes are in the cluster, {ready} pods are ready");
-    if running < majority(shop) as usize {
+    if running < needed(shop, Some(view)) as usize {
         return (State::Progressing, in_cluster);
     }
     if let Some(missing) = view.missing.first() {

@@ -4,6 +4,7 @@
 mod config;
 mod engine;
 mod health;
+mod nodes;
 mod pod;
 mod settings;
 mod tasks;
@@ -85,6 +86,12 @@ impl Component for RabbitMq {
     }
 
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
+        let nodes = nodes::nodes(shop, seen);
+        let shop = &*nodes::with_nodes(shop, nodes.count);
+        let mut rollout = rollout(shop, seen);
+        if nodes.is_leaving {
+            rollout.restart_blocker.clone_from(&nodes.waiting);
+        }
         let owner = Owner {
             shop,
             id: self.id(),
@@ -93,9 +100,14 @@ impl Component for RabbitMq {
         };
         let mut plan = ComponentPlan {
             objects: objects(&owner, seen),
-            rollouts: vec![rollout(shop, seen)],
+            rollouts: vec![rollout],
+            tasks: nodes.tasks,
             ..ComponentPlan::default()
         };
+        plan.waiting.extend(nodes.waiting.map(|reason| Waiting {
+            component: self.id(),
+            reason,
+        }));
         match tasks::plan(shop, seen) {
             Ok(task) => plan.tasks.extend(task),
             Err(reason) => plan.waiting.push(Waiting {
@@ -130,7 +142,7 @@ impl Component for RabbitMq {
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
-        health::health(shop, seen)
+        health::health(&nodes::with_nodes(shop, nodes::nodes(shop, seen).count), seen)
     }
 }
 
@@ -144,7 +156,7 @@ fn rollout(shop: &ValidatedShop, seen: &Observed) -> Rollout {
     };
     let single = (nodes < 2).then(|| (names::pod(&stateful_set, 0), None));
     // The new image also has to contain what we add to RabbitMQ.
-    let modules = [config::MEMBERSHIP, config::REPLICAS].join(", ");
+    let modules = [config::MEMBERSHIP, config::REPLICAS, config::RESIZE].join(", ");
     let has_modules = format!("ok = code:ensure_modules_loaded([{modules}]), halt().");
     Rollout {
         preflight: ["/usr/bin/erl", "-noshell", "-eval", &has_modules]
@@ -171,6 +183,7 @@ fn objects(owner: &Owner<'_>, seen: &Observed) -> Vec<Object> {
     let mut objects = vec![
         owner.account(&name),
         owner.config_map(&name, &config::files(shop)),
+        pod::hosts(owner),
         owner.service(&name, all(), clients.map(|(name, number)| port(name, number)).into()),
         owner.headless(&pods, all(), between.into()),
     ];

@@ -1,6 +1,6 @@
 //! The pod of one node.
 
-use super::config::{self, ENVIRONMENT_FILE, FILE, MEMBERSHIP, PLUGINS_FILE, REPLICAS};
+use super::config::{self, ENVIRONMENT_FILE, FILE, MEMBERSHIP, PLUGINS_FILE, REPLICAS, RESIZE};
 use super::{ADMIN, ADMIN_PASSWORD, ERLANG_COOKIE, NAME, Ports, object_name};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
@@ -9,14 +9,16 @@ use crate::component::fragment::volume::{self, PodVolumes};
 use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::{CLAIM, Pod};
 use crate::names;
+use crate::object::Object;
 use crate::task::SecretRef;
 use crate::topology::placement;
-use k8s_openapi::api::core::v1::{Container, EnvVar, PodSpec, Probe};
+use k8s_openapi::api::core::v1::{ConfigMapKeySelector, Container, EnvVar, EnvVarSource, PodSpec, Probe};
 use shop_contract::port::{RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_METRICS};
 
 const PROGRAM: &str = "/usr/sbin/rabbitmq-server";
 /// Where RabbitMQ keeps everything it writes: its home.
 const DATA: &str = "/var/lib/rabbitmq";
+const NODES: &str = "NODES";
 const CONFIG: &str = "/etc/shop/rabbitmq";
 
 pub fn pod(owner: &Owner<'_>) -> Pod {
@@ -38,8 +40,10 @@ pub fn pod(owner: &Owner<'_>) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateful(&owner.selector())
     };
-    Pod::new(spec)
-        .with_config_digest(&config::files(shop))
+    let mut pod = Pod::new(spec);
+    pod.annotations
+        .insert(names::RESIZABLE_ANNOTATION.into(), "true".into());
+    pod.with_config_digest(&config::files(shop))
         .with_certificate(shop, NAME)
         .reloading([passwords::path(ERLANG_COOKIE)], CHANGE_COOKIE)
 }
@@ -55,7 +59,7 @@ const START_SCRIPT: &str = r#"trap 'exit 143' TERM
 install -m 0400 "$COOKIE_FILE" "$HOME/.erlang.cookie"
 own=${RABBITMQ_NODENAME#*@}
 until getent hosts "$own" > /dev/null; do sleep 1; done
-if [ "$NODES" != "$own" ] && [ ! -e "$HOME/mnesia/$RABBITMQ_NODENAME/schema.DAT" ]; then
+if [ ! -e "$HOME/mnesia/$RABBITMQ_NODENAME/schema.DAT" ]; then
   erl $CTL_ERL_ARGS -noinput -hidden -name "start@$own" -kernel inet_dist_listen_min "$RABBITMQ_DIST_PORT" \
     inet_dist_listen_max "$RABBITMQ_DIST_PORT" -run "$MEMBERSHIP" decide $NODES &
   wait "$!"
@@ -95,17 +99,39 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
     }
 }
 
-fn environment(owner: &Owner<'_>) -> Vec<EnvVar> {
+fn hosts_name(shop: &str) -> String {
+    format!("{shop}-rabbitmq-nodes")
+}
+
+/// Of all nodes. Neither in the template nor with its files, which only a rollout changes.
+pub fn hosts(owner: &Owner<'_>) -> Object {
     let shop = owner.shop;
     let set = object_name(&shop.name);
     let nodes: Vec<String> = (0..u32::from(shop.datastores.rabbitmq.nodes))
         .map(|ordinal| config::host(shop, &names::pod(&set, ordinal)))
         .collect();
+    owner.config_map(&hosts_name(&shop.name), &[(NODES, nodes.join(" "))])
+}
+
+fn environment(owner: &Owner<'_>) -> Vec<EnvVar> {
+    let shop = owner.shop;
+    let hosts = EnvVarSource {
+        config_map_key_ref: Some(ConfigMapKeySelector {
+            name: hosts_name(&shop.name),
+            key: NODES.into(),
+            optional: None,
+        }),
+        ..EnvVarSource::default()
+    };
     vec![
         env::field_ref("POD_NAME", "metadata.name"),
         env::field_ref("POD_IP", "status.podIP"),
         env::plain("HOME", DATA),
-        env::plain("NODES", nodes.join(" ")),
+        EnvVar {
+            name: NODES.into(),
+            value: None,
+            value_from: Some(hosts),
+        },
         env::plain("MEMBERSHIP", MEMBERSHIP),
         env::plain("COOKIE_FILE", passwords::path(ERLANG_COOKIE)),
         env::plain(
@@ -114,7 +140,10 @@ fn environment(owner: &Owner<'_>) -> Vec<EnvVar> {
         ),
         env::plain("RABBITMQ_USE_LONGNAME", "true"),
         env::plain("RABBITMQ_DIST_PORT", RABBITMQ_CLUSTER.to_string()),
-        env::plain("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", format!("-s {REPLICAS}")),
+        env::plain(
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
+            format!("-s {REPLICAS} -s {RESIZE}"),
+        ),
         env::plain("RABBITMQ_CONF_ENV_FILE", format!("{CONFIG}/{ENVIRONMENT_FILE}")),
         env::plain("RABBITMQ_CONFIG_FILE", format!("{CONFIG}/{FILE}")),
         env::plain("RABBITMQ_ENABLED_PLUGINS_FILE", format!("{CONFIG}/{PLUGINS_FILE}")),

@@ -37,11 +37,9 @@ impl Settings {
             ..context.for_peak(NAME, BROKER_NODES, compute)
         };
         let size = Bytes(gi * GI).max(volume((2.0 * context.demand.queued()) as u64));
-        // The number of nodes is odd: the last claim may not have been made when the set was lost.
+        // The number of nodes is odd: the last claim may not have been made when the set was lost, or nodes are leaving.
         let existing = context.shape.get(&set, |shape| shape.replicas).map(|nodes| nodes | 1);
-        let nodes = problems
-            .immutable("spec.rabbitmq.nodes", spec.nodes, existing)
-            .unwrap_or(sized);
+        let nodes = spec.nodes.or(existing).unwrap_or(sized);
         if ![1, 3, 5, 7].contains(&nodes) {
             problems.add("spec.rabbitmq.nodes", nodes, "must be one of 1, 3, 5, 7");
         }

@@ -16,6 +16,8 @@ pub enum Task {
     EnsureTopology(Broker),
     /// Empties all queues, for the restore that is named.
     Purge(Broker, String),
+    /// Asks the cluster to remove the node of this pod, or none.
+    SetLeaving(Broker, Option<String>),
 }
 
 impl Task {
@@ -25,6 +27,10 @@ impl Task {
                 secrets: vec![broker.admin_password.clone(), broker.user_password.clone()],
                 sets_passwords: true,
                 ..Summary::new("ensure_rabbitmq", &broker.host)
+            },
+            Task::SetLeaving(broker, _) => Summary {
+                secrets: vec![broker.admin_password.clone()],
+                ..Summary::new("resize_rabbitmq", &broker.host)
             },
             Task::Purge(broker, _) => Summary {
                 secrets: vec![broker.admin_password.clone()],
@@ -59,6 +65,11 @@ pub fn task(shop: &ValidatedShop) -> crate::Task {
 
 pub fn purge(shop: &ValidatedShop, restore: &str) -> crate::Task {
     Task::Purge(of(shop), restore.into()).into()
+}
+
+/// The same task whatever number of nodes is wanted.
+pub fn set_leaving(shop: &ValidatedShop, pod: Option<&str>) -> crate::Task {
+    Task::SetLeaving(Broker { nodes: 0, ..of(shop) }, pod.map(str::to_owned)).into()
 }
 
 fn of(shop: &ValidatedShop) -> Broker {

@@ -1,9 +1,10 @@
 //! When the topology is made, and how the health of the nodes is told.
 
+use super::tasks::set_leaving;
 use super::{NAME, RabbitMq, View, config};
 use crate::component;
 use crate::contract::Component;
-use crate::fixtures::{datastores, empty_world, pod, settled, shop, tiny_shop};
+use crate::fixtures::{datastores, empty_world, pod, settled, shop, shop_of};
 use crate::health::State;
 use crate::names;
 use crate::observed::{Observed, Seen, TaskOutcome};
@@ -30,20 +31,18 @@ fn view(seen: &mut Observed) -> &mut View {
     }
 }
 
-/// The environment variables of the pod.
-fn environment(shop: &ValidatedShop) -> serde_json::Value {
+fn planned(shop: &ValidatedShop, kind: &str, name: &str) -> serde_json::Value {
     let plan = RabbitMq.plan(shop, &empty_world()).unwrap();
-    let set = plan.objects.iter().find(|object| object.kind() == "StatefulSet");
-    set.unwrap().applied().unwrap()["spec"]["template"]["spec"]["containers"][0]["env"].clone()
+    let found = plan.objects.iter().find(|it| it.kind() == kind && it.name() == name);
+    found.unwrap().applied().unwrap().clone()
 }
 
 /// RabbitMQ's own discovery would found a second cluster beside the one that still lists a node without data.
 #[test]
 fn a_node_without_data_asks_all_others_before_it_starts() {
     let hosts = [0, 1, 2].map(|ordinal| format!("demo-rabbitmq-{ordinal}.demo-rabbitmq-pods.default.svc"));
-    let nodes = serde_json::json!({"name": "NODES", "value": hosts.join(" ")});
-    let environment = environment(&shop());
-    assert!(environment.as_array().unwrap().contains(&nodes), "{environment}");
+    let nodes = planned(&shop(), "ConfigMap", "demo-rabbitmq-nodes");
+    assert_eq!(nodes["data"]["NODES"], hosts.join(" "));
     let text = config::file(&shop());
     for line in [
         "cluster_formation.peer_discovery_backend = shop_membership\n",
@@ -52,10 +51,6 @@ fn a_node_without_data_asks_all_others_before_it_starts() {
     ] {
         assert!(text.contains(line), "{text}");
     }
-    assert!(
-        !config::file(&tiny_shop()).contains("peer_discovery"),
-        "a single node has nobody to ask"
-    );
 }
 
 #[test]
@@ -177,4 +172,70 @@ fn a_broker_in_pieces_does_not_serve() {
         "{}",
         health.message
     );
+}
+
+fn with(nodes: u16) -> ValidatedShop {
+    shop_of(&format!("rabbitmq: {{nodes: {nodes}}}"))
+}
+
+/// A healthy broker with its StatefulSet.
+fn existing(nodes: u16) -> Observed {
+    let mut seen = running(&with(nodes), nodes.into());
+    let mut set = planned(&with(nodes), "StatefulSet", "demo-rabbitmq");
+    set["metadata"]["annotations"][names::REPLICAS_ANNOTATION] = nodes.to_string().into();
+    seen.stateful_sets = Seen::Known(vec![serde_json::from_value(set).unwrap()]);
+    if let Seen::Known(pods) = &mut seen.pods {
+        for pod in pods {
+            pod.metadata.annotations = Some([(names::RESIZABLE_ANNOTATION.to_owned(), "true".to_owned())].into());
+        }
+    }
+    seen
+}
+
+fn towards(wanted: u16, seen: &Observed) -> (u16, Vec<crate::Task>) {
+    let nodes = super::nodes::nodes(&with(wanted), seen);
+    (nodes.count, nodes.tasks)
+}
+
+#[test]
+fn a_broker_serves_while_it_grows_and_restarts_nothing() {
+    let template = |nodes| planned(&with(nodes), "StatefulSet", "demo-rabbitmq")["spec"]["template"].clone();
+    assert_eq!(template(1), template(5));
+    let mut seen = existing(1);
+    view(&mut seen).replicas = Some(1);
+    assert_eq!(towards(3, &seen), (3, vec![]));
+    assert!(RabbitMq.health(&with(3), &seen).serves());
+    seen.pods = running(&with(1), 1).pods;
+    assert_eq!(towards(3, &seen).0, 1, "pods of an earlier release");
+}
+
+#[test]
+fn a_pod_goes_when_its_node_is_forgotten_even_if_it_is_wanted_again() {
+    let (mut seen, last) = (existing(3), "demo-rabbitmq-2");
+    assert_eq!(towards(1, &seen), (3, vec![set_leaving(&shop(), Some(last))]));
+    view(&mut seen).leaving = Some(last.into());
+    view(&mut seen).stopped_nodes = view(&mut seen).running_nodes.split_off(2);
+    assert_eq!(towards(1, &seen), (3, vec![]));
+    view(&mut seen).stopped_nodes.clear();
+    assert_eq!([1, 3, 5].map(|wanted| towards(wanted, &seen).0), [2; 3]);
+}
+
+#[test]
+fn no_node_leaves_a_broker_that_is_ill_or_unknown() {
+    let mut seen = existing(3);
+    view(&mut seen).under_replicated.push("a queue lacks a replica".into());
+    assert_eq!(towards(1, &seen), (3, vec![]));
+    seen.datastores = Seen::Unknown("no answer".into());
+    assert_eq!(towards(1, &seen), (3, vec![]));
+}
+
+#[test]
+fn nothing_is_left_of_a_removed_node_before_the_broker_grows() {
+    let mut seen = existing(1);
+    view(&mut seen).leaving = Some("demo-rabbitmq-1".into());
+    assert_eq!(towards(3, &seen), (1, vec![set_leaving(&shop(), None)]));
+    let (claim, uid) = ("data-demo-rabbitmq-1".to_owned(), "old".to_owned());
+    let left = serde_json::json!({"metadata": {"name": claim, "uid": uid}, "status": {"phase": "Bound"}});
+    seen.claims = Seen::Known(vec![serde_json::from_value(left).unwrap()]);
+    assert_eq!(towards(3, &seen), (1, vec![crate::Task::DeleteVolume { claim, uid }]));
 }

@@ -21,7 +21,13 @@ pub struct Broker {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct View {
     pub running_nodes: Vec<String>,
-    /// Bytes that are free for each of them, where it tells.
+    /// Members of the cluster that do not run.
+    pub stopped_nodes: Vec<String>,
+    /// The pod whose node the cluster is asked to remove, or has removed.
+    pub leaving: Option<String>,
+    /// Of the queue that has most.
+    pub replicas: Option<u16>,
+    /// Bytes that are free for each node that runs, where it tells.
     pub free_space: BTreeMap<String, u64>,
     /// Nodes that are short of memory or disk space, each in words. No node takes messages then.
     pub alarms: Vec<String>,
@@ -44,6 +50,11 @@ pub struct Backlog {
 }
 
 impl View {
+    pub fn has_member(&self, pod: &str) -> bool {
+        let mut members = self.running_nodes.iter().chain(&self.stopped_nodes);
+        members.any(|node| node.split(['@', '.']).nth(1) == Some(pod))
+    }
+
     /// By pod: `rabbit@demo-rabbitmq-0.demo-rabbitmq-pods.default.svc` runs in `demo-rabbitmq-0`.
     pub fn free_space(&self) -> Vec<(&str, u64)> {
         let free = self.free_space.iter();

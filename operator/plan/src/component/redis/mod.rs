@@ -23,7 +23,7 @@ use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
 pub use engine::Engine;
-use servers::servers;
+use servers::{progress, removed, servers};
 pub use settings::Settings;
 use shop_contract::port::{FREE_SPACE, REDIS, REDIS_BUS};
 use shop_contract::service::Uses;
@@ -73,7 +73,9 @@ impl Component for Redis {
             objects: objects(&owner(shop), servers.count, seen),
             ..ComponentPlan::default()
         };
-        let mut waiting = Vec::from_iter(servers.waiting);
+        let mut waiting = Vec::from_iter(progress(shop, seen).into_iter().chain(servers.waiting));
+        let leftovers = removed(shop, seen).into_iter();
+        plan.tasks.extend(leftovers.filter_map(|leftover| leftover.deletion));
         if shop.datastores.redis.cluster() {
             match tasks::plan(shop, seen, servers.count) {
                 Ok(task) => plan.tasks.extend(task.map(crate::Task::from)),

@@ -1,14 +1,16 @@
 //! How many servers a cluster has now. Kubernetes removes the highest ordinal first, primary or not: so fewer are wished
 //! for only once all primaries are among those that stay. Until then the others fail over, one after the other, each to a
 //! server that stays.
-//! See docs/decisions/scale-down.md.
+//! See docs/decisions/scale-down.md and docs/resizing.md.
 
 use super::tasks::{self, server};
-use super::view::{Member, View};
+use super::view::{Member, SLOTS, View};
 use super::{NAME, object_name, password, view};
+use crate::component::leftover::{Leftover, leftovers};
 use crate::component::workload_status::{WorkloadStatus, existing_replicas};
 use crate::observed::Observed;
 use crate::pod;
+use crate::policy::template;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
 
@@ -24,6 +26,15 @@ pub fn servers(shop: &ValidatedShop, seen: &Observed) -> Servers {
     let redis = &shop.datastores.redis;
     let wanted = redis.servers();
     let present = existing_replicas(seen, &object_name(&shop.name)).unwrap_or(wanted);
+    if present < wanted
+        && let Some(Leftover { pod, .. }) = removed(shop, seen).first()
+    {
+        return Servers {
+            count: present,
+            waiting: Some(format!("redis: grows when the former volume of {pod} is deleted")),
+            failover: None,
+        };
+    }
     if !redis.cluster() || present <= wanted {
         return Servers {
             count: wanted,
@@ -37,6 +48,27 @@ pub fn servers(shop: &ValidatedShop, seen: &Observed) -> Servers {
     })
 }
 
+/// Only a StatefulSet that is there tells which servers were removed.
+pub fn removed(shop: &ValidatedShop, seen: &Observed) -> Vec<Leftover> {
+    let set = object_name(&shop.name);
+    match template::live(seen, &set).and(existing_replicas(seen, &set)) {
+        Some(present) => leftovers(seen, &set, present, shop.datastores.redis.servers()),
+        None => Vec::new(),
+    }
+}
+
+/// While the slots are not spread evenly over as many primaries as are wanted.
+pub fn progress(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
+    let (view, shards) = (view(shop, seen), shop.datastores.redis.shards);
+    let view = view.known().filter(|view| view.serving)?;
+    let mut held = Vec::from_iter(view.members.iter().map(|member| member.slots));
+    held.sort_unstable();
+    let share = SLOTS.div_ceil(shards.max(1));
+    let kept = held.iter().rev().take(shards.into()).map(|slots| share.min(*slots));
+    let left = held.iter().copied().map(u32::from).sum::<u32>() - kept.map(u32::from).sum::<u32>();
+    (left > 0).then(|| format!("redis: {left} slots are still to move for {shards} shards"))
+}
+
 /// `Err` says why nobody may go.
 fn shrink(shop: &ValidatedShop, seen: &Observed, present: u32) -> Result<Servers, String> {
     let wanted = shop.datastores.redis.servers();
@@ -44,6 +76,9 @@ fn shrink(shop: &ValidatedShop, seen: &Observed, present: u32) -> Result<Servers
     let view = view.known().ok_or("which of them are primaries is unknown")?;
     if view.slots_assigned > 0 && !view.serving {
         return Err("not every slot is served".into());
+    }
+    if view.shards() > usize::from(shop.datastores.redis.shards) {
+        return Err(format!("{} primaries still hold slots", view.shards()));
     }
     let Some((primary, successor)) = next(view, wanted)? else {
         return Ok(Servers {
@@ -87,7 +122,7 @@ fn next(view: &View, wanted: u32) -> Result<Option<(&str, &str)>, String> {
     let Some(first) = primaries.first() else {
         return Ok(None);
     };
-    let able = |member: &&Member| !member.primary && member.linked && stays(member, wanted);
+    let able = |member: &&Member| member.slots == 0 && member.linked && stays(member, wanted);
     let successors = || view.members.iter().filter(able);
     let own = primaries.iter().find_map(|primary| {
         let successor = successors().find(|member| member.primary_id.as_ref() == Some(&primary.id))?;

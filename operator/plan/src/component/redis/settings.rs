@@ -6,6 +6,7 @@ use crate::topology::sizing::{Compute, GI, Tier, compute};
 use crate::validate::{self, Context, Problems};
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::Serialize;
+use shop_api::rule::SINGLE_OR_CLUSTER;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Settings {
@@ -64,12 +65,12 @@ impl Settings {
             super::object_name(context.shop),
         );
         let existing = context.shape.get(&set, |shape| shape.shards);
-        let shards = problems
-            .immutable("spec.redis.shards", spec.shards, existing)
-            .unwrap_or(size.shards);
+        let shards = spec.shards.or(existing).unwrap_or(size.shards);
         if !(shards == 1 || (3..=100).contains(&shards)) {
             let rule = "must be 1 (a single server) or between 3 and 100 (a cluster)";
             problems.add("spec.redis.shards", shards, rule);
+        } else if existing.is_some_and(|existing| (existing == 1) != (shards == 1)) {
+            problems.add("spec.redis.shards", shards, SINGLE_OR_CLUSTER);
         }
         let sized = if shards == 1 { 0 } else { size.replicas };
         let replicas = problems.between("spec.redis.replicas", spec.replicas, sized, (0, 4));

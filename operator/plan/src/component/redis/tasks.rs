@@ -131,10 +131,11 @@ pub fn set_passwords(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Tas
 /// The shape of so many servers. The driver is told of those there are: a silent server that is to go is no reason to
 /// forget it.
 pub fn shape(shards: u16, servers: u32) -> Shape {
-    let each = servers.div_ceil(u32::from(shards.max(1)));
+    let each = servers / u32::from(shards.max(1));
     Shape {
         shards,
         replicas: u16::try_from(each.saturating_sub(1)).unwrap_or(u16::MAX),
+        spare: u16::try_from(servers.saturating_sub(each.max(1) * u32::from(shards))).unwrap_or(u16::MAX),
     }
 }
 

@@ -274,3 +274,27 @@ fn a_cluster_that_was_never_formed_shrinks_freely() {
     };
     assert_eq!(shrunk(&shop, &seen).0, 3);
 }
+
+#[test]
+fn no_server_goes_before_the_slots_have_moved() {
+    let (before, after) = (shop_of("redis: {shards: 4}"), shop());
+    let mut seen = with_pods(&before, settled(&before, empty_world()));
+    let (servers, _, waiting) = shrunk(&after, &seen);
+    assert_eq!(servers, 8);
+    assert_eq!(waiting[0], "redis: 4096 slots are still to move for 3 shards");
+    *view(&mut seen) = View::healthy("demo-redis", 3, 8);
+    assert_eq!(shrunk(&after, &seen), (6, None, vec![]));
+}
+
+#[test]
+fn no_server_starts_on_the_volume_of_a_removed_one() {
+    let (shop, (_, mut seen)) = (shop_of("redis: {shards: 4}"), shrinking());
+    assert_eq!(shrunk(&shop, &seen).0, 8);
+    let claim = serde_json::json!({
+        "metadata": {"name": "data-demo-redis-6", "uid": "old"}, "status": {"phase": "Bound"},
+    });
+    seen.claims = Seen::Known(vec![serde_json::from_value(claim).unwrap()]);
+    assert_eq!(super::servers(&shop, &seen).count, 6);
+    let plan = Redis.plan(&shop, &seen).unwrap();
+    assert!(matches!(plan.tasks[..], [crate::Task::DeleteVolume { .. }]));
+}

@@ -13,6 +13,8 @@ pub struct Shape {
     pub shards: u16,
     /// Of each primary.
     pub replicas: u16,
+    /// Servers beyond those, while the cluster shrinks.
+    pub spare: u16,
 }
 
 /// A server that should be part of it.
@@ -57,6 +59,11 @@ pub struct Member {
 }
 
 impl View {
+    /// Primaries that hold slots.
+    pub fn shards(&self) -> usize {
+        self.members.iter().filter(|member| member.slots > 0).count()
+    }
+
     /// All servers that are wanted are there, and nothing is left to do.
     pub fn is_whole(&self, servers: u32) -> bool {
         let linked = self

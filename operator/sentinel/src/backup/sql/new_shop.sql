@@ -7,3 +7,11 @@ alter role replicator password :'replication';
 alter role rewind password :'rewind';
 
 select 'truncate user_webhooks, user_webhook_deliveries' where :is_rehearsal and to_regclass('user_webhooks') is not null \gexec
+
+-- Of a move it keeps only its buckets.
+select format('alter subscription %1$I disable; alter subscription %1$I set (slot_name = none); drop subscription %1$I', subname)
+from pg_subscription \gexec
+drop publication if exists shop_move, shop_move_dependents;
+drop schema if exists shop_move cascade;
+select format('comment on database %I is %L', datname, json_build_object('buckets', note::json -> 'buckets'))
+from pg_database, shobj_description(oid, 'pg_database') as note where datname = current_database() and note ^@ '{' \gexec

@@ -1,5 +1,6 @@
 -- In a private copy of a point: puts what is wanted into the schema that is dumped.
-drop schema if exists shop_restored, shop_rows cascade;
+drop publication if exists shop_move, shop_move_dependents;
+drop schema if exists shop_move, shop_restored, shop_rows cascade;
 \if :{?all}
     comment on schema public is null;
     alter schema public rename to shop_restored;

@@ -22,6 +22,7 @@ use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 
 /// The name of a point, for `strftime`.
 pub const POINT_NAME: &str = "%Y%m%dT%H%M%SZ";
+pub(super) const FAILS: &str = ", which fails: ";
 const EVERY_SECONDS: i64 = 120;
 pub const TOO_OLD: SignedDuration = SignedDuration::from_mins(5);
 
@@ -63,6 +64,16 @@ fn report<'a>(shard: &Shard<'_>, seen: &'a Observed) -> Option<&'a Report> {
         .backup
         .as_deref()
         .filter(|it| it.place == place)
+}
+
+/// In words.
+pub(super) fn lacking_backup(shard: &Shard<'_>, seen: &Observed) -> Option<String> {
+    let told = report(shard, seen);
+    let problem = told
+        .and_then(|it| it.problem.as_ref())
+        .map(|(_, why)| format!("{FAILS}{why}"));
+    (shard.shop.spec.backup.is_some() && !told.is_some_and(|it| it.is_continuous))
+        .then(|| format!("a backup of {}{}", shard.label(), problem.unwrap_or_default()))
 }
 
 fn is_full(shard: &Shard<'_>, seen: &Observed) -> bool {

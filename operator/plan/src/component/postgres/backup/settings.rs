@@ -142,6 +142,19 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
             );
         }
     }
+    let is_done = |point: &String| shop.restore.as_ref().is_some_and(|it| it.point == *point);
+    if let Some(point) = backup.restore_to.as_ref().filter(|it| !is_done(it))
+        && let Some(it) = shop.datastores.databases.iter().find(|it| it.moving.is_some())
+    {
+        problems.add(
+            "spec.backup.restoreTo",
+            point,
+            format!(
+                "cannot be while {} moves: end that first, or restore into a new shop",
+                it.name
+            ),
+        );
+    }
     problems.between("spec.backup.retentionDays", backup.retention_days, 1, (1, 90));
 }
 
@@ -190,23 +203,27 @@ fn access(shop: &ValidatedShop, repository: &Repository) -> (String, String) {
 }
 
 /// A database starts without them. Folders have their names, so that an old pod never uses its keys with new settings.
-pub fn with_secrets(shop: &ValidatedShop, volumes: PodVolumes) -> PodVolumes {
-    repositories(shop).fold(volumes, |volumes, (name, _, it)| {
-        let (secret, key) = access(shop, it);
-        volumes
-            .optional_secret(
-                &format!("{name}-store"),
-                &secret,
-                &[ACCESS_KEY, &key, AUTHORITY],
-                &format!("/etc/{name}/store/{secret}"),
-            )
-            .optional_secret(
-                &format!("{name}-key"),
-                &it.key_secret_ref.name,
-                &[ENCRYPTION_KEY],
-                &format!("/etc/{name}/key/{}", it.key_secret_ref.name),
-            )
-    })
+pub(in crate::component::postgres) fn with_secrets(shard: &Shard<'_>, volumes: PodVolumes) -> PodVolumes {
+    let shop = shard.shop;
+    // The servers of a move begin empty.
+    repositories(shop)
+        .filter(|(name, ..)| *name == BACKUP || shard.database.first == 0)
+        .fold(volumes, |volumes, (name, _, it)| {
+            let (secret, key) = access(shop, it);
+            volumes
+                .optional_secret(
+                    &format!("{name}-store"),
+                    &secret,
+                    &[ACCESS_KEY, &key, AUTHORITY],
+                    &format!("/etc/{name}/store/{secret}"),
+                )
+                .optional_secret(
+                    &format!("{name}-key"),
+                    &it.key_secret_ref.name,
+                    &[ENCRYPTION_KEY],
+                    &format!("/etc/{name}/key/{}", it.key_secret_ref.name),
+                )
+        })
 }
 
 fn described(shard: &Shard<'_>, name: &str, repository: &Repository) -> Value {
@@ -245,7 +262,12 @@ fn described(shard: &Shard<'_>, name: &str, repository: &Repository) -> Value {
 pub(in crate::component::postgres) fn file(shard: &Shard<'_>) -> Option<String> {
     let shop = shard.shop;
     repositories(shop).next()?;
-    let backup = shop.spec.backup.as_ref().map(|it| {
+    let serving = shop.database(&shard.id.database);
+    let is_kept = !serving
+        .moving
+        .as_ref()
+        .is_some_and(|it| it.is_rehearsal_copy(serving, shard.database));
+    let backup = shop.spec.backup.as_ref().filter(|_| is_kept).map(|it| {
         json!({
             "repository": described(shard, BACKUP, &it.repository),
             "full": crontab(&it.full_schedule, "0 2 * * Sun"),

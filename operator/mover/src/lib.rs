@@ -1,0 +1,274 @@
+//! Moves a database to other servers while it serves. It looks at all primaries, decides on one step, and takes it. All that it
+//! knows lies in the databases, so it may end at any moment. See docs/decisions/moves.md.
+
+mod balance;
+mod decide;
+mod pause;
+mod server;
+mod state;
+mod streams;
+#[cfg(test)]
+mod tests;
+mod verify;
+
+use anyhow::{Context, Result};
+use decide::{Step, World};
+use futures::future::join_all;
+pub use server::Login;
+use server::{Server, on_each};
+use shop_api::moves::{MoveStatus, Order, Phase, Report};
+use state::State;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::{Mutex, watch};
+
+/// After a step has failed that customers notice or that reads all data. It doubles.
+const RETRY: [Duration; 2] = [Duration::from_secs(3), Duration::from_secs(60)];
+
+pub struct Mover {
+    login: Login,
+    /// By index. With each it holds a lock that keeps other movers away.
+    servers: BTreeMap<u16, Server>,
+    /// `None` while another mover does the work.
+    report: watch::Sender<Option<Report>>,
+    pause: Arc<Mutex<()>>,
+    failure: Option<Failure>,
+}
+
+struct Failure {
+    step: Step,
+    why: String,
+    delay: Duration,
+    until: Instant,
+}
+
+/// What a step works with.
+struct Work<'a> {
+    order: &'a Order,
+    login: &'a Login,
+    state: State,
+    serving: Vec<&'a Server>,
+    following: Vec<&'a Server>,
+    pause: &'a Mutex<()>,
+}
+
+impl Mover {
+    pub fn new(login: Login) -> Self {
+        Self {
+            login,
+            servers: BTreeMap::new(),
+            report: watch::Sender::new(None),
+            pause: Arc::default(),
+            failure: None,
+        }
+    }
+
+    pub fn reports(&self) -> watch::Receiver<Option<Report>> {
+        self.report.subscribe()
+    }
+
+    /// It is locked while customers wait.
+    pub fn pause(&self) -> Arc<Mutex<()>> {
+        self.pause.clone()
+    }
+
+    /// Ends whatever a step has left running.
+    pub fn disconnect(&mut self) {
+        self.servers.clear();
+    }
+
+    /// Whether the next may follow at once.
+    pub async fn step(&mut self, order: &Order) -> bool {
+        let Some(world) = self.look(order).await else {
+            self.report.send_replace(None);
+            self.disconnect();
+            return false;
+        };
+        let step = decide::next(order, &world, jiff::Timestamp::now());
+        let failure = self.failure.as_ref().filter(|it| it.step == step);
+        self.tell(order, &world, &step, failure.map(|it| it.why.clone()));
+        if failure.is_some_and(|it| Instant::now() < it.until) {
+            return false;
+        }
+        let (delay, begun) = (
+            failure.map_or(RETRY[0], |it| RETRY[1].min(it.delay * 2)),
+            Instant::now(),
+        );
+        let done = self.take(order, &world, &step).await;
+        // Two movers that each hold some servers would wait for each other.
+        if done.is_err() || !world.missing.is_empty() {
+            self.disconnect();
+        }
+        let Err(error) = done else {
+            // These only clear up after it.
+            self.failure
+                .take_if(|it| it.step == step || !matches!(step, Step::Settle(_) | Step::Tidy(_)));
+            // After a switch the servers have enough to do.
+            return !step.only_waits() && step != Step::Switch;
+        };
+        let why = format!("{error:#}");
+        tracing::warn!(?step, "{why}");
+        self.tell(order, &world, &step, Some(why.clone()));
+        let rest = match step {
+            Step::Settle(_) => return false,
+            Step::Verify => delay.max(begun.elapsed()),
+            _ => delay,
+        };
+        self.failure = Some(Failure {
+            step,
+            why,
+            delay,
+            until: Instant::now() + rest,
+        });
+        true
+    }
+
+    /// `None` if the first server that answers belongs to another mover.
+    async fn look(&mut self, order: &Order) -> Option<World> {
+        let mut world = World::default();
+        let mut known = std::mem::take(&mut self.servers);
+        let mut indexes = Vec::from_iter(order.from.indexes().chain(order.to.indexes()));
+        // The first alone, so that a mover which stands by touches no other.
+        let others = indexes.split_off(1);
+        for indexes in [indexes, others] {
+            let looks = indexes
+                .iter()
+                .map(|&index| Server::look(known.remove(&index), order, index, &self.login));
+            for (&index, found) in indexes.iter().zip(join_all(looks).await) {
+                match found {
+                    Ok(Some(server)) => {
+                        world.facts.insert(index, server.facts.clone());
+                        self.servers.insert(index, server);
+                    }
+                    Ok(None) if world.facts.is_empty() => return None,
+                    Ok(None) => drop(world.missing.insert(index, "another mover is at work there".into())),
+                    Err(error) => drop(world.missing.insert(index, error.root_cause().to_string())),
+                }
+            }
+        }
+        Some(world)
+    }
+
+    async fn take(&self, order: &Order, world: &World, step: &Step) -> Result<()> {
+        let state = world.state(order).cloned().unwrap_or_default();
+        let is_serving = |it: &&Server| order.to.indexes().contains(&it.index) == state.is_switched();
+        let (serving, following) = self.servers.values().partition(is_serving);
+        let mut work = Work {
+            order,
+            login: &self.login,
+            state,
+            serving,
+            following,
+            pause: &self.pause,
+        };
+        let these = |indexes: &[u16]| Vec::from_iter(indexes.iter().filter_map(|it| self.servers.get(it)));
+        if !step.only_waits() {
+            tracing::info!(?step, "next step");
+        }
+        match step {
+            Step::Wait(_) | Step::Ended => Ok(()),
+            Step::Plan => work.plan().await,
+            Step::Settle(indexes) => work.settle(&these(indexes)).await,
+            Step::Tidy(indexes) => work.tidy(&these(indexes), world).await,
+            Step::Publish => streams::publish(&work.serving).await,
+            Step::Copy(indexes) => work.copy(&these(indexes)).await,
+            Step::Reverse(indexes) => work.subscribe(&these(indexes)).await,
+            Step::AwaitCopy => work.go_on_copying().await,
+            Step::Verify => work.verify().await,
+            Step::Follow => work.catch_up().await,
+            Step::Switch => work.switch().await,
+            Step::End => work.record(|it| it.has_ended = true).await,
+            Step::Clean => streams::clean(&work.serving).await,
+        }
+    }
+
+    fn tell(&self, order: &Order, world: &World, step: &Step, failure: Option<String>) {
+        let known = world.state(order);
+        let state = known.cloned().unwrap_or_default();
+        let before = self
+            .report
+            .borrow()
+            .clone()
+            .filter(|it| it.id == order.to.first)
+            .unwrap_or_default()
+            .status;
+        let bytes = |serves| {
+            world
+                .facts
+                .iter()
+                .filter(|(it, _)| state.serves(**it) == serves)
+                .map(|(_, it)| it.bytes)
+                .sum::<u64>()
+        };
+        let copied_percent = match step {
+            Step::Copy(_) => 0,
+            Step::AwaitCopy => (100 * bytes(false) / bytes(true).max(1)).min(99) as u8,
+            Step::Verify | Step::Follow | Step::Switch => 100,
+            _ => before.copied_percent,
+        };
+        let (phase, message) = match step {
+            Step::Ended if state.is_switched() => (Phase::Completed, "the new servers serve".into()),
+            Step::Ended => (Phase::Cancelled, "the former servers serve".into()),
+            Step::Wait(why) => (before.phase, why.clone()),
+            Step::Copy(_) | Step::AwaitCopy => (Phase::Copying, format!("{copied_percent} % are copied")),
+            Step::Verify => (Phase::Verifying, "both sides are being compared".into()),
+            Step::Switch => (Phase::Switching, "it is about to switch".into()),
+            Step::Follow if state.is_switched() == order.undo => (
+                Phase::Verified,
+                format!("the switch waits for {}", order.hold.as_deref().unwrap_or_default()),
+            ),
+            Step::Follow => (
+                Phase::Switched,
+                format!("the other servers follow until {:.0}", state.ends_at(order)),
+            ),
+            _ if state.has_ended || *step == Step::End => (before.phase, "the replication is being removed".into()),
+            Step::Settle(_) if !before.is_stuck && !before.message.is_empty() => (before.phase, before.message),
+            _ => (before.phase, "the replication is being set up".into()),
+        };
+        let status = MoveStatus {
+            phase,
+            is_stuck: failure.is_some() || matches!(step, Step::Wait(_)),
+            message: failure.unwrap_or(message),
+            is_switched: state.is_switched(),
+            copied_percent,
+            verified_rows: state.verified_rows,
+            pause_milliseconds: state.pause_milliseconds,
+            shards: state.shares,
+            ..MoveStatus::default()
+        };
+        let report = Some(Report {
+            id: order.to.first,
+            map: known.map(|it| it.map(order)),
+            status,
+        });
+        self.report
+            .send_if_modified(|it| std::mem::replace(it, report.clone()) != report);
+    }
+}
+
+impl Work<'_> {
+    /// A change counts once one of those who serve has it. The others get it with the next step.
+    async fn record(&mut self, change: impl FnOnce(&mut State)) -> Result<()> {
+        change(&mut self.state);
+        self.state.version += 1;
+        self.settle(&self.serving).await
+    }
+
+    /// Gives them the state, and opens or closes them by it.
+    async fn settle(&self, servers: &[&Server]) -> Result<()> {
+        let statements = |it: &Server| {
+            let note = server::literal(&self.state.note(self.order, it.index));
+            format!(
+                "comment on database {} is {note}; {}",
+                self.order.database,
+                it.gate(self.state.serves(it.index))
+            )
+        };
+        on_each(servers, statements).await.map(drop)
+    }
+
+    fn first(&self) -> Result<&Server> {
+        self.serving.first().copied().context("nobody serves")
+    }
+}
