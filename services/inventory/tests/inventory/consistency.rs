@@ -40,11 +40,7 @@ const RULES: [(&str, &str); 4] = [
 
 /// Everything that does not agree, seen at one moment.
 pub async fn problems(pool: &Pool) -> Vec<String> {
-    let mut transaction = pool.begin().await.unwrap();
-    sqlx::query("set transaction isolation level repeatable read")
-        .execute(&mut *transaction)
-        .await
-        .unwrap();
+    let mut transaction = pool.begin_snapshot().await.unwrap();
     let mut found = Vec::new();
     for (rule, sql) in RULES {
         let rows = sqlx::query(sql).fetch_all(&mut *transaction).await.unwrap();
