@@ -18,9 +18,11 @@ const PORTS: [&str; 3] = ["admin", "patroni", "metrics"];
 /// What the kubelet exports, not the shop.
 const KUBELET: &str = "kubelet_volume_stats_";
 /// The scraper makes the first. The others appear with what they count: the demo is not managed elsewhere, its drill
-/// is suspended, it has no rate limit and no backups, nothing is degraded, and `observability` has a client leave.
-const NOT_ALWAYS_EXPORTED: [&str; 10] = [
+/// is suspended, it has no rate limit and no backups, nothing has moved or is degraded, and `observability` has a client
+/// leave.
+const NOT_ALWAYS_EXPORTED: [&str; 11] = [
     "shop_backup_state",
+    "shop_move_stuck",
     "up",
     "shop_drill_passed",
     "shop_drill_due_timestamp_seconds",
