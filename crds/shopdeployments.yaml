@@ -685,46 +685,18 @@ spec:
                             description: Node affinity is a group of node affinity scheduling rules.
                             properties:
                               preferredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                  expressions specified by this field, but it may choose a node that violates one or
-                                  more of the expressions. The node that is most preferred is the one with the
-                                  greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                  requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                  compute a sum by iterating through the elements of this field and adding "weight"
-                                  to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                  with the highest sum are the most preferred.
                                 items:
-                                  description: >-
-                                    An empty preferred scheduling term matches all objects with implicit weight 0
-                                    (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                    also a no-op).
                                   properties:
                                     preference:
-                                      description: A node selector term, associated with the corresponding weight.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -734,27 +706,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -765,9 +723,6 @@ spec:
                                           type: array
                                       type: object
                                     weight:
-                                      description: >-
-                                        Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                        range 1-100.
                                       format: int32
                                       type: integer
                                   required:
@@ -776,43 +731,18 @@ spec:
                                   type: object
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  If the affinity requirements specified by this field are not met at scheduling
-                                  time, the pod will not be scheduled onto the node. If the affinity requirements
-                                  specified by this field cease to be met at some point during pod execution (e.g.
-                                  due to an update), the system may or may not try to eventually evict the pod from
-                                  its node.
                                 properties:
                                   nodeSelectorTerms:
-                                    description: Required. A list of node selector terms. The terms are ORed.
                                     items:
-                                      description: >-
-                                        A null or empty node selector term matches no objects. The requirements of them
-                                        are ANDed. The TopologySelectorTerm type implements a subset of the
-                                        NodeSelectorTerm.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -822,27 +752,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -898,39 +814,17 @@ spec:
                       tolerations:
                         description: Taints of nodes that the pods tolerate.
                         items:
-                          description: >-
-                            The pod this Toleration is attached to tolerates any taint that matches the
-                            triple <key,value,effect> using the matching operator <operator>.
                           properties:
                             effect:
-                              description: >-
-                                Effect indicates the taint effect to match. Empty means match all taint
-                                effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
-                              description: >-
-                                Key is the taint key that the toleration applies to. Empty means match all
-                                taint keys. If the key is empty, operator must be Exists; this combination means to
-                                match all values and all keys.
                               type: string
                             operator:
-                              description: >-
-                                Operator represents a key's relationship to the value. Valid operators are
-                                Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                that a pod can tolerate all taints of a particular category.
                               type: string
                             tolerationSeconds:
-                              description: >-
-                                TolerationSeconds represents the period of time the toleration (which must be
-                                of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                and negative values will be treated as 0 (evict immediately) by the system.
                               format: int64
                               type: integer
                             value:
-                              description: >-
-                                Value is the taint value the toleration matches to. If the operator is Exists,
-                                the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
                         maxItems: 32
@@ -1095,6 +989,326 @@ spec:
                   rule: "!has(self.aliases) || size(self.aliases) == 0 || has(self.hostname)"
                 - message: give either replicas or autoscaling, not both
                   rule: "!(has(self.replicas) && has(self.autoscaling))"
+              kafka:
+                description: |-
+                  The event stream, from which recommendations learn and to which your systems may subscribe; `{}` for the defaults. Default: none.
+                  Adding or removing it replaces the pods of the services gradually. Its volumes are kept.
+                properties:
+                  image:
+                    description: "Built on the operator's own; default: the one the operator was installed with. A change restarts every node, one at a time."
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                  nodes:
+                    description: "1 or 3; default at creation: 3 from medium on. Raising it restarts nothing. Cannot be lowered."
+                    maximum: 65535.0
+                    minimum: 0.0
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be one of 1, 3
+                      rule: self in [1, 3]
+                  pods:
+                    description: >-
+                      Beside what `spec.pods` says of all. A change restarts every node, one at a
+                      time.
+                    properties:
+                      affinity:
+                        description: >-
+                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
+                          the nodes is up to the operator.
+                        properties:
+                          nodeAffinity:
+                            description: Node affinity is a group of node affinity scheduling rules.
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    preference:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchFields:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                      type: object
+                                    weight:
+                                      format: int32
+                                      type: integer
+                                  required:
+                                  - preference
+                                  - weight
+                                  type: object
+                                type: array
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                properties:
+                                  nodeSelectorTerms:
+                                    items:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchFields:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                      type: object
+                                    type: array
+                                required:
+                                - nodeSelectorTerms
+                                type: object
+                            type: object
+                        type: object
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: At most 32.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: annotations starting with shop-operator.io/ are set by the operator
+                          rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: At most 32. Those by which the operator finds its pods are refused.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: >-
+                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                          rule: >-
+                            self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                            !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                            'role']))
+                      nodeSelector:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
+                          cannot leave it: see to it that this node matches.
+                        maxProperties: 32
+                        type: object
+                      priorityClassName:
+                        description: An existing PriorityClass.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                        type: string
+                      tolerations:
+                        description: Taints of nodes that the pods tolerate.
+                        items:
+                          properties:
+                            effect:
+                              type: string
+                            key:
+                              type: string
+                            operator:
+                              type: string
+                            tolerationSeconds:
+                              format: int64
+                              type: integer
+                            value:
+                              type: string
+                          type: object
+                        maxItems: 32
+                        type: array
+                    type: object
+                  resources:
+                    default:
+                      limits: {}
+                      requests: {}
+                    description: Of each node. Two fifths of the memory limit are Java's heap.
+                    properties:
+                      limits:
+                        default: {}
+                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                        properties:
+                          cpu:
+                            description: "Cores: `2` or `500m`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                          memory:
+                            description: "Bytes: `1Gi`, `512Mi`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                      requests:
+                        default: {}
+                        description: What the scheduler reserves.
+                        properties:
+                          cpu:
+                            description: "Cores: `2` or `500m`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                          memory:
+                            description: "Bytes: `1Gi`, `512Mi`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                    type: object
+                  retentionDays:
+                    description: |-
+                      Days after which events are deleted, 1 to 3650; default 30. They go sooner when their topic has filled its share of the
+                      volume. A change restarts nothing.
+                    maximum: 65535.0
+                    minimum: 0.0
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be between 1 and 3650
+                      rule: self >= 1 && self <= 3650
+                  serviceAnnotations:
+                    additionalProperties:
+                      type: string
+                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: annotations starting with shop-operator.io/ are set by the operator
+                      rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                  serviceLabels:
+                    additionalProperties:
+                      type: string
+                    description: >-
+                      Labels of its Kubernetes Services, at most 32. A section's are added to the
+                      shop's, and win. A change restarts nothing.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: >-
+                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                      rule: >-
+                        self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                        !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                        'role']))
+                  storage:
+                    default: {}
+                    description: The volume of each node, which holds all data.
+                    properties:
+                      className:
+                        description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      size:
+                        description: |-
+                          Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
+                          raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                        maxLength: 24
+                        minimum: 0.0
+                        pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                        x-kubernetes-int-or-string: true
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .size
+                      message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                      rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
+                    - fieldPath: .className
+                      message: "cannot be changed after creation: create a new shop with the other class"
+                      rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
+                  subscribers:
+                    description: "At most 16 systems of the merchant that read the stream at `<shop>-kafka:9095`; default: none. A change restarts nothing."
+                    items:
+                      properties:
+                        name:
+                          description: >-
+                            Its login (SASL/PLAIN), with the key `<name>.password` of the Secret
+                            `<shop>-kafka`. Its consumer groups begin with `<name>.`.
+                          maxLength: 40
+                          minLength: 1
+                          pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                          type: string
+                        namespace:
+                          description: "Whose pods may connect; default: only the shop's custom services may."
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                          type: string
+                        topics:
+                          description: Those that it may read.
+                          items:
+                            enum:
+                            - shop.orders
+                            - shop.payments
+                            - shop.stock
+                            - shop.products
+                            - shop.users
+                            - shop.clicks
+                            type: string
+                          maxItems: 6
+                          minItems: 1
+                          type: array
+                      required:
+                      - name
+                      - topics
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                type: object
               maintenanceWindows:
                 description: |-
                   When this shop may be upgraded to a new release of the operator, and pods of datastores restarted for a changed
@@ -1651,46 +1865,18 @@ spec:
                             description: Node affinity is a group of node affinity scheduling rules.
                             properties:
                               preferredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                  expressions specified by this field, but it may choose a node that violates one or
-                                  more of the expressions. The node that is most preferred is the one with the
-                                  greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                  requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                  compute a sum by iterating through the elements of this field and adding "weight"
-                                  to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                  with the highest sum are the most preferred.
                                 items:
-                                  description: >-
-                                    An empty preferred scheduling term matches all objects with implicit weight 0
-                                    (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                    also a no-op).
                                   properties:
                                     preference:
-                                      description: A node selector term, associated with the corresponding weight.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -1700,27 +1886,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -1731,9 +1903,6 @@ spec:
                                           type: array
                                       type: object
                                     weight:
-                                      description: >-
-                                        Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                        range 1-100.
                                       format: int32
                                       type: integer
                                   required:
@@ -1742,43 +1911,18 @@ spec:
                                   type: object
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  If the affinity requirements specified by this field are not met at scheduling
-                                  time, the pod will not be scheduled onto the node. If the affinity requirements
-                                  specified by this field cease to be met at some point during pod execution (e.g.
-                                  due to an update), the system may or may not try to eventually evict the pod from
-                                  its node.
                                 properties:
                                   nodeSelectorTerms:
-                                    description: Required. A list of node selector terms. The terms are ORed.
                                     items:
-                                      description: >-
-                                        A null or empty node selector term matches no objects. The requirements of them
-                                        are ANDed. The TopologySelectorTerm type implements a subset of the
-                                        NodeSelectorTerm.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -1788,27 +1932,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -1864,39 +1994,17 @@ spec:
                       tolerations:
                         description: Taints of nodes that the pods tolerate.
                         items:
-                          description: >-
-                            The pod this Toleration is attached to tolerates any taint that matches the
-                            triple <key,value,effect> using the matching operator <operator>.
                           properties:
                             effect:
-                              description: >-
-                                Effect indicates the taint effect to match. Empty means match all taint
-                                effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
-                              description: >-
-                                Key is the taint key that the toleration applies to. Empty means match all
-                                taint keys. If the key is empty, operator must be Exists; this combination means to
-                                match all values and all keys.
                               type: string
                             operator:
-                              description: >-
-                                Operator represents a key's relationship to the value. Valid operators are
-                                Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                that a pod can tolerate all taints of a particular category.
                               type: string
                             tolerationSeconds:
-                              description: >-
-                                TolerationSeconds represents the period of time the toleration (which must be
-                                of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                and negative values will be treated as 0 (evict immediately) by the system.
                               format: int64
                               type: integer
                             value:
-                              description: >-
-                                Value is the taint value the toleration matches to. If the operator is Exists,
-                                the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
                         maxItems: 32
@@ -1981,6 +2089,275 @@ spec:
                         type: number
                     type: object
                 type: object
+              opensearch:
+                description: |-
+                  The search engine, which needs `kafka`; `{}` for the defaults. Default: none, PostgreSQL searches. Adding or removing it
+                  replaces the pods of `product` gradually.
+                properties:
+                  image:
+                    description: "Built on the operator's own; default: the one the operator was installed with. A change restarts every node, one at a time."
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                  nodes:
+                    description: "1 or 3; default at creation: 3 from medium on. Raising it restarts nothing. Cannot be lowered."
+                    maximum: 65535.0
+                    minimum: 0.0
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be one of 1, 3
+                      rule: self in [1, 3]
+                  pods:
+                    description: >-
+                      Beside what `spec.pods` says of all. A change restarts every node, one at a
+                      time.
+                    properties:
+                      affinity:
+                        description: >-
+                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
+                          the nodes is up to the operator.
+                        properties:
+                          nodeAffinity:
+                            description: Node affinity is a group of node affinity scheduling rules.
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    preference:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchFields:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                      type: object
+                                    weight:
+                                      format: int32
+                                      type: integer
+                                  required:
+                                  - preference
+                                  - weight
+                                  type: object
+                                type: array
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                properties:
+                                  nodeSelectorTerms:
+                                    items:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchFields:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                      type: object
+                                    type: array
+                                required:
+                                - nodeSelectorTerms
+                                type: object
+                            type: object
+                        type: object
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: At most 32.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: annotations starting with shop-operator.io/ are set by the operator
+                          rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: At most 32. Those by which the operator finds its pods are refused.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: >-
+                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                          rule: >-
+                            self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                            !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                            'role']))
+                      nodeSelector:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
+                          cannot leave it: see to it that this node matches.
+                        maxProperties: 32
+                        type: object
+                      priorityClassName:
+                        description: An existing PriorityClass.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                        type: string
+                      tolerations:
+                        description: Taints of nodes that the pods tolerate.
+                        items:
+                          properties:
+                            effect:
+                              type: string
+                            key:
+                              type: string
+                            operator:
+                              type: string
+                            tolerationSeconds:
+                              format: int64
+                              type: integer
+                            value:
+                              type: string
+                          type: object
+                        maxItems: 32
+                        type: array
+                    type: object
+                  resources:
+                    default:
+                      limits: {}
+                      requests: {}
+                    description: Of each node. Two fifths of the memory limit are Java's heap.
+                    properties:
+                      limits:
+                        default: {}
+                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                        properties:
+                          cpu:
+                            description: "Cores: `2` or `500m`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                          memory:
+                            description: "Bytes: `1Gi`, `512Mi`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                      requests:
+                        default: {}
+                        description: What the scheduler reserves.
+                        properties:
+                          cpu:
+                            description: "Cores: `2` or `500m`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                          memory:
+                            description: "Bytes: `1Gi`, `512Mi`."
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                    type: object
+                  serviceAnnotations:
+                    additionalProperties:
+                      type: string
+                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: annotations starting with shop-operator.io/ are set by the operator
+                      rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                  serviceLabels:
+                    additionalProperties:
+                      type: string
+                    description: >-
+                      Labels of its Kubernetes Services, at most 32. A section's are added to the
+                      shop's, and win. A change restarts nothing.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: >-
+                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
+                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                      rule: >-
+                        self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                        !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                        'role']))
+                  storage:
+                    default: {}
+                    description: The volume of each node, which holds all data.
+                    properties:
+                      className:
+                        description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      size:
+                        description: |-
+                          Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
+                          raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                        maxLength: 24
+                        minimum: 0.0
+                        pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                        x-kubernetes-int-or-string: true
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .size
+                      message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                      rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
+                    - fieldPath: .className
+                      message: "cannot be changed after creation: create a new shop with the other class"
+                      rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
+                type: object
               overcommit:
                 default: false
                 description: |-
@@ -2042,46 +2419,18 @@ spec:
                         description: Node affinity is a group of node affinity scheduling rules.
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: >-
-                              The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                              expressions specified by this field, but it may choose a node that violates one or
-                              more of the expressions. The node that is most preferred is the one with the
-                              greatest sum of weights, i.e. for each node that meets all of the scheduling
-                              requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                              compute a sum by iterating through the elements of this field and adding "weight"
-                              to the sum if the node matches the corresponding matchExpressions; the node(s)
-                              with the highest sum are the most preferred.
                             items:
-                              description: >-
-                                An empty preferred scheduling term matches all objects with implicit weight 0
-                                (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                also a no-op).
                               properties:
                                 preference:
-                                  description: A node selector term, associated with the corresponding weight.
                                   properties:
                                     matchExpressions:
-                                      description: A list of node selector requirements by node's labels.
                                       items:
-                                        description: >-
-                                          A node selector requirement is a selector that contains values, a key, and an
-                                          operator that relates the key and values.
                                         properties:
                                           key:
-                                            description: The label key that the selector applies to.
                                             type: string
                                           operator:
-                                            description: >-
-                                              Represents a key's relationship to a set of values. Valid operators are In,
-                                              NotIn, Exists, DoesNotExist. Gt, and Lt.
                                             type: string
                                           values:
-                                            description: >-
-                                              An array of string values. If the operator is In or NotIn, the values array
-                                              must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                              be empty. If the operator is Gt or Lt, the values array must have a single
-                                              element, which will be interpreted as an integer. This array is replaced during a
-                                              strategic merge patch.
                                             items:
                                               type: string
                                             type: array
@@ -2091,27 +2440,13 @@ spec:
                                         type: object
                                       type: array
                                     matchFields:
-                                      description: A list of node selector requirements by node's fields.
                                       items:
-                                        description: >-
-                                          A node selector requirement is a selector that contains values, a key, and an
-                                          operator that relates the key and values.
                                         properties:
                                           key:
-                                            description: The label key that the selector applies to.
                                             type: string
                                           operator:
-                                            description: >-
-                                              Represents a key's relationship to a set of values. Valid operators are In,
-                                              NotIn, Exists, DoesNotExist. Gt, and Lt.
                                             type: string
                                           values:
-                                            description: >-
-                                              An array of string values. If the operator is In or NotIn, the values array
-                                              must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                              be empty. If the operator is Gt or Lt, the values array must have a single
-                                              element, which will be interpreted as an integer. This array is replaced during a
-                                              strategic merge patch.
                                             items:
                                               type: string
                                             type: array
@@ -2122,9 +2457,6 @@ spec:
                                       type: array
                                   type: object
                                 weight:
-                                  description: >-
-                                    Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                    range 1-100.
                                   format: int32
                                   type: integer
                               required:
@@ -2133,43 +2465,18 @@ spec:
                               type: object
                             type: array
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: >-
-                              If the affinity requirements specified by this field are not met at scheduling
-                              time, the pod will not be scheduled onto the node. If the affinity requirements
-                              specified by this field cease to be met at some point during pod execution (e.g.
-                              due to an update), the system may or may not try to eventually evict the pod from
-                              its node.
                             properties:
                               nodeSelectorTerms:
-                                description: Required. A list of node selector terms. The terms are ORed.
                                 items:
-                                  description: >-
-                                    A null or empty node selector term matches no objects. The requirements of them
-                                    are ANDed. The TopologySelectorTerm type implements a subset of the
-                                    NodeSelectorTerm.
                                   properties:
                                     matchExpressions:
-                                      description: A list of node selector requirements by node's labels.
                                       items:
-                                        description: >-
-                                          A node selector requirement is a selector that contains values, a key, and an
-                                          operator that relates the key and values.
                                         properties:
                                           key:
-                                            description: The label key that the selector applies to.
                                             type: string
                                           operator:
-                                            description: >-
-                                              Represents a key's relationship to a set of values. Valid operators are In,
-                                              NotIn, Exists, DoesNotExist. Gt, and Lt.
                                             type: string
                                           values:
-                                            description: >-
-                                              An array of string values. If the operator is In or NotIn, the values array
-                                              must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                              be empty. If the operator is Gt or Lt, the values array must have a single
-                                              element, which will be interpreted as an integer. This array is replaced during a
-                                              strategic merge patch.
                                             items:
                                               type: string
                                             type: array
@@ -2179,27 +2486,13 @@ spec:
                                         type: object
                                       type: array
                                     matchFields:
-                                      description: A list of node selector requirements by node's fields.
                                       items:
-                                        description: >-
-                                          A node selector requirement is a selector that contains values, a key, and an
-                                          operator that relates the key and values.
                                         properties:
                                           key:
-                                            description: The label key that the selector applies to.
                                             type: string
                                           operator:
-                                            description: >-
-                                              Represents a key's relationship to a set of values. Valid operators are In,
-                                              NotIn, Exists, DoesNotExist. Gt, and Lt.
                                             type: string
                                           values:
-                                            description: >-
-                                              An array of string values. If the operator is In or NotIn, the values array
-                                              must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                              be empty. If the operator is Gt or Lt, the values array must have a single
-                                              element, which will be interpreted as an integer. This array is replaced during a
-                                              strategic merge patch.
                                             items:
                                               type: string
                                             type: array
@@ -2255,39 +2548,17 @@ spec:
                   tolerations:
                     description: Taints of nodes that the pods tolerate.
                     items:
-                      description: >-
-                        The pod this Toleration is attached to tolerates any taint that matches the
-                        triple <key,value,effect> using the matching operator <operator>.
                       properties:
                         effect:
-                          description: >-
-                            Effect indicates the taint effect to match. Empty means match all taint
-                            effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                           type: string
                         key:
-                          description: >-
-                            Key is the taint key that the toleration applies to. Empty means match all
-                            taint keys. If the key is empty, operator must be Exists; this combination means to
-                            match all values and all keys.
                           type: string
                         operator:
-                          description: >-
-                            Operator represents a key's relationship to the value. Valid operators are
-                            Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                            that a pod can tolerate all taints of a particular category.
                           type: string
                         tolerationSeconds:
-                          description: >-
-                            TolerationSeconds represents the period of time the toleration (which must be
-                            of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                            default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                            and negative values will be treated as 0 (evict immediately) by the system.
                           format: int64
                           type: integer
                         value:
-                          description: >-
-                            Value is the taint value the toleration matches to. If the operator is Exists,
-                            the value should be empty, otherwise just a regular string.
                           type: string
                       type: object
                     maxItems: 32
@@ -2727,46 +2998,18 @@ spec:
                                 description: Node affinity is a group of node affinity scheduling rules.
                                 properties:
                                   preferredDuringSchedulingIgnoredDuringExecution:
-                                    description: >-
-                                      The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                      expressions specified by this field, but it may choose a node that violates one or
-                                      more of the expressions. The node that is most preferred is the one with the
-                                      greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                      requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                      compute a sum by iterating through the elements of this field and adding "weight"
-                                      to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                      with the highest sum are the most preferred.
                                     items:
-                                      description: >-
-                                        An empty preferred scheduling term matches all objects with implicit weight 0
-                                        (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                        also a no-op).
                                       properties:
                                         preference:
-                                          description: A node selector term, associated with the corresponding weight.
                                           properties:
                                             matchExpressions:
-                                              description: A list of node selector requirements by node's labels.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -2776,27 +3019,13 @@ spec:
                                                 type: object
                                               type: array
                                             matchFields:
-                                              description: A list of node selector requirements by node's fields.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -2807,9 +3036,6 @@ spec:
                                               type: array
                                           type: object
                                         weight:
-                                          description: >-
-                                            Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                            range 1-100.
                                           format: int32
                                           type: integer
                                       required:
@@ -2818,43 +3044,18 @@ spec:
                                       type: object
                                     type: array
                                   requiredDuringSchedulingIgnoredDuringExecution:
-                                    description: >-
-                                      If the affinity requirements specified by this field are not met at scheduling
-                                      time, the pod will not be scheduled onto the node. If the affinity requirements
-                                      specified by this field cease to be met at some point during pod execution (e.g.
-                                      due to an update), the system may or may not try to eventually evict the pod from
-                                      its node.
                                     properties:
                                       nodeSelectorTerms:
-                                        description: Required. A list of node selector terms. The terms are ORed.
                                         items:
-                                          description: >-
-                                            A null or empty node selector term matches no objects. The requirements of them
-                                            are ANDed. The TopologySelectorTerm type implements a subset of the
-                                            NodeSelectorTerm.
                                           properties:
                                             matchExpressions:
-                                              description: A list of node selector requirements by node's labels.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -2864,27 +3065,13 @@ spec:
                                                 type: object
                                               type: array
                                             matchFields:
-                                              description: A list of node selector requirements by node's fields.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -2940,39 +3127,17 @@ spec:
                           tolerations:
                             description: Taints of nodes that the pods tolerate.
                             items:
-                              description: >-
-                                The pod this Toleration is attached to tolerates any taint that matches the
-                                triple <key,value,effect> using the matching operator <operator>.
                               properties:
                                 effect:
-                                  description: >-
-                                    Effect indicates the taint effect to match. Empty means match all taint
-                                    effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                                   type: string
                                 key:
-                                  description: >-
-                                    Key is the taint key that the toleration applies to. Empty means match all
-                                    taint keys. If the key is empty, operator must be Exists; this combination means to
-                                    match all values and all keys.
                                   type: string
                                 operator:
-                                  description: >-
-                                    Operator represents a key's relationship to the value. Valid operators are
-                                    Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                    that a pod can tolerate all taints of a particular category.
                                   type: string
                                 tolerationSeconds:
-                                  description: >-
-                                    TolerationSeconds represents the period of time the toleration (which must be
-                                    of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                    default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                    and negative values will be treated as 0 (evict immediately) by the system.
                                   format: int64
                                   type: integer
                                 value:
-                                  description: >-
-                                    Value is the taint value the toleration matches to. If the operator is Exists,
-                                    the value should be empty, otherwise just a regular string.
                                   type: string
                               type: object
                             maxItems: 32
@@ -3173,46 +3338,18 @@ spec:
                                 description: Node affinity is a group of node affinity scheduling rules.
                                 properties:
                                   preferredDuringSchedulingIgnoredDuringExecution:
-                                    description: >-
-                                      The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                      expressions specified by this field, but it may choose a node that violates one or
-                                      more of the expressions. The node that is most preferred is the one with the
-                                      greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                      requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                      compute a sum by iterating through the elements of this field and adding "weight"
-                                      to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                      with the highest sum are the most preferred.
                                     items:
-                                      description: >-
-                                        An empty preferred scheduling term matches all objects with implicit weight 0
-                                        (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                        also a no-op).
                                       properties:
                                         preference:
-                                          description: A node selector term, associated with the corresponding weight.
                                           properties:
                                             matchExpressions:
-                                              description: A list of node selector requirements by node's labels.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -3222,27 +3359,13 @@ spec:
                                                 type: object
                                               type: array
                                             matchFields:
-                                              description: A list of node selector requirements by node's fields.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -3253,9 +3376,6 @@ spec:
                                               type: array
                                           type: object
                                         weight:
-                                          description: >-
-                                            Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                            range 1-100.
                                           format: int32
                                           type: integer
                                       required:
@@ -3264,43 +3384,18 @@ spec:
                                       type: object
                                     type: array
                                   requiredDuringSchedulingIgnoredDuringExecution:
-                                    description: >-
-                                      If the affinity requirements specified by this field are not met at scheduling
-                                      time, the pod will not be scheduled onto the node. If the affinity requirements
-                                      specified by this field cease to be met at some point during pod execution (e.g.
-                                      due to an update), the system may or may not try to eventually evict the pod from
-                                      its node.
                                     properties:
                                       nodeSelectorTerms:
-                                        description: Required. A list of node selector terms. The terms are ORed.
                                         items:
-                                          description: >-
-                                            A null or empty node selector term matches no objects. The requirements of them
-                                            are ANDed. The TopologySelectorTerm type implements a subset of the
-                                            NodeSelectorTerm.
                                           properties:
                                             matchExpressions:
-                                              description: A list of node selector requirements by node's labels.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -3310,27 +3405,13 @@ spec:
                                                 type: object
                                               type: array
                                             matchFields:
-                                              description: A list of node selector requirements by node's fields.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -3386,39 +3467,17 @@ spec:
                           tolerations:
                             description: Taints of nodes that the pods tolerate.
                             items:
-                              description: >-
-                                The pod this Toleration is attached to tolerates any taint that matches the
-                                triple <key,value,effect> using the matching operator <operator>.
                               properties:
                                 effect:
-                                  description: >-
-                                    Effect indicates the taint effect to match. Empty means match all taint
-                                    effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                                   type: string
                                 key:
-                                  description: >-
-                                    Key is the taint key that the toleration applies to. Empty means match all
-                                    taint keys. If the key is empty, operator must be Exists; this combination means to
-                                    match all values and all keys.
                                   type: string
                                 operator:
-                                  description: >-
-                                    Operator represents a key's relationship to the value. Valid operators are
-                                    Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                    that a pod can tolerate all taints of a particular category.
                                   type: string
                                 tolerationSeconds:
-                                  description: >-
-                                    TolerationSeconds represents the period of time the toleration (which must be
-                                    of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                    default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                    and negative values will be treated as 0 (evict immediately) by the system.
                                   format: int64
                                   type: integer
                                 value:
-                                  description: >-
-                                    Value is the taint value the toleration matches to. If the operator is Exists,
-                                    the value should be empty, otherwise just a regular string.
                                   type: string
                               type: object
                             maxItems: 32
@@ -3588,46 +3647,18 @@ spec:
                                 description: Node affinity is a group of node affinity scheduling rules.
                                 properties:
                                   preferredDuringSchedulingIgnoredDuringExecution:
-                                    description: >-
-                                      The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                      expressions specified by this field, but it may choose a node that violates one or
-                                      more of the expressions. The node that is most preferred is the one with the
-                                      greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                      requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                      compute a sum by iterating through the elements of this field and adding "weight"
-                                      to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                      with the highest sum are the most preferred.
                                     items:
-                                      description: >-
-                                        An empty preferred scheduling term matches all objects with implicit weight 0
-                                        (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                        also a no-op).
                                       properties:
                                         preference:
-                                          description: A node selector term, associated with the corresponding weight.
                                           properties:
                                             matchExpressions:
-                                              description: A list of node selector requirements by node's labels.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -3637,27 +3668,13 @@ spec:
                                                 type: object
                                               type: array
                                             matchFields:
-                                              description: A list of node selector requirements by node's fields.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -3668,9 +3685,6 @@ spec:
                                               type: array
                                           type: object
                                         weight:
-                                          description: >-
-                                            Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                            range 1-100.
                                           format: int32
                                           type: integer
                                       required:
@@ -3679,43 +3693,18 @@ spec:
                                       type: object
                                     type: array
                                   requiredDuringSchedulingIgnoredDuringExecution:
-                                    description: >-
-                                      If the affinity requirements specified by this field are not met at scheduling
-                                      time, the pod will not be scheduled onto the node. If the affinity requirements
-                                      specified by this field cease to be met at some point during pod execution (e.g.
-                                      due to an update), the system may or may not try to eventually evict the pod from
-                                      its node.
                                     properties:
                                       nodeSelectorTerms:
-                                        description: Required. A list of node selector terms. The terms are ORed.
                                         items:
-                                          description: >-
-                                            A null or empty node selector term matches no objects. The requirements of them
-                                            are ANDed. The TopologySelectorTerm type implements a subset of the
-                                            NodeSelectorTerm.
                                           properties:
                                             matchExpressions:
-                                              description: A list of node selector requirements by node's labels.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -3725,27 +3714,13 @@ spec:
                                                 type: object
                                               type: array
                                             matchFields:
-                                              description: A list of node selector requirements by node's fields.
                                               items:
-                                                description: >-
-                                                  A node selector requirement is a selector that contains values, a key, and an
-                                                  operator that relates the key and values.
                                                 properties:
                                                   key:
-                                                    description: The label key that the selector applies to.
                                                     type: string
                                                   operator:
-                                                    description: >-
-                                                      Represents a key's relationship to a set of values. Valid operators are In,
-                                                      NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                     type: string
                                                   values:
-                                                    description: >-
-                                                      An array of string values. If the operator is In or NotIn, the values array
-                                                      must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                      be empty. If the operator is Gt or Lt, the values array must have a single
-                                                      element, which will be interpreted as an integer. This array is replaced during a
-                                                      strategic merge patch.
                                                     items:
                                                       type: string
                                                     type: array
@@ -3801,39 +3776,17 @@ spec:
                           tolerations:
                             description: Taints of nodes that the pods tolerate.
                             items:
-                              description: >-
-                                The pod this Toleration is attached to tolerates any taint that matches the
-                                triple <key,value,effect> using the matching operator <operator>.
                               properties:
                                 effect:
-                                  description: >-
-                                    Effect indicates the taint effect to match. Empty means match all taint
-                                    effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                                   type: string
                                 key:
-                                  description: >-
-                                    Key is the taint key that the toleration applies to. Empty means match all
-                                    taint keys. If the key is empty, operator must be Exists; this combination means to
-                                    match all values and all keys.
                                   type: string
                                 operator:
-                                  description: >-
-                                    Operator represents a key's relationship to the value. Valid operators are
-                                    Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                    that a pod can tolerate all taints of a particular category.
                                   type: string
                                 tolerationSeconds:
-                                  description: >-
-                                    TolerationSeconds represents the period of time the toleration (which must be
-                                    of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                    default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                    and negative values will be treated as 0 (evict immediately) by the system.
                                   format: int64
                                   type: integer
                                 value:
-                                  description: >-
-                                    Value is the taint value the toleration matches to. If the operator is Exists,
-                                    the value should be empty, otherwise just a regular string.
                                   type: string
                               type: object
                             maxItems: 32
@@ -3947,46 +3900,18 @@ spec:
                             description: Node affinity is a group of node affinity scheduling rules.
                             properties:
                               preferredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                  expressions specified by this field, but it may choose a node that violates one or
-                                  more of the expressions. The node that is most preferred is the one with the
-                                  greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                  requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                  compute a sum by iterating through the elements of this field and adding "weight"
-                                  to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                  with the highest sum are the most preferred.
                                 items:
-                                  description: >-
-                                    An empty preferred scheduling term matches all objects with implicit weight 0
-                                    (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                    also a no-op).
                                   properties:
                                     preference:
-                                      description: A node selector term, associated with the corresponding weight.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -3996,27 +3921,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4027,9 +3938,6 @@ spec:
                                           type: array
                                       type: object
                                     weight:
-                                      description: >-
-                                        Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                        range 1-100.
                                       format: int32
                                       type: integer
                                   required:
@@ -4038,43 +3946,18 @@ spec:
                                   type: object
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  If the affinity requirements specified by this field are not met at scheduling
-                                  time, the pod will not be scheduled onto the node. If the affinity requirements
-                                  specified by this field cease to be met at some point during pod execution (e.g.
-                                  due to an update), the system may or may not try to eventually evict the pod from
-                                  its node.
                                 properties:
                                   nodeSelectorTerms:
-                                    description: Required. A list of node selector terms. The terms are ORed.
                                     items:
-                                      description: >-
-                                        A null or empty node selector term matches no objects. The requirements of them
-                                        are ANDed. The TopologySelectorTerm type implements a subset of the
-                                        NodeSelectorTerm.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4084,27 +3967,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4160,39 +4029,17 @@ spec:
                       tolerations:
                         description: Taints of nodes that the pods tolerate.
                         items:
-                          description: >-
-                            The pod this Toleration is attached to tolerates any taint that matches the
-                            triple <key,value,effect> using the matching operator <operator>.
                           properties:
                             effect:
-                              description: >-
-                                Effect indicates the taint effect to match. Empty means match all taint
-                                effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
-                              description: >-
-                                Key is the taint key that the toleration applies to. Empty means match all
-                                taint keys. If the key is empty, operator must be Exists; this combination means to
-                                match all values and all keys.
                               type: string
                             operator:
-                              description: >-
-                                Operator represents a key's relationship to the value. Valid operators are
-                                Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                that a pod can tolerate all taints of a particular category.
                               type: string
                             tolerationSeconds:
-                              description: >-
-                                TolerationSeconds represents the period of time the toleration (which must be
-                                of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                and negative values will be treated as 0 (evict immediately) by the system.
                               format: int64
                               type: integer
                             value:
-                              description: >-
-                                Value is the taint value the toleration matches to. If the operator is Exists,
-                                the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
                         maxItems: 32
@@ -4264,46 +4111,18 @@ spec:
                             description: Node affinity is a group of node affinity scheduling rules.
                             properties:
                               preferredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                  expressions specified by this field, but it may choose a node that violates one or
-                                  more of the expressions. The node that is most preferred is the one with the
-                                  greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                  requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                  compute a sum by iterating through the elements of this field and adding "weight"
-                                  to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                  with the highest sum are the most preferred.
                                 items:
-                                  description: >-
-                                    An empty preferred scheduling term matches all objects with implicit weight 0
-                                    (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                    also a no-op).
                                   properties:
                                     preference:
-                                      description: A node selector term, associated with the corresponding weight.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4313,27 +4132,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4344,9 +4149,6 @@ spec:
                                           type: array
                                       type: object
                                     weight:
-                                      description: >-
-                                        Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                        range 1-100.
                                       format: int32
                                       type: integer
                                   required:
@@ -4355,43 +4157,18 @@ spec:
                                   type: object
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  If the affinity requirements specified by this field are not met at scheduling
-                                  time, the pod will not be scheduled onto the node. If the affinity requirements
-                                  specified by this field cease to be met at some point during pod execution (e.g.
-                                  due to an update), the system may or may not try to eventually evict the pod from
-                                  its node.
                                 properties:
                                   nodeSelectorTerms:
-                                    description: Required. A list of node selector terms. The terms are ORed.
                                     items:
-                                      description: >-
-                                        A null or empty node selector term matches no objects. The requirements of them
-                                        are ANDed. The TopologySelectorTerm type implements a subset of the
-                                        NodeSelectorTerm.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4401,27 +4178,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4477,39 +4240,17 @@ spec:
                       tolerations:
                         description: Taints of nodes that the pods tolerate.
                         items:
-                          description: >-
-                            The pod this Toleration is attached to tolerates any taint that matches the
-                            triple <key,value,effect> using the matching operator <operator>.
                           properties:
                             effect:
-                              description: >-
-                                Effect indicates the taint effect to match. Empty means match all taint
-                                effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
-                              description: >-
-                                Key is the taint key that the toleration applies to. Empty means match all
-                                taint keys. If the key is empty, operator must be Exists; this combination means to
-                                match all values and all keys.
                               type: string
                             operator:
-                              description: >-
-                                Operator represents a key's relationship to the value. Valid operators are
-                                Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                that a pod can tolerate all taints of a particular category.
                               type: string
                             tolerationSeconds:
-                              description: >-
-                                TolerationSeconds represents the period of time the toleration (which must be
-                                of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                and negative values will be treated as 0 (evict immediately) by the system.
                               format: int64
                               type: integer
                             value:
-                              description: >-
-                                Value is the taint value the toleration matches to. If the operator is Exists,
-                                the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
                         maxItems: 32
@@ -4644,46 +4385,18 @@ spec:
                             description: Node affinity is a group of node affinity scheduling rules.
                             properties:
                               preferredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                  expressions specified by this field, but it may choose a node that violates one or
-                                  more of the expressions. The node that is most preferred is the one with the
-                                  greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                  requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                  compute a sum by iterating through the elements of this field and adding "weight"
-                                  to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                  with the highest sum are the most preferred.
                                 items:
-                                  description: >-
-                                    An empty preferred scheduling term matches all objects with implicit weight 0
-                                    (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                    also a no-op).
                                   properties:
                                     preference:
-                                      description: A node selector term, associated with the corresponding weight.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4693,27 +4406,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4724,9 +4423,6 @@ spec:
                                           type: array
                                       type: object
                                     weight:
-                                      description: >-
-                                        Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                        range 1-100.
                                       format: int32
                                       type: integer
                                   required:
@@ -4735,43 +4431,18 @@ spec:
                                   type: object
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  If the affinity requirements specified by this field are not met at scheduling
-                                  time, the pod will not be scheduled onto the node. If the affinity requirements
-                                  specified by this field cease to be met at some point during pod execution (e.g.
-                                  due to an update), the system may or may not try to eventually evict the pod from
-                                  its node.
                                 properties:
                                   nodeSelectorTerms:
-                                    description: Required. A list of node selector terms. The terms are ORed.
                                     items:
-                                      description: >-
-                                        A null or empty node selector term matches no objects. The requirements of them
-                                        are ANDed. The TopologySelectorTerm type implements a subset of the
-                                        NodeSelectorTerm.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4781,27 +4452,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4857,39 +4514,17 @@ spec:
                       tolerations:
                         description: Taints of nodes that the pods tolerate.
                         items:
-                          description: >-
-                            The pod this Toleration is attached to tolerates any taint that matches the
-                            triple <key,value,effect> using the matching operator <operator>.
                           properties:
                             effect:
-                              description: >-
-                                Effect indicates the taint effect to match. Empty means match all taint
-                                effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
-                              description: >-
-                                Key is the taint key that the toleration applies to. Empty means match all
-                                taint keys. If the key is empty, operator must be Exists; this combination means to
-                                match all values and all keys.
                               type: string
                             operator:
-                              description: >-
-                                Operator represents a key's relationship to the value. Valid operators are
-                                Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                that a pod can tolerate all taints of a particular category.
                               type: string
                             tolerationSeconds:
-                              description: >-
-                                TolerationSeconds represents the period of time the toleration (which must be
-                                of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                and negative values will be treated as 0 (evict immediately) by the system.
                               format: int64
                               type: integer
                             value:
-                              description: >-
-                                Value is the taint value the toleration matches to. If the operator is Exists,
-                                the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
                         maxItems: 32
@@ -5332,46 +4967,18 @@ spec:
                               description: Node affinity is a group of node affinity scheduling rules.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: >-
-                                    The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                    expressions specified by this field, but it may choose a node that violates one or
-                                    more of the expressions. The node that is most preferred is the one with the
-                                    greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                    requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                    compute a sum by iterating through the elements of this field and adding "weight"
-                                    to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                    with the highest sum are the most preferred.
                                   items:
-                                    description: >-
-                                      An empty preferred scheduling term matches all objects with implicit weight 0
-                                      (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                      also a no-op).
                                     properties:
                                       preference:
-                                        description: A node selector term, associated with the corresponding weight.
                                         properties:
                                           matchExpressions:
-                                            description: A list of node selector requirements by node's labels.
                                             items:
-                                              description: >-
-                                                A node selector requirement is a selector that contains values, a key, and an
-                                                operator that relates the key and values.
                                               properties:
                                                 key:
-                                                  description: The label key that the selector applies to.
                                                   type: string
                                                 operator:
-                                                  description: >-
-                                                    Represents a key's relationship to a set of values. Valid operators are In,
-                                                    NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                   type: string
                                                 values:
-                                                  description: >-
-                                                    An array of string values. If the operator is In or NotIn, the values array
-                                                    must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                    be empty. If the operator is Gt or Lt, the values array must have a single
-                                                    element, which will be interpreted as an integer. This array is replaced during a
-                                                    strategic merge patch.
                                                   items:
                                                     type: string
                                                   type: array
@@ -5381,27 +4988,13 @@ spec:
                                               type: object
                                             type: array
                                           matchFields:
-                                            description: A list of node selector requirements by node's fields.
                                             items:
-                                              description: >-
-                                                A node selector requirement is a selector that contains values, a key, and an
-                                                operator that relates the key and values.
                                               properties:
                                                 key:
-                                                  description: The label key that the selector applies to.
                                                   type: string
                                                 operator:
-                                                  description: >-
-                                                    Represents a key's relationship to a set of values. Valid operators are In,
-                                                    NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                   type: string
                                                 values:
-                                                  description: >-
-                                                    An array of string values. If the operator is In or NotIn, the values array
-                                                    must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                    be empty. If the operator is Gt or Lt, the values array must have a single
-                                                    element, which will be interpreted as an integer. This array is replaced during a
-                                                    strategic merge patch.
                                                   items:
                                                     type: string
                                                   type: array
@@ -5412,9 +5005,6 @@ spec:
                                             type: array
                                         type: object
                                       weight:
-                                        description: >-
-                                          Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                          range 1-100.
                                         format: int32
                                         type: integer
                                     required:
@@ -5423,43 +5013,18 @@ spec:
                                     type: object
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: >-
-                                    If the affinity requirements specified by this field are not met at scheduling
-                                    time, the pod will not be scheduled onto the node. If the affinity requirements
-                                    specified by this field cease to be met at some point during pod execution (e.g.
-                                    due to an update), the system may or may not try to eventually evict the pod from
-                                    its node.
                                   properties:
                                     nodeSelectorTerms:
-                                      description: Required. A list of node selector terms. The terms are ORed.
                                       items:
-                                        description: >-
-                                          A null or empty node selector term matches no objects. The requirements of them
-                                          are ANDed. The TopologySelectorTerm type implements a subset of the
-                                          NodeSelectorTerm.
                                         properties:
                                           matchExpressions:
-                                            description: A list of node selector requirements by node's labels.
                                             items:
-                                              description: >-
-                                                A node selector requirement is a selector that contains values, a key, and an
-                                                operator that relates the key and values.
                                               properties:
                                                 key:
-                                                  description: The label key that the selector applies to.
                                                   type: string
                                                 operator:
-                                                  description: >-
-                                                    Represents a key's relationship to a set of values. Valid operators are In,
-                                                    NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                   type: string
                                                 values:
-                                                  description: >-
-                                                    An array of string values. If the operator is In or NotIn, the values array
-                                                    must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                    be empty. If the operator is Gt or Lt, the values array must have a single
-                                                    element, which will be interpreted as an integer. This array is replaced during a
-                                                    strategic merge patch.
                                                   items:
                                                     type: string
                                                   type: array
@@ -5469,27 +5034,13 @@ spec:
                                               type: object
                                             type: array
                                           matchFields:
-                                            description: A list of node selector requirements by node's fields.
                                             items:
-                                              description: >-
-                                                A node selector requirement is a selector that contains values, a key, and an
-                                                operator that relates the key and values.
                                               properties:
                                                 key:
-                                                  description: The label key that the selector applies to.
                                                   type: string
                                                 operator:
-                                                  description: >-
-                                                    Represents a key's relationship to a set of values. Valid operators are In,
-                                                    NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                   type: string
                                                 values:
-                                                  description: >-
-                                                    An array of string values. If the operator is In or NotIn, the values array
-                                                    must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                    be empty. If the operator is Gt or Lt, the values array must have a single
-                                                    element, which will be interpreted as an integer. This array is replaced during a
-                                                    strategic merge patch.
                                                   items:
                                                     type: string
                                                   type: array
@@ -5545,39 +5096,17 @@ spec:
                         tolerations:
                           description: Taints of nodes that the pods tolerate.
                           items:
-                            description: >-
-                              The pod this Toleration is attached to tolerates any taint that matches the
-                              triple <key,value,effect> using the matching operator <operator>.
                             properties:
                               effect:
-                                description: >-
-                                  Effect indicates the taint effect to match. Empty means match all taint
-                                  effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                                 type: string
                               key:
-                                description: >-
-                                  Key is the taint key that the toleration applies to. Empty means match all
-                                  taint keys. If the key is empty, operator must be Exists; this combination means to
-                                  match all values and all keys.
                                 type: string
                               operator:
-                                description: >-
-                                  Operator represents a key's relationship to the value. Valid operators are
-                                  Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                  that a pod can tolerate all taints of a particular category.
                                 type: string
                               tolerationSeconds:
-                                description: >-
-                                  TolerationSeconds represents the period of time the toleration (which must be
-                                  of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                  default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                  and negative values will be treated as 0 (evict immediately) by the system.
                                 format: int64
                                 type: integer
                               value:
-                                description: >-
-                                  Value is the taint value the toleration matches to. If the operator is Exists,
-                                  the value should be empty, otherwise just a regular string.
                                 type: string
                             type: object
                           maxItems: 32
@@ -6041,46 +5570,18 @@ spec:
                             description: Node affinity is a group of node affinity scheduling rules.
                             properties:
                               preferredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  The scheduler will prefer to schedule pods to nodes that satisfy the affinity
-                                  expressions specified by this field, but it may choose a node that violates one or
-                                  more of the expressions. The node that is most preferred is the one with the
-                                  greatest sum of weights, i.e. for each node that meets all of the scheduling
-                                  requirements (resource request, requiredDuringScheduling affinity expressions, etc.),
-                                  compute a sum by iterating through the elements of this field and adding "weight"
-                                  to the sum if the node matches the corresponding matchExpressions; the node(s)
-                                  with the highest sum are the most preferred.
                                 items:
-                                  description: >-
-                                    An empty preferred scheduling term matches all objects with implicit weight 0
-                                    (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is
-                                    also a no-op).
                                   properties:
                                     preference:
-                                      description: A node selector term, associated with the corresponding weight.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -6090,27 +5591,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -6121,9 +5608,6 @@ spec:
                                           type: array
                                       type: object
                                     weight:
-                                      description: >-
-                                        Weight associated with matching the corresponding nodeSelectorTerm, in the
-                                        range 1-100.
                                       format: int32
                                       type: integer
                                   required:
@@ -6132,43 +5616,18 @@ spec:
                                   type: object
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
-                                description: >-
-                                  If the affinity requirements specified by this field are not met at scheduling
-                                  time, the pod will not be scheduled onto the node. If the affinity requirements
-                                  specified by this field cease to be met at some point during pod execution (e.g.
-                                  due to an update), the system may or may not try to eventually evict the pod from
-                                  its node.
                                 properties:
                                   nodeSelectorTerms:
-                                    description: Required. A list of node selector terms. The terms are ORed.
                                     items:
-                                      description: >-
-                                        A null or empty node selector term matches no objects. The requirements of them
-                                        are ANDed. The TopologySelectorTerm type implements a subset of the
-                                        NodeSelectorTerm.
                                       properties:
                                         matchExpressions:
-                                          description: A list of node selector requirements by node's labels.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -6178,27 +5637,13 @@ spec:
                                             type: object
                                           type: array
                                         matchFields:
-                                          description: A list of node selector requirements by node's fields.
                                           items:
-                                            description: >-
-                                              A node selector requirement is a selector that contains values, a key, and an
-                                              operator that relates the key and values.
                                             properties:
                                               key:
-                                                description: The label key that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: >-
-                                                  Represents a key's relationship to a set of values. Valid operators are In,
-                                                  NotIn, Exists, DoesNotExist. Gt, and Lt.
                                                 type: string
                                               values:
-                                                description: >-
-                                                  An array of string values. If the operator is In or NotIn, the values array
-                                                  must be non-empty. If the operator is Exists or DoesNotExist, the values array must
-                                                  be empty. If the operator is Gt or Lt, the values array must have a single
-                                                  element, which will be interpreted as an integer. This array is replaced during a
-                                                  strategic merge patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -6254,39 +5699,17 @@ spec:
                       tolerations:
                         description: Taints of nodes that the pods tolerate.
                         items:
-                          description: >-
-                            The pod this Toleration is attached to tolerates any taint that matches the
-                            triple <key,value,effect> using the matching operator <operator>.
                           properties:
                             effect:
-                              description: >-
-                                Effect indicates the taint effect to match. Empty means match all taint
-                                effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
                               type: string
                             key:
-                              description: >-
-                                Key is the taint key that the toleration applies to. Empty means match all
-                                taint keys. If the key is empty, operator must be Exists; this combination means to
-                                match all values and all keys.
                               type: string
                             operator:
-                              description: >-
-                                Operator represents a key's relationship to the value. Valid operators are
-                                Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so
-                                that a pod can tolerate all taints of a particular category.
                               type: string
                             tolerationSeconds:
-                              description: >-
-                                TolerationSeconds represents the period of time the toleration (which must be
-                                of effect NoExecute, otherwise this field is ignored) tolerates the taint. By
-                                default, it is not set, which means tolerate the taint forever (do not evict). Zero
-                                and negative values will be treated as 0 (evict immediately) by the system.
                               format: int64
                               type: integer
                             value:
-                              description: >-
-                                Value is the taint value the toleration matches to. If the operator is Exists,
-                                the value should be empty, otherwise just a regular string.
                               type: string
                           type: object
                         maxItems: 32

@@ -10,6 +10,7 @@ spec:
     peakRequestsPerSecond: 14k
     ordersPerDay: 10M
     products: 500M
+  kafka: {}                                 # the event stream
   gateway:
     serviceType: LoadBalancer
     externalTrafficPolicy: Local

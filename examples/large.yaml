@@ -10,6 +10,7 @@ spec:
     peakRequestsPerSecond: 7k
     ordersPerDay: 5M
     products: 500M
+  kafka: {}                                 # the event stream
   gateway:
     serviceType: LoadBalancer
     externalTrafficPolicy: Local

@@ -16,6 +16,8 @@ spec:
         size: 200Gi
       parameters:
         work_mem: 16MB
+  kafka: {}                                 # the event stream
+  opensearch: {}
   gateway:
     serviceType: LoadBalancer
     externalTrafficPolicy: Local            # the gateway sees the customers' addresses

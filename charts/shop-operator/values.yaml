@@ -8,6 +8,7 @@ imagePullSecrets: []
 
 # Images of what a shop consists of; a ShopDeployment may replace each. All are required:
 #   postgres, redis, rabbitmq, storage, observability, gateway, server (every built-in service)
+#   kafka and opensearch, if any shop has them
 # Drills need one more: drill. Moves of a database need mover, and PostgreSQL 18 needs postgres-18.
 images: {}
 

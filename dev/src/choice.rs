@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::cluster::address::Family;
 use crate::failure::Failure;
 use crate::place::Place;
-use crate::verbs::up::Size;
+use crate::verbs::up::{Size, Switch};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choice {
@@ -18,18 +18,46 @@ pub struct Choice {
     pub size: Size,
     #[serde(default)]
     pub family: Family,
+    /// `None`: by the size of the machine.
+    #[serde(default)]
+    pub engines: Option<Switch>,
 }
 
 const DEFAULT: Choice = Choice {
     nodes: 3,
     size: Size::Small,
     family: Family::Ipv4,
+    engines: None,
 };
 
 impl Choice {
     /// What is asked for, else what was kept, else the usual.
     pub fn make(place: &Place, nodes: Option<u8>, size: Option<Size>, ipv6: bool) -> Result<Choice> {
         Ok(choose(kept(place), nodes, size, ipv6)?)
+    }
+
+    /// Why the demo has neither Kafka nor OpenSearch; `None`: it has both.
+    pub fn without_engines(&self) -> Option<String> {
+        const LEAST: (usize, u64) = (4, 12);
+        let processors = std::thread::available_parallelism().map_or(1, usize::from);
+        let memory = std::fs::read_to_string("/proc/meminfo").unwrap_or_default();
+        let gib = memory
+            .split_whitespace()
+            .nth(1)
+            .and_then(|kib| kib.parse::<u64>().ok())
+            .unwrap_or_default()
+            >> 20;
+        match (self.engines, self.size) {
+            (Some(Switch::On), _) => None,
+            (Some(Switch::Off), _) => Some("they were switched off".into()),
+            (None, Size::Tiny | Size::Lean) => Some("this size goes without".into()),
+            (None, _) => (processors < LEAST.0 || gib < LEAST.1).then(|| {
+                format!(
+                    "this machine has {processors} processors and {gib} GiB, of {} and {} that they want",
+                    LEAST.0, LEAST.1
+                )
+            }),
+        }
     }
 
     pub fn keep(&self, place: &Place) -> Result<()> {
@@ -76,6 +104,7 @@ fn choose(kept: Option<Choice>, nodes: Option<u8>, size: Option<Size>, ipv6: boo
     Ok(Choice {
         nodes,
         size: size.unwrap_or(before.size),
+        engines: before.engines,
         family: if ipv6 { Family::Ipv6 } else { before.family },
     })
 }
@@ -96,6 +125,7 @@ mod tests {
         nodes: 5,
         size: Size::Tiny,
         family: Family::Ipv6,
+        engines: Some(Switch::On),
     };
 
     #[test]

@@ -213,3 +213,34 @@ test("it can be installed, and what was seen is readable offline", async (t) => 
     await I.see("You are offline");
   });
 });
+
+test("clicks are reported together, and not with Global Privacy Control", async () => {
+  const [mug, cup] = [await product(), await product()];
+  const liked = { product_id: cup.id, reason: "also_liked" };
+  const clicks = { viewed: [mug.id, cup.id], shown: [liked], clicked: [liked], added_to_cart: [cup.id] };
+  for (const objects of [false, true])
+    await visit(DESKTOP, async ({ page, ...I }) => {
+      await page.addInitScript((value) => {
+        Object.defineProperties(navigator, { webdriver: { value: false }, globalPrivacyControl: { value } });
+        const { fetch, setTimeout } = window;
+        window.reports = [];
+        window.fetch = (to, how) => (`${to}`.endsWith("/clicks") && reports.push(JSON.parse(how.body)), fetch(to, how));
+        // However slow the machine is, only leaving the page sends them.
+        window.setTimeout = (act, ms, ...more) => setTimeout(act, ms === 15_000 ? 1e9 : ms, ...more);
+      }, objects);
+      await page.route("**/bought-together/*", (route, request) =>
+        route.fulfill({ json: { items: request.url().endsWith(mug.id) ? [liked] : [] } }),
+      );
+      await I.open(`/products/${mug.id}`);
+      await page.locator(".shelf").scrollIntoViewIfNeeded();
+      await I.click(cup.name);
+      await page.getByRole("heading", { name: cup.name }).waitFor();
+      await I.click("Add to cart");
+      await I.see("It is in your cart");
+      const reports = await page.evaluate(() => {
+        Object.defineProperty(document, "hidden", { value: true }).dispatchEvent(new Event("visibilitychange"));
+        return window.reports.map(({ visit_id, ...lists }) => lists);
+      });
+      assert.deepEqual(reports, objects ? [] : [clicks]);
+    });
+});

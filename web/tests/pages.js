@@ -88,7 +88,7 @@ look("a customer", ada, {
   "office-closed": "/office",
 });
 look("staff", admin, {
-  ...below("office", ["orders", "products", "files", "sales", "customers", "findings"]),
+  ...below("office", ["orders", "products", "files", "search", "sales", "customers", "findings"]),
   "office-order": `/office/orders/${confirmed.id}`,
   "office-return": `/office/orders/${shipped.id}`,
   "office-product": `/office/products/${jacket.id}`,

@@ -239,7 +239,8 @@ spec:
                     description: |-
                       `podKill` deletes the pod without a grace period; `switchover` has a primary hand over; `processHang` stops the pod's
                       processes; `diskHang` freezes a primary's volume; `slowNetwork` loses a tenth of the pod's packets; `dependencyDown`
-                      refuses the clients of all pods of `redis` or `rabbitmq`; `nodeCut` takes the network from the pod's node, with all
+                      refuses the clients of all pods of `redis`, `rabbitmq`, `kafka` or `opensearch`;
+                      `nodeCut` takes the network from the pod's node, with all
                       that runs there; `nodeKill` also kills the shop's processes on it. `restore` is no fault: it rehearses a restore of
                       the newest point in another namespace, by `hypothesis.restoreTime` and `guards.windows` alone. `move` copies a database to new
                       servers, pauses it, compares both and deletes the copy. The chart's `drills.actions` must allow it.
@@ -454,10 +455,10 @@ spec:
             !(has(self.spec.target.shard) || self.spec.target.action in ['switchover', 'diskHang',
             'move'])
         - fieldPath: .spec.target.component
-          message: must be redis or rabbitmq for dependencyDown
+          message: must be redis, rabbitmq, kafka or opensearch for dependencyDown
           rule: >-
             self.spec.target.action != 'dependencyDown' || self.spec.target.component in
-            ['redis', 'rabbitmq']
+            ['redis', 'rabbitmq', 'kafka', 'opensearch']
         - fieldPath: .spec.hypothesis.recoveryTime
           message: "must be shorter than spec.target.duration: a run would pass merely because the fault ends"
           rule: >-

@@ -564,6 +564,43 @@ groups:
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMoveStuck.md
 
+      - alert: ShopStreamBehind
+        expr: |
+          max by (namespace, shop, outbox) (shop_stream_oldest_seconds) > 5 * 60
+          or max by (namespace, shop, consumer) (shop_stream_lag_seconds) > 5 * 60
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The event stream of {{ $labels.namespace }}/{{ $labels.shop }} is behind
+          description: Customers can buy, but subscribers and the search index wait, and outboxes may grow.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-stream?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopStreamBehind.md
+
+      - alert: ShopEventsSetAside
+        expr: max by (namespace, shop, consumer) (shop_stream_set_aside) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A consumer of {{ $labels.namespace }}/{{ $labels.shop }} has set events aside
+          description: Customers notice nothing. The consumer goes on with the next ones.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-stream?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopEventsSetAside.md
+
+      - alert: ShopSearchFallsBack
+        expr: |
+          sum by (namespace, shop) (rate(shop_searches_total{answer="postgres"}[5m]))
+          / sum by (namespace, shop) (rate(shop_searches_total[5m])) > 0.5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: PostgreSQL answers the searches of {{ $labels.namespace }}/{{ $labels.shop }}
+          description: Customers find products, but without synonyms and in a worse order.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-search?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSearchFallsBack.md
+
       - alert: ShopDrillFailed
         expr: max by (namespace, shop, drill) (shop_drill_passed) == 0
         labels: {severity: warning}

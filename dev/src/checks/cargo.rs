@@ -82,7 +82,8 @@ pub fn stand_ins(place: &Place) -> Result<(&'static str, PathBuf)> {
 const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 25] = [
+pub const LONG: [&str; 26] = [
+    "engines::long_",
     "moves::",
     "resizes::",
     "alerts_reach_their_receivers",
@@ -111,7 +112,8 @@ pub const LONG: [&str; 25] = [
 ];
 
 /// They make shops of their own, and need no demo shop.
-const ON_TINY_SHOPS: [&str; 10] = [
+const ON_TINY_SHOPS: [&str; 11] = [
+    "engines::",
     "goes_back",
     "all_in_one",
     "changes_that_restart_and_remove_servers",

@@ -68,6 +68,7 @@ fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool)
             nodes: None,
             // What the promises are written for.
             size: Some(up::Size::Small),
+            engines: Some(up::Switch::Off),
             ipv6: false,
             context: None,
             registry: None,

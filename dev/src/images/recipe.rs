@@ -94,6 +94,8 @@ const SERVER: Program = Program {
 pub const ALL: &[Recipe] = &[
     module("redis", REDIS),
     packages("rabbitmq"),
+    packages("kafka"),
+    packages("opensearch"),
     module("storage", STORAGE),
     module("observability", VICTORIA),
     program("postgres", "postgres", SENTINEL),

@@ -12,6 +12,8 @@ use crate::verbs::up::Size;
 
 pub const NAME: &str = "demo";
 pub const NAMESPACE: &str = "default";
+/// The sections that `--engines` switches.
+pub const ENGINES: [&str; 2] = ["kafka", "opensearch"];
 pub const NODE_PORT: u16 = 30080;
 
 /// Where customers find it on the embedded cluster.
@@ -21,7 +23,7 @@ pub fn gateway(place: &Place) -> String {
 }
 
 /// Applies it; `node_port` only where the nodes' addresses can be reached from here.
-pub fn apply(place: &Place, kube: &Kube, size: Size, node_port: bool) -> Result<()> {
+pub fn apply(place: &Place, kube: &Kube, size: Size, has_engines: bool, node_port: bool) -> Result<()> {
     let name = match size {
         Size::Tiny => "tiny",
         Size::Lean | Size::Small => "small",
@@ -38,6 +40,13 @@ pub fn apply(place: &Place, kube: &Kube, size: Size, node_port: bool) -> Result<
         shop["spec"]["observability"]["mode"] = json!("none");
         shop["spec"]["postgres"]["orders"]["shards"] = json!(1);
         shop["spec"]["redis"] = json!({"shards": 1, "replicas": 0});
+    }
+    let spec = shop["spec"].as_object_mut().context("the example has no spec")?;
+    for name in ENGINES {
+        match has_engines {
+            true => spec.insert(name.into(), json!({})),
+            false => spec.remove(name),
+        };
     }
     kube.apply(&[shop, drill])
 }
@@ -84,6 +93,10 @@ fn as_demo(mut shop: Value, node_port: bool) -> Value {
 
 pub fn get(kube: &Kube) -> Result<Option<Value>> {
     kube.get(NAMESPACE, "shopdeployments.shop-operator.io", NAME)
+}
+
+pub fn has_engines(kube: &Kube) -> Result<bool> {
+    Ok(get(kube)?.is_some_and(|shop| ENGINES.iter().any(|name| shop["spec"][name].is_object())))
 }
 
 /// All that run for it.

@@ -140,6 +140,12 @@ fn groups(components: &[Value]) -> Vec<(String, u64, u64)> {
     groups
 }
 
+pub fn is_ready_or_absent(shop: &Value, component: &str) -> bool {
+    components(shop)
+        .iter()
+        .all(|it| it["name"] != component || it["state"] == "Ready")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -41,6 +41,10 @@ pub fn run(place: &Place, verb: &str, passed: &ShopLoadArgs) -> Result<()> {
         command(place, &Cluster::kube(place)?, &program)?
     };
     if verb == "bench" && !help {
+        anyhow::ensure!(
+            !demo::has_engines(&Cluster::kube(place)?)?,
+            "benches measure the shop without Kafka and OpenSearch: ./shop up --engines off"
+        );
         let pods = demo::pods(&Cluster::kube(place)?)?;
         command.env(
             "SHOP_LOAD_PODS",

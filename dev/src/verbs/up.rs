@@ -34,6 +34,9 @@ pub struct Up {
     /// Size of the demo shop [default: what it was last on the embedded cluster, at first small]
     #[arg(long, value_enum)]
     pub size: Option<Size>,
+    /// Kafka and OpenSearch in the demo [default: as last asked, else on from 4 processors and 12 GiB; off with --context]
+    #[arg(long, value_enum)]
+    pub engines: Option<Switch>,
     /// Give nodes, pods and Services IPv6 addresses only [default: what the cluster has, at first IPv4]
     #[arg(long, conflicts_with = "context")]
     pub ipv6: bool,
@@ -61,6 +64,13 @@ pub enum Size {
     Medium,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Switch {
+    On,
+    Off,
+}
+
 /// What `./shop env` puts on the PATH.
 const PROGRAMS: [&str; 2] = ["kubectl-shop", "shop-operator"];
 /// Longest wait for a shop on a busy machine.
@@ -82,6 +92,9 @@ pub fn run(place: &Place, flags: &Up) -> Result<()> {
             let platform = embedded(place, flags, &screen)?;
             platform.open_shop(place, &screen)?;
             pictures_step(place, &screen, &platform.kube, &demo::gateway(place))?;
+            if let Some(why) = platform.choice.without_engines() {
+                screen_line!("\nno Kafka and no OpenSearch: {why}; --engines on adds them");
+            }
         }
     }
     let time = screen::human(screen.elapsed());
@@ -125,12 +138,13 @@ fn hints(context: Option<&str>, gateway: &str) -> Vec<(String, &'static str)> {
 pub struct Platform {
     kube: Kube,
     references: BTreeMap<String, String>,
-    size: Size,
+    choice: Choice,
 }
 
 /// The steps before the shop, on the cluster of this checkout; the caller holds the lock.
 pub fn embedded(place: &Place, flags: &Up, screen: &Screen<'_>) -> Result<Platform> {
-    let choice = Choice::make(place, flags.nodes, flags.size, flags.ipv6)?;
+    let mut choice = Choice::make(place, flags.nodes, flags.size, flags.ipv6)?;
+    choice.engines = flags.engines.or(choice.engines);
     let early = build_images_early(place)?;
     tools_step(place, screen, list::ALL)?;
     // The cluster reads there what addresses it has.
@@ -153,14 +167,23 @@ pub fn embedded(place: &Place, flags: &Up, screen: &Screen<'_>) -> Result<Platfo
     Ok(Platform {
         kube,
         references,
-        size: choice.size,
+        choice,
     })
 }
 
 impl Platform {
     /// The other steps.
     pub fn open_shop(&self, place: &Place, screen: &Screen<'_>) -> Result<()> {
-        shop_step(place, screen, &self.kube, &self.references, self.size, true)?;
+        let has_engines = self.choice.without_engines().is_none();
+        shop_step(
+            place,
+            screen,
+            &self.kube,
+            &self.references,
+            self.choice.size,
+            has_engines,
+            true,
+        )?;
         screen.step("test order", |step| {
             step.say("placing it");
             Ok(((), test_order::place(&self.kube, &demo::gateway(place))?))
@@ -191,7 +214,15 @@ fn foreign(place: &Place, flags: &Up, context: &str, screen: &Screen<'_>) -> Res
     let references = images_step(place, screen, registry, |_| Ok(()))?;
     operator_step(place, screen, &kube, &references)?;
     let size = flags.size.unwrap_or(Size::Small);
-    shop_step(place, screen, &kube, &references, size, false)?;
+    shop_step(
+        place,
+        screen,
+        &kube,
+        &references,
+        size,
+        flags.engines == Some(Switch::On),
+        false,
+    )?;
     let forward = Forward::start(&kube)?;
     screen.step("test order", |step| {
         step.say("placing it");
@@ -314,15 +345,20 @@ fn shop_step(
     kube: &Kube,
     images: &BTreeMap<String, String>,
     size: Size,
+    has_engines: bool,
     node_port: bool,
 ) -> Result<()> {
     screen.step("shop", |step| {
-        demo::apply(place, kube, size, node_port)?;
+        demo::apply(place, kube, size, has_engines, node_port)?;
         let look = || {
             let shop = demo::get(kube)?.context("the ShopDeployment is gone")?;
             let line = progress::line(&shop);
             step.say(&line);
-            if !progress::is_ready(&shop) {
+            if !progress::is_ready(&shop)
+                || !demo::ENGINES
+                    .iter()
+                    .all(|name| progress::is_ready_or_absent(&shop, name))
+            {
                 return Ok(Look::NotYet(line));
             }
             // A shop goes on serving while its pods are replaced after a change of images.

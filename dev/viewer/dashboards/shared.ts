@@ -82,8 +82,8 @@ export const unpaid = stat("Unpaid over 5 min", {
 });
 
 /** Amounts are counted in minor units, of which most currencies have 100 to the major unit (ISO 4217). */
-export function money(metric: string, over: typeof rareTotal) {
-  const amount = (...matchers: string[]) => over(of(metric, ...matchers), "currency");
+export function money(metric: string, over: typeof rareTotal, ...always: string[]) {
+  const amount = (...matchers: string[]) => over(of(metric, ...always, ...matchers), "currency");
   const noDecimals = amount('currency=~"BIF|CLP|DJF|GNF|ISK|JPY|KMF|KRW|PYG|RWF|UGX|VND|VUV|XAF|XOF|XPF"');
   return `${noDecimals} or ${amount('currency=~"BHD|IQD|JOD|KWD|LYD|OMR|TND"')} / 1000 or ${amount()} / 100`;
 }
@@ -128,3 +128,24 @@ export const outboxAge = graph("Oldest unpublished event", {
   thresholds: above(10, 60),
   links: [runbook("ShopOutboxNotDraining")],
 });
+
+/** What the members of Kafka and of OpenSearch both tell. */
+export function engine(name: string, empty: string) {
+  const told = (metric: string, by?: string) => max(of(`shop_engine_${metric}`, `component="${name}"`), by);
+  return {
+    serves: stat("Serves", { about: `Whether it takes reads and writes. If not, ${DESCRIBE} says why.`, query: told("serves"), ...yesOrNo("red"), empty }),
+    missing: stat("Missing replicas", {
+      about: "Normal: 0. Restarts and drains wait until they are back.",
+      query: told("replicas_missing"),
+      ...COUNT,
+      thresholds: above(0.5),
+      empty,
+    }),
+    heap: graph("Heap", {
+      about: `Normal: it rises and drops. If it stays high, raise \`spec.${name}.resources\`.`,
+      query: { "{{pod}}": told("heap_used_ratio", "pod") },
+      ...FULLNESS,
+      empty,
+    }),
+  };
+}

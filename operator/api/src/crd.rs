@@ -38,8 +38,23 @@ fn clean(value: &mut Value) {
                 _ => true,
             });
             fields.values_mut().for_each(clean);
+            for (field, inner) in [("nodeAffinity", "properties"), ("tolerations", "items")] {
+                fields
+                    .get_mut(field)
+                    .and_then(|it| it.get_mut(inner))
+                    .into_iter()
+                    .for_each(drop_descriptions);
+            }
         }
         Value::Array(items) => items.iter_mut().for_each(clean),
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => {}
+    }
+}
+
+/// Of Kubernetes' own types, which every section repeats: `kubectl apply` takes no object beyond 256 KiB.
+fn drop_descriptions(schema: &mut Value) {
+    if let Value::Object(fields) = schema {
+        fields.retain(|key, _| key != "description");
+        fields.values_mut().for_each(drop_descriptions);
     }
 }

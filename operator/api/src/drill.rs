@@ -86,7 +86,8 @@ pub struct FailoverDrillSpec {
 pub struct Target {
     /// `podKill` deletes the pod without a grace period; `switchover` has a primary hand over; `processHang` stops the pod's
     /// processes; `diskHang` freezes a primary's volume; `slowNetwork` loses a tenth of the pod's packets; `dependencyDown`
-    /// refuses the clients of all pods of `redis` or `rabbitmq`; `nodeCut` takes the network from the pod's node, with all
+    /// refuses the clients of all pods of `redis`, `rabbitmq`, `kafka` or `opensearch`;
+    /// `nodeCut` takes the network from the pod's node, with all
     /// that runs there; `nodeKill` also kills the shop's processes on it. `restore` is no fault: it rehearses a restore of
     /// the newest point in another namespace, by `hypothesis.restoreTime` and `guards.windows` alone. `move` copies a database to new
     /// servers, pauses it, compares both and deletes the copy. The chart's `drills.actions` must allow it.

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-const NAMESPACE: &str = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$";
+pub(crate) const NAMESPACE: &str = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$";
 
 /// Who may connect to the pods of a shop. A change restarts nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

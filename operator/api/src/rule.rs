@@ -364,8 +364,8 @@ pub fn only_a_database_has_a_primary() -> Rule {
 
 pub fn only_dependencies_go_down() -> Rule {
     let rule = rule(
-        "self.spec.target.action != 'dependencyDown' || self.spec.target.component in ['redis', 'rabbitmq']",
-        "must be redis or rabbitmq for dependencyDown",
+        "self.spec.target.action != 'dependencyDown' || self.spec.target.component in ['redis', 'rabbitmq', 'kafka', 'opensearch']",
+        "must be redis, rabbitmq, kafka or opensearch for dependencyDown",
     );
     rule.field_path(".spec.target.component")
 }

@@ -11,6 +11,8 @@ pub use crate::component::gateway::{
     AuthorizationRule, Cidr, ClientAddress, Cors, ExternalTrafficPolicy, Gateway, GatewayHttp, GatewayLimits,
     GatewaySecretRef, GatewayServiceType, GatewayTls, HttpMethod, IpFamilyPolicy, Role,
 };
+pub use crate::component::kafka::{Kafka, Subscriber};
+pub use crate::component::members::Members;
 pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};
 pub use crate::component::postgres::{Database, Postgres, ShardedDatabase};
@@ -108,6 +110,14 @@ pub struct ShopDeploymentSpec {
     pub redis: Redis,
     /// The broker that carries events from the services to their workers.
     pub rabbitmq: RabbitMq,
+    /// The event stream, from which recommendations learn and to which your systems may subscribe; `{}` for the defaults. Default: none.
+    /// Adding or removing it replaces the pods of the services gradually. Its volumes are kept.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kafka: Option<Kafka>,
+    /// The search engine, which needs `kafka`; `{}` for the defaults. Default: none, PostgreSQL searches. Adding or removing it
+    /// replaces the pods of `product` gradually.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub opensearch: Option<Members>,
     /// The public entry point.
     pub gateway: Gateway,
     /// The web shop and its back office, served by the gateway; `{}` for the defaults. Default: none, only the API. A change restarts nothing.
@@ -187,7 +197,15 @@ impl ShopDeploymentSpec {
             &mut self.observability.logs.storage,
             &mut self.observability.alerts.storage,
         ];
-        volumes.into_iter().chain(own_store)
+        let engines = self
+            .kafka
+            .iter_mut()
+            .map(|it| &mut it.members)
+            .chain(&mut self.opensearch);
+        volumes
+            .into_iter()
+            .chain(own_store)
+            .chain(engines.map(|it| &mut it.storage))
     }
 
     /// Takes out what of datastores and Services changes while their pods run.
@@ -195,6 +213,17 @@ impl ShopDeploymentSpec {
         self.volumes_mut().for_each(|volume| *volume = Storage::default());
         self.network_policy = NetworkPolicy::default();
         self.tls = Tls::default();
+        if let Some(it) = &mut self.kafka {
+            (it.retention_days, it.subscribers) = Default::default();
+        }
+        for it in self
+            .kafka
+            .iter_mut()
+            .map(|it| &mut it.members)
+            .chain(&mut self.opensearch)
+        {
+            (it.nodes, it.service_metadata) = Default::default();
+        }
         if let Some(it) = &mut self.backup {
             (it.full_schedule, it.incremental_schedule, it.retention_days) = Default::default();
             (it.repository.path, it.key_is_kept_elsewhere, it.restore_to) = Default::default();
@@ -239,6 +268,8 @@ impl Default for ShopDeploymentSpec {
             redis: Redis::default(),
             rabbitmq: RabbitMq::default(),
             gateway: Gateway::default(),
+            kafka: None,
+            opensearch: None,
             storefront: None,
             email: None,
             payment: None,

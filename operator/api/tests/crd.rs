@@ -38,3 +38,9 @@ fn only_a_quantity_is_compared_with_the_one_before() {
     let crd = serde_json::to_string(&shop_api::crd()).unwrap();
     assert!(crd.contains("|| !isQuantity(self.size) || quantity(self.size).compareTo("));
 }
+
+/// It goes into an annotation then.
+#[test]
+fn kubectl_can_apply_it() {
+    assert!(serde_json::to_string(&shop_api::crd()).unwrap().len() < 256 * 1024);
+}

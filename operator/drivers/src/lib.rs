@@ -4,7 +4,6 @@
 //! Knows neither the CRD nor the API server. Every call has a deadline; `read_*` never writes; `ensure_*` is idempotent
 //! and writes nothing when nothing differs. Passwords appear in no error, report or log line.
 
-mod gateway;
 pub mod handshake;
 pub mod https;
 mod observability;
@@ -12,11 +11,13 @@ pub mod outcome;
 pub mod postgres;
 pub mod rabbitmq;
 pub mod redis;
+mod reports;
 pub mod statistics;
 pub mod storage;
 
 pub use outcome::{Class, Report};
 
+use shop_contract::{port, probe};
 use shop_kit_tls::Tls;
 use shop_plan::component::{self, DatastoreTask, Target, View};
 use shop_plan::names::key;
@@ -106,7 +107,8 @@ pub async fn read_view(target: &Target, secrets: &Secrets<'_>) -> Result<View, E
         Target::Redis(cluster) => View::Redis(redis::read_view(cluster, secrets).await?),
         Target::RabbitMq(broker) => View::RabbitMq(rabbitmq::read_view(broker, secrets).await?),
         Target::Storage(store) => View::Storage(storage::read_view(store, secrets).await?),
-        Target::Gateway(urls) => View::Gateway(gateway::read_view(urls).await),
+        Target::Gateway(urls) => View::Gateway(reports::read(urls).await),
+        Target::SelfManaged(urls) => View::SelfManaged(reports::read(urls).await),
         Target::Observability(url) => {
             View::Observability(observability::read_view(url).await.map_err(Error::Observability)?)
         }
@@ -122,6 +124,9 @@ pub async fn read_statistics(instance: &Instance, session: &mut Session, secrets
         component::rabbitmq::NAME => rabbitmq::statistics::read(instance).await,
         component::storage::NAME => storage::read_statistics(instance).await,
         component::observability::NAME => observability::statistics::read(instance).await,
+        component::kafka::NAME | component::opensearch::NAME => {
+            Statistics::read_free_space(instance, port::SERVICE_ADMIN, probe::METRICS, "free_space_bytes").await
+        }
         _ => Statistics::default(),
     }
 }

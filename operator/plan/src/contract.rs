@@ -69,6 +69,11 @@ pub trait Engine: Sync {
     fn keeps_data(&self) -> bool {
         true
     }
+    /// An installation need not have its image, and its troubles hold up neither other shops nor new passwords.
+    fn is_optional(&self) -> bool {
+        false
+    }
+
     /// Objects that all its components have in common; they belong to `owner`.
     fn shared_objects(&self, owner: &ComponentId, shop: &ValidatedShop, seen: &Observed) -> Vec<Object>;
     /// The name of the cluster for which a pod answers.
@@ -158,6 +163,8 @@ pub enum Caller {
     /// The built-in services that use this, with their workers.
     UsersOf(Uses),
     CustomServices,
+    /// All pods of it.
+    Namespace(String),
     /// Built in or not.
     AllServices,
     /// Pods with the same label `component` and this label `name`.

@@ -16,15 +16,16 @@ impl Images {
     pub fn names() -> impl Iterator<Item = &'static str> {
         ENGINES
             .into_iter()
+            .filter(|engine| !engine.is_optional())
             .map(|engine| engine.name())
             .chain(["gateway", "server", crate::names::OPERATOR])
     }
 
-    /// Each by its name, also those that only moves need, for offline plans and tests.
+    /// Each by its name, also those that an installation may lack, for offline plans and tests.
     pub fn named(image: impl Fn(&str) -> String) -> Self {
         Self(
             Self::names()
-                .chain(["mover", "postgres-18"])
+                .chain(["mover", "postgres-18", "kafka", "opensearch"])
                 .map(|name| (name.to_owned(), image(name)))
                 .collect(),
         )

@@ -13,6 +13,7 @@ pub enum Degradation {
     Default,
     Omitted,
     Uncached,
+    BasicSearch,
     CategoryList,
     OrderHeld,
     OutboxFull,
@@ -23,12 +24,13 @@ pub enum Degradation {
 crate::text_enum!(Degradation);
 
 impl Degradation {
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Stale,
         Self::Fallback,
         Self::Default,
         Self::Omitted,
         Self::Uncached,
+        Self::BasicSearch,
         Self::CategoryList,
         Self::OrderHeld,
         Self::OutboxFull,
@@ -44,6 +46,7 @@ impl Degradation {
             Self::Default => "fails; customers get its default answer",
             Self::Omitted => "fails; its answers are omitted",
             Self::Uncached => "a Redis server is down or slow; its products are read from PostgreSQL",
+            Self::BasicSearch => "the search engine is away or behind; PostgreSQL searches",
             Self::CategoryList => "searches fail; customers get the list of a category",
             Self::OrderHeld => "orders are held until they are paid",
             Self::OutboxFull => "an outbox is full; checkouts in its shard are refused",

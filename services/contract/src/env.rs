@@ -42,6 +42,12 @@ pub const RABBITMQ_ADDRESSES: &str = "SHOP_RABBITMQ_ADDRESSES";
 pub const RABBITMQ_VHOST: &str = "SHOP_RABBITMQ_VHOST";
 pub const RABBITMQ_USER: &str = "SHOP_RABBITMQ_USER";
 pub const RABBITMQ_PASSWORD: &str = "SHOP_RABBITMQ_PASSWORD";
+/// Kafka: `host:port`, comma-separated; unset where the shop has no event stream.
+pub const KAFKA_ADDRESSES: &str = "SHOP_KAFKA_ADDRESSES";
+pub const KAFKA_USER: &str = "SHOP_KAFKA_USER";
+pub const KAFKA_PASSWORD: &str = "SHOP_KAFKA_PASSWORD";
+/// OpenSearch: a base URL; unset where PostgreSQL searches.
+pub const SEARCH_URL: &str = "SHOP_SEARCH_URL";
 /// Where `order` reads products: a base URL.
 pub const PRODUCT_URL: &str = "SHOP_PRODUCT_URL";
 /// Where `order` reserves stock: a base URL.

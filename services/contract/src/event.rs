@@ -77,7 +77,11 @@ pub const PAYMENT_AUTHORIZED: &str = "payment.authorized";
 pub const PAYMENT_DECLINED: &str = "payment.declined";
 pub const PAYMENT_CAPTURED: &str = "payment.captured";
 pub const PAYMENT_REFUNDED: &str = "payment.refunded";
+/// The bank has sent a refund back.
+pub const PAYMENT_REFUND_FAILED: &str = "payment.refund_failed";
 pub const PAYMENT_DISPUTED: &str = "payment.disputed";
+/// Only for the stream: no queue is bound for it.
+pub const STOCK_CHANGED: &str = "stock.changed";
 pub const STOCK_CLAIMED: &str = "stock.claimed";
 pub const STOCK_REJECTED: &str = "stock.rejected";
 
@@ -161,6 +165,7 @@ pub const ANALYTICS_WORK: Queue = Queue {
         ORDER_PLACED,
         ORDER_CONFIRMED,
         ORDER_CANCELLED,
+        PAYMENT_REFUND_FAILED,
         PAYMENT_REFUNDED,
     ],
     dead_letters: "analytics.work.dead",
@@ -185,6 +190,7 @@ pub const QUEUES: &[Queue] = &[
 
 /// `user.registered`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct UserRegistered {
     pub event_id: Uuid,
     pub user_id: Uuid,
@@ -193,10 +199,12 @@ pub struct UserRegistered {
 
 /// `user.logged_out`, `user.merged`, `user.deleted`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct AccountEvent {
     pub event_id: Uuid,
     pub user_id: Uuid,
     /// Of `user.logged_out`: ended, while their access tokens have not expired.
+    #[serde(default)]
     pub sessions: Vec<Uuid>,
     /// Of `user.merged`: what was theirs is the account's. They lie in its shard.
     pub guests: Vec<Uuid>,
@@ -204,6 +212,7 @@ pub struct AccountEvent {
 
 /// `product.changed`: created, edited or removed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ProductChanged {
     pub event_id: Uuid,
     pub product_id: Uuid,
@@ -211,6 +220,7 @@ pub struct ProductChanged {
 
 /// `order.…` but for `order.credited`: durable in the customer's shard.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct OrderEvent {
     pub event_id: Uuid,
     pub order_id: Uuid,
@@ -240,12 +250,14 @@ pub struct OrderEvent {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Receipt {
     pub lines: Vec<SoldLine>,
     pub charges: Charges,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct OrderPart {
     pub id: Uuid,
     pub lines: Vec<PackingLine>,
@@ -257,6 +269,7 @@ pub struct OrderPart {
 
 /// `order.credited`. It has sums, not differences, so that it may come late or twice, or be made again from the order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CreditEvent {
     pub event_id: Uuid,
     pub order_id: Uuid,
@@ -269,6 +282,7 @@ pub struct CreditEvent {
 
 /// `payment.…`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PaymentEvent {
     pub event_id: Uuid,
     pub payment_id: Uuid,
@@ -292,10 +306,23 @@ pub struct PaymentEvent {
 
 /// `stock.claimed`, `stock.rejected`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct StockEvent {
     pub event_id: Uuid,
     pub order_id: Uuid,
     pub user_id: Uuid,
     pub synthetic: bool,
     pub at: String,
+}
+
+/// `stock.changed`: a restock or an adjustment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct StockChanged {
+    pub event_id: Uuid,
+    /// A product or a variant.
+    pub product_id: Uuid,
+    /// Units added; negative if they were taken.
+    #[serde(default)]
+    pub quantity: i32,
 }

@@ -23,6 +23,7 @@ pub mod request_id;
 pub mod seed;
 pub mod service;
 pub mod shard_map;
+pub mod stream;
 mod text;
 pub mod tls;
 pub mod token;

@@ -30,6 +30,14 @@ pub const RABBITMQ_METRICS: u16 = 15692;
 /// Erlang's port mapper and the port between RabbitMQ nodes.
 pub const RABBITMQ_EPMD: u16 = 4369;
 pub const RABBITMQ_CLUSTER: u16 = 25672;
+/// For services, among its members (two), and for subscribers: as in `images/kafka`.
+pub const KAFKA: u16 = 9092;
+pub const KAFKA_CONTROLLER: u16 = 9093;
+pub const KAFKA_REPLICATION: u16 = 9094;
+pub const KAFKA_SUBSCRIBERS: u16 = 9095;
+/// OpenSearch's API, and the port between its members.
+pub const SEARCH: u16 = 9200;
+pub const SEARCH_TRANSPORT: u16 = 9300;
 /// The object store's S3 API.
 pub const STORAGE: u16 = 7070;
 /// Where a pod tells the free space of its volume, if its server does not.

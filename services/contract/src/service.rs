@@ -30,6 +30,8 @@ pub enum Uses {
     Webhooks,
     Repairs,
     Pictures,
+    Stream,
+    Search,
 }
 
 pub const USER: BuiltIn = BuiltIn {
@@ -43,6 +45,7 @@ pub const USER: BuiltIn = BuiltIn {
     uses: &[
         Uses::Orders,
         Uses::RabbitMq,
+        Uses::Stream,
         Uses::TokenSeed,
         Uses::TokenPublicKey,
         Uses::Smtp,
@@ -63,8 +66,10 @@ pub const PRODUCT: BuiltIn = BuiltIn {
         Uses::Catalog,
         Uses::Redis,
         Uses::RabbitMq,
+        Uses::Stream,
         Uses::TokenPublicKey,
         Uses::Pictures,
+        Uses::Search,
     ],
     workers: &["work"],
 };
@@ -74,6 +79,7 @@ pub const ORDER: BuiltIn = BuiltIn {
     uses: &[
         Uses::Orders,
         Uses::RabbitMq,
+        Uses::Stream,
         Uses::TokenPublicKey,
         Uses::Product,
         Uses::Inventory,
@@ -83,7 +89,7 @@ pub const ORDER: BuiltIn = BuiltIn {
 pub const INVENTORY: BuiltIn = BuiltIn {
     name: "inventory",
     routes: &["/api/v1/stock"],
-    uses: &[Uses::Catalog, Uses::RabbitMq, Uses::TokenPublicKey],
+    uses: &[Uses::Catalog, Uses::RabbitMq, Uses::Stream, Uses::TokenPublicKey],
     workers: &["work"],
 };
 pub const PAYMENT: BuiltIn = BuiltIn {
@@ -92,6 +98,7 @@ pub const PAYMENT: BuiltIn = BuiltIn {
     uses: &[
         Uses::Payments,
         Uses::RabbitMq,
+        Uses::Stream,
         Uses::TokenPublicKey,
         Uses::WebhookSecret,
         Uses::PaymentProvider,
@@ -101,7 +108,7 @@ pub const PAYMENT: BuiltIn = BuiltIn {
 pub const RECOMMENDATION: BuiltIn = BuiltIn {
     name: "recommendation",
     routes: &["/api/v1/recommendations", "/api/v1/analytics"],
-    uses: &[Uses::Catalog, Uses::RabbitMq, Uses::TokenPublicKey],
+    uses: &[Uses::Catalog, Uses::RabbitMq, Uses::Stream, Uses::TokenPublicKey],
     workers: &["work"],
 };
 /// Compares what the others have written.

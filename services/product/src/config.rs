@@ -1,6 +1,7 @@
 //! The settings of `product`, read from the environment the operator sets. The worker and the API need other ones.
 
 use crate::picture::bucket::Bucket;
+use crate::search::engine::Client;
 use shop_contract::env;
 use shop_kit_config::{Env, HostPort, Secret};
 use shop_kit_events::Broker;
@@ -14,6 +15,7 @@ pub struct ApiConfig {
     /// None: nothing is cached.
     pub redis: Option<RedisSettings>,
     pub pictures: Option<Bucket>,
+    pub search: Option<Client>,
     pub verifier: Verifier,
 }
 
@@ -22,6 +24,7 @@ pub struct WorkConfig {
     pub catalog: DatabaseSettings,
     pub redis: Option<RedisSettings>,
     pub pictures: Option<Bucket>,
+    pub search: Option<Client>,
     pub broker: Broker,
 }
 
@@ -40,6 +43,7 @@ impl ApiConfig {
         let verifier = Verifier::read(env);
         Some(Self {
             pictures: Bucket::read(env)?,
+            search: Client::read(env)?,
             catalog: catalog?,
             redis: redis?,
             verifier: verifier?,
@@ -53,6 +57,7 @@ impl WorkConfig {
         let broker = Broker::read(env);
         Some(Self {
             pictures: Bucket::read(env)?,
+            search: Client::read(env)?,
             catalog: catalog?,
             redis: redis?,
             broker: broker?,

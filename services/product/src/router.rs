@@ -1,9 +1,10 @@
 //! The routes of this service and what their handlers share.
 
 use crate::cache::Cache;
-use crate::http::{category, changes, file, list, merchant, offers, picture, pricing, product};
+use crate::http::{category, changes, file, list, merchant, offers, picture, pricing, product, search};
 use crate::picture::bucket::Bucket;
 use crate::search::Search;
+use crate::search::engine::Engine;
 use axum::Router;
 use axum::extract::FromRef;
 use axum::routing::get;
@@ -29,6 +30,7 @@ pub struct AppState {
     /// Turns to read a product while Redis is down.
     pub uncached: Arc<Semaphore>,
     pub search: Arc<dyn Search>,
+    pub engine: Option<Arc<Engine>>,
     pub pictures: Option<Arc<Bucket>>,
     pub verifier: Verifier,
     pub stop: CancellationToken,
@@ -59,6 +61,9 @@ fn described() -> (Router<AppState>, Document) {
         .routes(routes!(category::list))
         .routes(routes!(category::put, category::remove))
         .routes(routes!(list::suggest))
+        .routes(routes!(search::synonyms, search::put_synonyms))
+        .routes(routes!(search::index))
+        .routes(routes!(search::rebuild))
         .routes(routes!(merchant::list))
         .routes(routes!(merchant::revisions))
         .routes(routes!(file::import))

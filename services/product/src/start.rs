@@ -4,10 +4,11 @@ use crate::cache::{Cache, CacheMetrics, RedisCache};
 use crate::config::{ApiConfig, RedisSettings, WorkConfig};
 use crate::router::{AppState, router};
 use crate::search::PostgresSearch;
+use crate::search::engine::Engine;
 use crate::{MIGRATIONS_TABLE, job, migrator};
 use axum::Router;
 use futures::FutureExt;
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, OptionFuture, join};
 use prometheus::Registry;
 use shop_kit_events::EventMetrics;
 use shop_kit_postgres::{DatabaseSettings, Reads};
@@ -22,14 +23,19 @@ pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> B
         let reads = Reads::of_catalog(&config.catalog, catalog.clone());
         // Searches take half of the connections to a server. Some of the primary's are left for prices.
         let parts = if config.catalog.replica.is_some() { 2 } else { 4 };
+        let search = Arc::new(PostgresSearch::new(reads.clone(), config.catalog.timeouts.connections));
+        let engine = config
+            .search
+            .map(|client| Engine::new(client, search.clone(), registry));
         let state = AppState {
             catalog,
-            reads: reads.clone(),
+            reads,
             cache: cache(config.redis, registry, stop.clone())?,
             uncached: Arc::new(Semaphore::new(
                 config.catalog.timeouts.connections.div_ceil(parts) as usize
             )),
-            search: Arc::new(PostgresSearch::new(reads, config.catalog.timeouts.connections)),
+            search,
+            engine: engine.transpose()?.map(Arc::new),
             pictures: config.pictures.map(Arc::new),
             verifier: config.verifier,
             stop,
@@ -45,7 +51,24 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
         let (pool, metrics) = (config.catalog.pool(), EventMetrics::new(registry)?);
         let cache = cache(config.redis, registry, stop.clone())?;
         let pictures = job::picture::work(pool.clone(), config.pictures, stop.clone());
-        tokio::join!(pictures, job::work::work(pool, cache, config.broker, metrics, stop));
+        let stream = config.broker.stream.clone();
+        let rest = job::work::work(pool.clone(), cache, config.broker, metrics.clone(), stop.clone());
+        let rest = join(pictures, rest);
+        let Some(client) = config.search else {
+            rest.await;
+            return Ok(());
+        };
+        let rebuilds = job::index::rebuilds(registry)?;
+        let follow = OptionFuture::from(
+            stream
+                .as_ref()
+                .map(|stream| job::index::follow(stream, &pool, &metrics, &stop)),
+        );
+        tokio::join!(
+            rest,
+            follow,
+            job::index::write(&client, &pool, &rebuilds, &stop).boxed()
+        );
         Ok(())
     }
     .boxed()

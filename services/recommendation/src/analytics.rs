@@ -4,7 +4,8 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use shop_contract::api::CancelReason;
-use shop_contract::event::{OrderEvent, PaymentEvent};
+use shop_contract::api::recommendation::{FunnelCounts, HourlyFunnel};
+use shop_contract::event::OrderEvent;
 use std::collections::BTreeMap;
 
 const HOUR: i64 = 3600;
@@ -12,6 +13,8 @@ const HOUR: i64 = 3600;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FunnelStep {
+    Viewed,
+    AddedToCart,
     Registered,
     Placed,
     Confirmed,
@@ -43,17 +46,28 @@ impl HourlySums {
         *self.funnel.entry((hour_of(at), step, reason)).or_default() += 1;
     }
 
-    pub fn add_refund(&mut self, at: Timestamp, refund: &PaymentEvent) {
-        let sum = self.sales.entry((hour_of(at), refund.currency.clone())).or_default();
-        sum.refunded_minor += refund.amount_minor;
-    }
-
     pub fn add_sale(&mut self, at: Timestamp, order: &OrderEvent) {
         let sum = self.sales.entry((hour_of(at), order.currency.clone())).or_default();
         sum.orders += 1;
         sum.items += order.lines.iter().map(|line| i64::from(line.quantity)).sum::<i64>();
         sum.revenue_minor += order.total_minor;
     }
+}
+
+pub fn total_of(hours: &[HourlyFunnel]) -> FunnelCounts {
+    let mut total = FunnelCounts::default();
+    let add = |sum: Option<i64>, more: Option<i64>| more.map(|it| it + sum.unwrap_or(0)).or(sum);
+    for HourlyFunnel { counts, .. } in hours {
+        total.viewed = add(total.viewed, counts.viewed);
+        total.added_to_cart = add(total.added_to_cart, counts.added_to_cart);
+        total.registered += counts.registered;
+        total.placed += counts.placed;
+        total.confirmed += counts.confirmed;
+        for (reason, count) in &counts.cancelled {
+            *total.cancelled.entry(reason.clone()).or_default() += count;
+        }
+    }
+    total
 }
 
 /// The second at which the hour began.

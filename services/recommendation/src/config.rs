@@ -2,6 +2,7 @@
 
 use shop_kit_config::Env;
 use shop_kit_events::Broker;
+use shop_kit_events::stream::Stream;
 use shop_kit_postgres::DatabaseSettings;
 use shop_kit_token::Verifier;
 
@@ -9,6 +10,7 @@ use shop_kit_token::Verifier;
 pub struct ApiConfig {
     pub catalog: DatabaseSettings,
     pub verifier: Verifier,
+    pub stream: Option<Stream>,
 }
 
 #[derive(Clone, Debug)]
@@ -21,6 +23,7 @@ impl ApiConfig {
     pub fn read(env: &Env) -> Option<Self> {
         let (catalog, verifier) = (DatabaseSettings::catalog(env), Verifier::read(env));
         Some(Self {
+            stream: Stream::read(env)?,
             catalog: catalog?,
             verifier: verifier?,
         })

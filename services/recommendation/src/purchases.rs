@@ -24,13 +24,7 @@ pub struct PurchaseCounts {
 impl PurchaseCounts {
     pub fn add(&mut self, order: &OrderEvent, placed_at: Timestamp) {
         let day = placed_at.strftime("%Y-%m-%d").to_string();
-        // All variants count for their product.
-        let product = |id| {
-            let mut sold = order.receipt.iter().flat_map(|it| &it.lines);
-            sold.find(|it| it.product_id == id)
-                .and_then(|it| it.variant_of)
-                .unwrap_or(id)
-        };
+        let product = |id| product_of(order, id);
         for line in &order.lines {
             *self.sales.entry((day.clone(), product(line.product_id))).or_default() += i64::from(line.quantity);
         }
@@ -47,6 +41,14 @@ impl PurchaseCounts {
             }
         }
     }
+}
+
+/// All variants count for their product.
+pub fn product_of(order: &OrderEvent, id: Uuid) -> Uuid {
+    let mut sold = order.receipt.iter().flat_map(|it| &it.lines);
+    sold.find(|it| it.product_id == id)
+        .and_then(|it| it.variant_of)
+        .unwrap_or(id)
 }
 
 #[cfg(test)]

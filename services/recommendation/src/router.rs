@@ -1,7 +1,7 @@
 //! The routes of this service and what their handlers share.
 
 use crate::best_sellers::BestSellers;
-use crate::http::{analytics, recommendation};
+use crate::http::{analytics, click, recommendation, training};
 use axum::Router;
 use axum::extract::FromRef;
 use shop_contract::api::RECOMMENDATIONS;
@@ -16,6 +16,14 @@ pub struct AppState {
     pub pool: Pool,
     pub best_sellers: BestSellers,
     pub verifier: Verifier,
+    /// In a shop with a stream.
+    pub clicks: Option<click::Clicks>,
+}
+
+impl AppState {
+    pub fn has_stream(&self) -> bool {
+        self.clicks.is_some()
+    }
 }
 
 pub fn router(state: AppState) -> Router {
@@ -35,6 +43,10 @@ fn described() -> (Router<AppState>, Document) {
         .routes(routes!(recommendation::best_sellers))
         .routes(routes!(analytics::sales))
         .routes(routes!(analytics::funnel))
+        .routes(routes!(analytics::cohorts))
+        .routes(routes!(analytics::click_share))
+        .routes(routes!(click::report))
+        .routes(routes!(training::show, training::request))
         .split_for_parts();
     (routes, document("recommendation", api))
 }

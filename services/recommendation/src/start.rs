@@ -2,21 +2,28 @@
 
 use crate::best_sellers::BestSellers;
 use crate::config::{ApiConfig, WorkConfig};
+use crate::http::click::Clicks;
+use crate::job::gauges::{self, Gauges};
 use crate::router::{AppState, router};
 use crate::{MIGRATIONS_TABLE, job, migrator};
 use axum::Router;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use prometheus::Registry;
+use shop_contract::stream::CLICKS;
 use shop_kit_events::EventMetrics;
 use shop_kit_postgres::DatabaseSettings;
+use shop_kit_process::run_periodically;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-pub fn api(config: ApiConfig, _registry: &Registry, _stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<Router>> {
+pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<Router>> {
     async move {
         let pool = config.catalog.pool();
+        let sender = config.stream.map(|it| it.sender(CLICKS, registry, stop)).transpose()?;
+        let clicks = sender.map(|it| Clicks::new(registry, move |key, click| it.offer(key, click)));
         Ok(router(AppState {
+            clicks: clicks.transpose()?,
             best_sellers: BestSellers::new(pool.clone()),
             pool,
             verifier: config.verifier,
@@ -29,7 +36,15 @@ pub fn api(config: ApiConfig, _registry: &Registry, _stop: CancellationToken) ->
 pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<()>> {
     async move {
         let metrics = EventMetrics::new(registry)?;
-        job::work::work(config.catalog.pool(), config.broker, metrics, stop).await;
+        let (pool, gauges) = (
+            config.catalog.pool(),
+            Gauges::new(registry, config.broker.stream.is_some())?,
+        );
+        let measure = run_periodically("gauges", gauges::EVERY, &stop, || gauges.refresh(&pool));
+        tokio::join!(
+            job::work::work(pool.clone(), config.broker, metrics, stop.clone()),
+            stop.run_until_cancelled(measure),
+        );
         Ok(())
     }
     .boxed()

@@ -34,12 +34,13 @@ const SHORT_TIMEOUT: Duration = Duration::from_secs(20);
 static UNSETTLED: AtomicBool = AtomicBool::new(false);
 
 /// The promises that share a tiny shop, in the order of its life: making one takes longer than most of them.
-const LIFE: [&str; 6] = [
+const LIFE: [&str; 7] = [
     "interrupted",
     "changed-servers",
     "single",
     "custom-service",
     "deletion",
+    "engines",
     "all-in-one",
 ];
 

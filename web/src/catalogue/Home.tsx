@@ -33,8 +33,8 @@ export function Home() {
           {({ items }) => (items.length ? <Tiles products={items.slice(0, 8)} /> : <p>{t("Nothing so far.")}</p>)}
         </Loaded>
       </section>
-      {me && <Recommended title={t("For you")} reason="bought_together" read={() => api.GET("/recommendations/for-you")} />}
-      <Recommended title={t("Best sellers")} reason="best_seller" read={() => open.GET("/recommendations/best-sellers")} />
+      {me && <Recommended title={t("For you")} read={() => api.GET("/recommendations/for-you")} />}
+      <Recommended title={t("Best sellers")} bestSellers read={() => open.GET("/recommendations/best-sellers")} />
     </>
   );
 }

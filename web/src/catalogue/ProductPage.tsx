@@ -1,4 +1,4 @@
-import { useState } from "react";
+import { useEffect, useState } from "react";
 import { Link } from "wouter";
 import { byId, data, open, type Product, useData } from "../api";
 import { add } from "../cart/cart";
@@ -7,10 +7,13 @@ import { Loaded, Title } from "../parts/page";
 import { isOurs, Picture } from "../parts/Picture";
 import { t } from "../text";
 import { attribute } from "../text/words";
+import { note } from "./clicks";
 import { isSold, type Item, itemsOf, Price, priceOf, Recommended, seen } from "./products";
 
 export function ProductPage({ id }: { id: string }) {
   const found = useData(["product", id], () => data(open.GET("/products/{id}", byId(id))), { fallbackData: seen.get(id) });
+  const shown = found.data?.id;
+  useEffect(() => void (shown && note("viewed", shown)), [shown]);
   const others = () => open.GET("/recommendations/bought-together/{product_id}", { params: { path: { product_id: id } } });
   return (
     <Loaded from={found}>
@@ -35,7 +38,7 @@ export function ProductPage({ id }: { id: string }) {
               </dl>
             </div>
           </div>
-          <Recommended title={t("Often bought together")} of={id} reason="bought_together" read={others} />
+          <Recommended title={t("You may also like")} of={id} read={others} />
         </>
       )}
     </Loaded>
@@ -83,7 +86,7 @@ function Offer({ product }: { product: Product }) {
       <Price product={product} item={item} />
       <Form
         submit={t("Add to cart")}
-        act={() => add(product, item)}
+        act={() => add(product, item).then(() => note("added_to_cart", product.id))}
         disabled={level === "none" || priceOf(product, item) === undefined}
         done={
           <>

@@ -1,10 +1,12 @@
 // Products as lists show them.
 
+import { useEffect, useRef } from "react";
 import { Link } from "wouter";
 import { data, open, type Product, type Schema, useData } from "../api";
 import { isOurs, Picture } from "../parts/Picture";
 import { settings } from "../settings";
 import { money, t } from "../text";
+import { note } from "./clicks";
 
 /** What is priced, stocked and ordered: a variant, or a product that has none. */
 export type Item = Schema["Variant"] & { id: string };
@@ -48,13 +50,13 @@ export function Price({ product, item }: { product: Product; item?: Item }) {
   );
 }
 
-export function Tiles({ products }: { products: Product[] }) {
+export function Tiles({ products, onOpen }: { products: Product[]; onOpen?: (at: number) => void }) {
   for (const product of products) seen.set(product.id, product);
   return (
     <ul className="tiles">
-      {products.map((product) => (
+      {products.map((product, at) => (
         <li key={product.id}>
-          <Link href={`/products/${product.id}`} lang={product.language}>
+          <Link href={`/products/${product.id}`} lang={product.language} onClickCapture={() => onOpen?.(at)}>
             <Picture url={product.image_urls.find(isOurs)} sizes="(max-width: 48rem) 45vw, 280px" />
             {product.name}
           </Link>
@@ -65,20 +67,33 @@ export function Tiles({ products }: { products: Product[] }) {
   );
 }
 
-type Shelf = { title: string; of?: string; reason: Schema["Reason"]; read: () => Promise<{ data?: Schema["Recommendations"] }> };
+type Shelf = { title: string; of?: string; bestSellers?: boolean; read: () => Promise<{ data?: Schema["Recommendations"] }> };
 
 /** A page does without it when it is empty or fails. */
-export function Recommended({ title, of, reason, read }: Shelf) {
-  const { data: products } = useData(["recommended", title, of], async () => {
-    const ids = (await read()).data?.items.filter((it) => it.reason === reason).map((it) => it.product_id) ?? [];
-    const found = (await productsById(ids)).filter((it) => it.status === "published");
-    return found.sort((a, b) => ids.indexOf(a.id) - ids.indexOf(b.id)).slice(0, 4);
+export function Recommended({ title, of, bestSellers = false, read }: Shelf) {
+  const { data: items } = useData(["recommended", title, of], async () => {
+    const all = (await read()).data?.items.filter((it) => (it.reason === "best_seller") === bestSellers) ?? [];
+    const found = (await productsById(all.map((it) => it.product_id))).filter((it) => it.status === "published");
+    return all
+      .flatMap(({ product_id, reason }) => found.filter((it) => it.id === product_id).map((product) => ({ product, reason })))
+      .slice(0, 4);
   });
+  const shelf = useRef<HTMLElement>(null);
+  const entries = items?.map(({ product, reason }) => ({ product_id: product.id, reason })) ?? [];
+  useEffect(() => {
+    const observer = new IntersectionObserver((changes) => {
+      if (!changes.some((it) => it.isIntersecting)) return;
+      observer.disconnect();
+      for (const entry of entries) note("shown", entry);
+    });
+    if (shelf.current) observer.observe(shelf.current);
+    return () => observer.disconnect();
+  }, [items]);
   return (
-    !!products?.length && (
-      <section className="shelf">
+    !!items?.length && (
+      <section className="shelf" ref={shelf}>
         <h2>{title}</h2>
-        <Tiles products={products} />
+        <Tiles products={items.map((it) => it.product)} onOpen={(at) => note("clicked", entries[at])} />
       </section>
     )
   );

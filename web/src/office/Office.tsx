@@ -15,6 +15,7 @@ import { OrderDetails, Orders } from "./Orders";
 import { ProductEditor } from "./ProductEditor";
 import { Products } from "./Products";
 import { Findings, Sales } from "./Reports";
+import { SearchSettings } from "./SearchSettings";
 import "../style/office.css";
 
 const started = stored<Schema["OidcRequest"]>("oidc", "sessionStorage");
@@ -57,7 +58,12 @@ export default function Office() {
 
   const tabs: [string, string][] = [["/office/orders", t("Orders")]];
   if (me.role !== "support")
-    tabs.push(["/office/products", t("Products")], ["/office/files", t("Import and export")], ["/office/sales", t("Sales")]);
+    tabs.push(
+      ["/office/products", t("Products")],
+      ["/office/files", t("Import and export")],
+      ["/office/search", t("Search")],
+      ["/office/sales", t("Sales")],
+    );
   if (me.role !== "merchant") tabs.push(["/office/customers", t("Customers")], ["/office/findings", t("Reconciliation")]);
   return (
     <>
@@ -68,6 +74,7 @@ export default function Office() {
         <Route path="/office/products" component={Products} />
         <Route path="/office/products/:id">{({ id }) => <ProductEditor id={id} />}</Route>
         <Route path="/office/files" component={Files} />
+        <Route path="/office/search" component={SearchSettings} />
         <Route path="/office/sales" component={Sales} />
         <Route path="/office/customers" component={Customers} />
         <Route path="/office/customers/:id">{({ id }) => <Customer id={id} />}</Route>

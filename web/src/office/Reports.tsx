@@ -4,6 +4,7 @@ import { Field } from "../parts/form";
 import { Card, Loaded, Paged, Table, Title } from "../parts/page";
 import { settings } from "../settings";
 import { locale, money, t, time } from "../text";
+import { Cohorts, Recommendations } from "./Insights";
 
 const HOUR_MS = 3_600_000;
 const LIVE = { refreshInterval: 30_000 };
@@ -36,6 +37,8 @@ export function Sales() {
               <Revenue key={total.currency} sales={sales} total={total} byHour={days === 1} />
             ))}
             <Funnel counts={funnel.total} />
+            <Recommendations from={sales.from} />
+            <Cohorts />
           </>
         )}
       </Loaded>
@@ -93,6 +96,7 @@ function Revenue({ sales, total, byHour }: { sales: Schema["Sales"]; total: Sche
 function Funnel({ counts }: { counts: Schema["FunnelCounts"] }) {
   const cancelled = Object.values(counts.cancelled).reduce((sum, it) => sum + it, 0);
   const steps = {
+    ...(counts.viewed != null && { [t("Viewed")]: counts.viewed, [t("Added to cart")]: counts.added_to_cart ?? 0 }),
     [t("Registered")]: counts.registered,
     [t("Placed")]: counts.placed,
     [t("Confirmed")]: counts.confirmed,

@@ -102,7 +102,7 @@ pub enum RoundKind {
 const RANDOM: &[&str] = &["repairs_children"];
 
 /// For all of them and the long ones.
-const MINUTES: u64 = 230;
+const MINUTES: u64 = 290;
 
 /// Kills of the operator during one bring-up.
 const KILLS: &str = "10";

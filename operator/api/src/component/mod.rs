@@ -2,6 +2,8 @@
 
 pub mod email;
 pub mod gateway;
+pub mod kafka;
+pub mod members;
 pub mod observability;
 pub mod pods;
 pub mod postgres;

@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 use jiff::Timestamp;
 use serde_json::Value;
 use shop_api::drill::Action;
-use shop_contract::port::{AMQP, AMQP_TLS, REDIS};
+use shop_contract::port::{AMQP, AMQP_TLS, KAFKA, REDIS, SEARCH};
 use shop_plan::component::postgres::DATA;
 use std::collections::BTreeSet;
 use std::fs::{File, read_to_string};
@@ -41,7 +41,7 @@ impl<'a> NodeFault<'a> {
             }
             Action::DependencyDown => {
                 let reset = |port| format!("iif != lo tcp dport {port} reject with tcp reset");
-                [[REDIS, AMQP, AMQP_TLS].map(reset).into(), Vec::new()]
+                [[REDIS, AMQP, AMQP_TLS, KAFKA, SEARCH].map(reset).into(), Vec::new()]
             }
             Action::NodeCut | Action::NodeKill => {
                 let cables = cables(order)?;

@@ -225,7 +225,7 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
         Some(action) => {
             ensure!(
                 action != Action::DependencyDown || spec.on.is_some(),
-                "{action} needs --on redis or --on rabbitmq"
+                "{action} needs --on redis, rabbitmq, kafka or opensearch"
             );
             ensure!(
                 action != Action::Restore || spec.has_only_a_bound(),

@@ -174,7 +174,7 @@ fn the_examples_are_enough_and_cost_what_the_documentation_says() {
         let cells = costs.each_ref().map(|cost| amount(cost).map(money).unwrap_or_default());
         format!("| {name} | {} |\n", cells.join(" | "))
     };
-    let items = costs[4]
+    let items = costs[2]
         .items
         .keys()
         .map(|item| row(item, &|cost| cost.items.get(item).copied()));

@@ -7,12 +7,15 @@
 mod common_objects;
 mod fragment;
 pub mod gateway;
+pub mod kafka;
 mod leftover;
 pub mod observability;
+pub mod opensearch;
 pub mod postgres;
 mod prerequisites;
 pub mod rabbitmq;
 pub mod redis;
+pub mod self_managed;
 pub(crate) mod service;
 pub mod storage;
 #[cfg(test)]
@@ -39,10 +42,12 @@ use std::collections::BTreeMap;
 pub use volume::Volume;
 pub use workload::{CLAIM, claim_of};
 
-pub const ENGINES: [&dyn Engine; 5] = [
+pub const ENGINES: [&dyn Engine; 7] = [
     &postgres::Engine,
     &redis::Engine,
     &rabbitmq::Engine,
+    &kafka::ENGINE,
+    &opensearch::ENGINE,
     &storage::Engine,
     &observability::Engine,
 ];
@@ -54,6 +59,8 @@ pub struct Datastores {
     pub databases: Vec<Database>,
     pub redis: redis::Settings,
     pub rabbitmq: rabbitmq::Settings,
+    pub kafka: Option<self_managed::Settings>,
+    pub opensearch: Option<self_managed::Settings>,
     /// `None`: the shop has no object store.
     pub storage: Option<storage::Settings>,
     /// `None`: nothing collects its telemetry.
@@ -69,6 +76,7 @@ pub enum View {
     Storage(storage::View),
     Observability(observability::collector::Status),
     Gateway(gateway::View),
+    SelfManaged(self_managed::View),
 }
 
 /// Whom to ask for it.
@@ -82,6 +90,7 @@ pub enum Target {
     Observability(String),
     /// That of each pod's report, by pod.
     Gateway(BTreeMap<String, String>),
+    SelfManaged(BTreeMap<String, String>),
 }
 
 /// Work on a datastore, carried out by its driver.
@@ -106,6 +115,12 @@ pub fn all(shop: &ValidatedShop) -> Vec<Box<dyn Component>> {
     if let Some(settings) = &shop.datastores.storage {
         components.push(Box::new(storage::Storage(settings.clone())));
     }
+    if let Some(settings) = &shop.datastores.kafka {
+        components.push(Box::new(kafka::Kafka(settings.clone())));
+    }
+    if let Some(settings) = &shop.datastores.opensearch {
+        components.push(Box::new(opensearch::OpenSearch(settings.clone())));
+    }
     for service in &shop.services {
         components.push(Box::new(service::Service {
             name: service.name.clone(),
@@ -125,6 +140,8 @@ impl Datastores {
             databases: postgres::databases(context, problems),
             redis: redis::Settings::validate(context, problems),
             rabbitmq: rabbitmq::Settings::validate(context, problems),
+            kafka: kafka::validate(context, problems),
+            opensearch: opensearch::validate(context, problems),
             storage: storage::Settings::validate(context, problems),
             observability: observability::Settings::validate(context, problems),
         }
@@ -147,6 +164,12 @@ impl Datastores {
             ("spec.rabbitmq.nodes".into(), rabbitmq.nodes.to_string()),
             ("spec.rabbitmq.storage.size".into(), rabbitmq.storage.size.to_string()),
         ]);
+        for (name, settings) in [(kafka::NAME, &self.kafka), (opensearch::NAME, &self.opensearch)] {
+            if let Some(it) = settings {
+                sizes.push((format!("spec.{name}.nodes"), it.nodes.to_string()));
+                sizes.push((format!("spec.{name}.storage.size"), it.storage.size.to_string()));
+            }
+        }
         if let Some(storage::Server::Own { volume, .. }) = self.storage.as_ref().map(|storage| &storage.server) {
             sizes.push(("spec.storage.volume.size".into(), volume.size.to_string()));
         }
@@ -204,6 +227,13 @@ impl View {
         }
     }
 
+    pub fn self_managed(&self) -> Option<&self_managed::View> {
+        match self {
+            View::SelfManaged(view) => Some(view),
+            _ => None,
+        }
+    }
+
     pub fn gateway(&self) -> Option<&gateway::View> {
         match self {
             View::Gateway(view) => Some(view),
@@ -215,9 +245,12 @@ impl View {
     pub fn lag(&self) -> Vec<(&str, u64)> {
         match self {
             View::Postgres(view) => view.lag(),
-            View::Redis(_) | View::RabbitMq(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) => {
-                Vec::new()
-            }
+            View::Redis(_)
+            | View::RabbitMq(_)
+            | View::Storage(_)
+            | View::Observability(_)
+            | View::Gateway(_)
+            | View::SelfManaged(_) => Vec::new(),
         }
     }
 
@@ -226,7 +259,9 @@ impl View {
         match self {
             View::Postgres(view) => view.free_space().into_iter().collect(),
             View::RabbitMq(view) => view.free_space(),
-            View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) => Vec::new(),
+            View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) | View::SelfManaged(_) => {
+                Vec::new()
+            }
         }
     }
 
@@ -235,7 +270,9 @@ impl View {
         match self {
             View::Postgres(view) => View::Postgres(view.steady()),
             View::RabbitMq(view) => View::RabbitMq(view.steady()),
-            View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) => self.clone(),
+            View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) | View::SelfManaged(_) => {
+                self.clone()
+            }
         }
     }
 }
@@ -285,6 +322,10 @@ pub fn engine(component: &str) -> Option<&'static dyn Engine> {
 /// stalls neither the shop nor an upgrade.
 pub fn only_watches(component: &str) -> bool {
     component.split('/').next() == Some(observability::NAME)
+}
+
+pub fn is_optional(component: &str) -> bool {
+    engine(component).is_some_and(Engine::is_optional)
 }
 
 /// The component that provides what a service uses, and its engine.

@@ -11,6 +11,8 @@ use std::collections::BTreeSet;
 fn shops() -> Vec<ValidatedShop> {
     let own = "
         storage: {buckets: [images, backups]}
+        kafka: {nodes: 3, subscribers: [{name: erp, topics: [shop.orders]}]}
+        opensearch: {}
         observability: {mode: embedded, alerts: {heartbeat: {urlSecretRef: {name: hooks, key: heartbeat}}}}
         services:
           reviews: {image: 'registry.example/reviews:1', port: 3000, route: /api/v1/reviews, env: {COLOUR: blue}}
@@ -76,7 +78,7 @@ fn pods_go_where_the_user_wishes() {
     let own = |section: &str| format!("pods: {{nodeSelector: {{for: {section}}}, priorityClassName: {section}}}");
     let all = "pods: {nodeSelector: {pool: shop}, tolerations: [{key: dedicated, operator: Exists}], priorityClassName: low, \
                labels: {team: a}, annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: 'false'}}";
-    let sections = ["postgres", "redis", "rabbitmq", "gateway"];
+    let sections = ["postgres", "redis", "rabbitmq", "kafka", "opensearch", "gateway"];
     let sections = sections.map(|section| format!("{section}: {{{}}}", own(section)));
     let (storage, observability, order) = (own("storage"), own("observability"), own("order"));
     let shop = shop_of(&format!(

@@ -14,7 +14,15 @@ use shop_api::spec::Audience;
 use shop_api::{ShopDeployment, ShopDeploymentSpec};
 use std::fmt::{Display, Formatter, Result};
 
-const SECTIONS: [&str; 5] = ["postgres", "redis", "rabbitmq", "gateway", "storage"];
+const SECTIONS: [&str; 7] = [
+    "postgres",
+    "redis",
+    "rabbitmq",
+    "kafka",
+    "opensearch",
+    "gateway",
+    "storage",
+];
 /// What the audience sizes, and what is valid only with certain sizes.
 const SIZES: [&str; 10] = [
     "replicas",

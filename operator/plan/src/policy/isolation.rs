@@ -74,6 +74,7 @@ fn peers(shop: &ValidatedShop, own: &str, caller: &Caller) -> Vec<Value> {
             let theirs = shop.spec.network_policy.gateway_namespaces.iter();
             theirs.map(|name| namespace(name)).collect()
         }
+        Caller::Namespace(name) => vec![namespace(name)],
         Caller::Operator => vec![installed(names::OPERATOR)],
         Caller::Drills => vec![installed(names::DRILL_RUNNER)],
         Caller::Rehearsals => {

@@ -3,7 +3,7 @@
 //! Goes out: the step that the Secret in use is to be at. See docs/decisions/passwords.md.
 
 use super::{rotate, template};
-use crate::component::{ENGINES, PREREQUISITES, engine, gateway};
+use crate::component::{ENGINES, PREREQUISITES, engine, gateway, is_optional};
 use crate::health::State;
 use crate::names::{self, key};
 use crate::object::{Body, GeneratedKey, Plan, Waiting};
@@ -212,7 +212,10 @@ fn waits_for(shop: &ValidatedShop, found: &Passwords, seen: &Observed, plan: &Pl
     if shop.release.upgrade_blocker.is_some() {
         return Some("the shop's upgrade".into());
     }
-    let mut datastores = plan.health.iter().filter(|(id, _)| has_passwords(&id.0));
+    let mut datastores = plan
+        .health
+        .iter()
+        .filter(|(id, _)| has_passwords(&id.0) && !is_optional(&id.0));
     if let Some((id, _)) = datastores.find(|(_, health)| health.state != State::Ready) {
         return Some(format!("{id} to be well"));
     }

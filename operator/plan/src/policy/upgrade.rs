@@ -6,7 +6,7 @@
 
 use super::{maintenance, template};
 use crate::component::workload_status;
-use crate::component::{gateway, only_watches};
+use crate::component::{gateway, is_optional, only_watches};
 use crate::inputs::Inputs;
 use crate::names;
 use crate::object::{ComponentId, Object, Plan};
@@ -250,7 +250,7 @@ pub fn is_finished(shop: &ValidatedShop, plan: &Plan, seen: &Observed) -> bool {
     };
     let mut health = plan.health.iter().filter(|(id, _)| counts(id));
     let mut objects = plan.objects.iter().filter(|object| counts(&object.component));
-    health.all(|(_, health)| health.serves() && health.ready >= health.wanted)
+    health.all(|(id, health)| (health.serves() || is_optional(&id.0)) && health.ready >= health.wanted)
         && objects.all(|object| !has_pods(object) || is_tested(object, tested, seen))
 }
 

@@ -52,6 +52,8 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
         redis,
         rabbitmq,
         gateway,
+        kafka,
+        opensearch,
         storefront: _,
         email: _,
         payment: _,
@@ -98,6 +100,12 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
             .iter()
             .map(|storage| Section::new("storage", &storage.pods, &storage.service_metadata)),
     );
+    for (name, members) in [
+        ("kafka", kafka.as_ref().map(|it| &it.members)),
+        ("opensearch", opensearch.as_ref()),
+    ] {
+        sections.extend(members.map(|it| Section::new(name, &it.pods, &it.service_metadata)));
+    }
     sections.extend(services.iter().map(|(name, service)| Section {
         field: format!("spec.services.{name}"),
         ..Section::new(&format!("service/{name}"), &service.pods, &service.service_metadata)

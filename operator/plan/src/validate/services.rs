@@ -3,7 +3,7 @@
 use super::problem::Problems;
 use super::replicas::{PODS_AT_PEAK, Wish, replicas};
 use super::{Context, all_in_one, compute, is_label};
-use crate::component::{ENGINES, observability};
+use crate::component::{ENGINES, kafka, observability, opensearch};
 use crate::names::AUTHORITY;
 use crate::policy::autoscale::queues_of;
 use crate::policy::certificates::{CLIENT, OPERATOR};
@@ -83,7 +83,7 @@ fn custom(context: &Context, name: &str, spec: &spec::Service, problems: &mut Pr
         );
     }
     let has_tls = spec.tls == Some(true);
-    if collides(name) || has_tls && [AUTHORITY, CLIENT, OPERATOR].contains(&name) {
+    if collides(context, name) || has_tls && [AUTHORITY, CLIENT, OPERATOR].contains(&name) {
         problems.add(&field, name, "is the name of another part of the shop: choose another");
     }
     if spec.image.is_none() || spec.port.is_none() {
@@ -117,18 +117,27 @@ fn built_in_names() -> String {
     names.join(", ")
 }
 
-fn collides(name: &str) -> bool {
+fn collides(context: &Context, name: &str) -> bool {
     let is_or_extends =
         |taken: &str| name == taken || name.strip_prefix(taken).is_some_and(|rest| rest.starts_with('-'));
     let workers = service::ALL
         .iter()
         .flat_map(|known| known.workers.iter().map(|worker| format!("{}-{worker}", known.name)));
-    let engines = ENGINES.into_iter().map(|engine| engine.name());
+    // Custom services may have had these names before there were such engines.
+    let optional = [
+        (kafka::NAME, context.spec.kafka.is_some()),
+        (opensearch::NAME, context.spec.opensearch.is_some()),
+    ];
+    let engines = ENGINES
+        .into_iter()
+        .filter(|engine| !engine.is_optional())
+        .map(|engine| engine.name());
     RESERVED_NAMES
         .into_iter()
         .chain(engines)
         .chain(database::ALL)
         .any(is_or_extends)
+        || optional.contains(&(name.trim_end_matches("-pods"), true))
         || observability::PARTS.contains(&name)
         || workers.into_iter().any(|worker| worker == name)
 }

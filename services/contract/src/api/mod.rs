@@ -213,6 +213,7 @@ pub enum CancelReason {
 
 /// A line as events carry it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PricedLine {
     pub product_id: Uuid,
     pub quantity: u32,

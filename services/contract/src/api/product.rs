@@ -313,3 +313,47 @@ pub struct NewCategory {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
 }
+
+/// What the search engine takes for the same.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Synonyms {
+    /// Up to 1,000, each of 2 to 10 words or phrases, such as `["sofa", "couch"]`.
+    pub groups: Vec<Vec<String>>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct SearchIndex {
+    pub state: SearchIndexState,
+    /// Of the index in use. Each rebuild gives another.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// How many can be found in it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub products: Option<i64>,
+    /// Changes that it does not have yet.
+    pub pending: i64,
+    /// Whether a new one is asked for or being built.
+    pub rebuilding: bool,
+    /// Up to 20 products that the engine has refused.
+    pub refused: Vec<Uuid>,
+    /// The last index that was taken out of use for its mapping.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub set_aside: Option<String>,
+}
+
+/// Unless it is `current`, PostgreSQL answers searches.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum SearchIndexState {
+    /// The shop has no search engine.
+    #[default]
+    Off,
+    Missing,
+    Unavailable,
+    Behind,
+    Current,
+}

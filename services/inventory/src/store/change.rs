@@ -2,8 +2,9 @@
 
 use crate::reservation::Line;
 use crate::stock_slots::{MAX_SLOTS, StockSlots, slots_for};
-use crate::store::{movement, slot};
+use crate::store::{TABLES, movement, slot};
 use shop_contract::api::inventory::MovementKind;
+use shop_contract::event::{STOCK_CHANGED, StockChanged};
 use shop_kit_postgres::{StoreError, Transaction};
 use uuid::Uuid;
 
@@ -57,6 +58,14 @@ pub async fn apply(transaction: &mut Transaction, change: &Change) -> Result<Cha
     slot::write(transaction, &slots).await?;
     movement::append_change(transaction, product, change.kind, change.quantity).await?;
     insert(transaction, change).await?;
+    if change.kind != MovementKind::Seeded {
+        let event = StockChanged {
+            event_id: Uuid::now_v7(),
+            product_id: product,
+            quantity: change.quantity,
+        };
+        shop_kit_events::append(transaction, &TABLES, event.event_id, STOCK_CHANGED, &event).await?;
+    }
     Ok(outcome)
 }
 

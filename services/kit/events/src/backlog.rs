@@ -136,10 +136,29 @@ pub async fn has_unsent(pool: &Pool, tables: &Tables, count: u32) -> Result<bool
     pool.fetch_one(query, |row| row.try_get(0)).await
 }
 
-/// Removes what was published more than an hour ago, until when it may have to be published again, and inbox rows older
-/// than a week. The relay calls it every minute.
-pub async fn purge(pool: &Pool, tables: &Tables) -> Result<(), StoreError> {
-    shop_kit_postgres::purge(pool, tables.outbox, "published_at < now() - interval '1 hour'").await?;
+/// Seconds for which the next event for the stream has waited.
+pub(crate) async fn unstreamed_for(pool: &Pool, tables: &Tables) -> Result<f64, StoreError> {
+    let statement = format!(
+        "select extract(epoch from now() - created_at)::double precision from {} \
+         where stream_offset is null order by position, id limit 1",
+        tables.outbox
+    );
+    Ok(pool
+        .fetch_optional(sqlx::query(AssertSqlSafe(statement)), |row| row.try_get(0))
+        .await?
+        .unwrap_or_default())
+}
+
+/// Removes what was published more than an hour ago, until when it may have to be published again, unless the stream still
+/// needs it; and inbox rows older than a week. The relay calls it every minute.
+pub async fn purge(pool: &Pool, tables: &Tables, has_stream: bool) -> Result<(), StoreError> {
+    if !has_stream {
+        shop_kit_postgres::purge(pool, tables.outbox, "published_at < now() - interval '1 hour'").await?;
+    // A Kafka that is away may come back empty.
+    } else if unstreamed_for(pool, tables).await? < 60.0 {
+        let done = "published_at < now() - interval '1 hour' and stream_offset is not null";
+        shop_kit_postgres::purge(pool, tables.outbox, done).await?;
+    }
     shop_kit_postgres::purge(pool, tables.inbox, "handled_at < now() - interval '7 days'").await?;
     Ok(())
 }

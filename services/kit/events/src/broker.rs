@@ -1,6 +1,7 @@
 //! Connections to RabbitMQ. In: the nodes' addresses. Out: a connection to one that answers; each attempt begins at
 //! the next node, so a lost node costs one attempt.
 
+use crate::stream::Stream;
 use lapin::options::ConfirmSelectOptions;
 use lapin::runtime::default_runtime;
 use lapin::tcp::{OwnedIdentity, OwnedTLSConfig};
@@ -52,6 +53,8 @@ pub struct Broker {
     pub tls: Option<Tls>,
     /// For one attempt to connect.
     pub timeout: Duration,
+    /// Where relays write every event as well.
+    pub stream: Option<Stream>,
     turn: Arc<AtomicUsize>,
 }
 
@@ -64,6 +67,7 @@ impl Broker {
             password,
             tls: None,
             timeout: CONNECT_TIMEOUT,
+            stream: None,
             turn: Arc::default(),
         }
     }
@@ -76,6 +80,7 @@ impl Broker {
             .unwrap_or_else(|| shop_contract::event::VHOST.to_owned());
         Some(Self {
             tls: Tls::optional(env),
+            stream: Stream::read(env)?,
             ..Self::new(addresses?, &vhost, &user?, password?)
         })
     }

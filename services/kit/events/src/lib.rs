@@ -22,6 +22,7 @@ mod refill;
 mod relay;
 mod relays;
 mod spans;
+pub mod stream;
 mod subscription;
 mod wake;
 
@@ -38,7 +39,7 @@ pub use relays::{relay_all_shards, relay_one};
 pub use wake::wake_relays;
 
 /// The two tables of a service with events, for example `payment_outbox (id uuid, kind text, payload text, created_at,
-/// retry_at, attempts int, published_at)` and `payment_inbox (consumer text, event_id uuid, handled_at)`. Constants of
+/// retry_at, attempts int, published_at, position bigint, stream_offset bigint)` and `payment_inbox (consumer text, event_id uuid, handled_at)`. Constants of
 /// the program: names cannot be bound parameters, and nothing a client sent may reach the text of a statement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tables {

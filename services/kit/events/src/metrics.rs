@@ -1,6 +1,7 @@
 //! What relays and consumers of one process did. Labels: the queue's name, or the outbox's table and its tier.
 
 use crate::backlog::Backlog;
+use crate::stream::StreamMetrics;
 use prometheus::core::Collector;
 use prometheus::{GaugeVec, Histogram, HistogramOpts, HistogramVec, IntCounter, IntCounterVec, Opts, Registry};
 use std::time::Duration;
@@ -23,6 +24,7 @@ pub struct EventMetrics {
     retries: IntCounterVec,
     dead_letters: IntCounterVec,
     handling: HistogramVec,
+    pub(crate) stream: StreamMetrics,
 }
 
 /// Of one outbox.
@@ -56,7 +58,7 @@ impl EventMetrics {
             Box::new(this.dead_letters.clone()),
             Box::new(this.handling.clone()),
         ];
-        for collector in collectors {
+        for collector in collectors.into_iter().chain(this.stream.collectors()) {
             registry.register(collector)?;
         }
         Ok(this)
@@ -82,6 +84,7 @@ impl EventMetrics {
             deliveries: counter("shop_queue_deliveries_total", "Messages taken from a queue", QUEUE)?,
             retries: counter("shop_queue_retries_total", "Messages put off to be tried again", QUEUE)?,
             dead_letters: counter("shop_queue_dead_letters_total", "Messages given up", QUEUE)?,
+            stream: StreamMetrics::new()?,
             handling: HistogramVec::new(handling.buckets(BUCKETS.to_vec()), QUEUE)?,
         })
     }
@@ -118,8 +121,17 @@ impl OutboxMetrics {
             .set(backlog.oldest_seconds);
     }
 
+    pub fn stream(&self) -> &StreamMetrics {
+        &self.all.stream
+    }
+
+    pub fn show_unstreamed(&self, seconds: f64) {
+        self.stream().oldest.with_label_values(&self.labels).set(seconds);
+    }
+
     /// While it is not known.
     pub fn hide_backlog(&self) {
+        let _ = self.stream().oldest.remove_label_values(&self.labels);
         let _ = self.all.waiting.remove_label_values(&self.labels);
         let _ = self.all.oldest.remove_label_values(&self.labels);
     }

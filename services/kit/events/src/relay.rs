@@ -9,7 +9,7 @@ use crate::{BrokerError, Tables, spans};
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use lapin::{Channel, Confirmation, PublisherConfirm};
-use shop_contract::event::EXCHANGE;
+use shop_contract::event::{EXCHANGE, STOCK_CHANGED};
 use shop_kit_postgres::{Pool, StoreError};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -48,7 +48,13 @@ pub async fn relay_batch(
     // A mark that a crash undoes is an event published twice, which its consumers recognise.
     let mut transaction = pool.begin_async_commit().await?;
     let mut claimed = backlog::claim(&mut transaction, tables, BATCH as i64).await?;
-    let published = publish_traced(channel, &mut claimed, pool.shard(), timeout).await;
+    let unbound = Vec::from_iter(
+        claimed
+            .extract_if(.., |row| row.kind == STOCK_CHANGED)
+            .map(|row| row.id),
+    );
+    let mut published = publish_traced(channel, &mut claimed, pool.shard(), timeout).await;
+    published.confirmed.extend(unbound);
     backlog::mark_published(&mut transaction, tables, &published.confirmed).await?;
     backlog::postpone(&mut transaction, tables, &published.refused).await?;
     transaction.commit().await?;

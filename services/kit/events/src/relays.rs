@@ -105,7 +105,14 @@ impl Relay {
             self.publish(Refill::after(former), &ended).await;
             ended.cancel();
         };
-        tokio::join!(relay, self.measure_and_purge(&ended));
+        let stream = async {
+            if let Some(stream) = &self.broker.stream {
+                stream
+                    .relay(self.tables.outbox, || self.pool(), self.metrics.stream())
+                    .await;
+            }
+        };
+        tokio::join!(relay, ended.run_until_cancelled(stream), self.measure_and_purge(&ended));
         if self.pool().is_none() {
             self.metrics.remove();
         }
@@ -208,8 +215,13 @@ impl Relay {
             let done = async {
                 let backlog = backlog::backlog(&pool, &self.tables).await;
                 self.metrics.show(backlog.inspect_err(|_| self.metrics.hide_backlog())?);
+                let has_stream = self.broker.stream.is_some();
+                if has_stream {
+                    self.metrics
+                        .show_unstreamed(backlog::unstreamed_for(&pool, &self.tables).await?);
+                }
                 match count % PURGE_EVERY {
-                    1 => backlog::purge(&pool, &self.tables).await,
+                    1 => backlog::purge(&pool, &self.tables, has_stream).await,
                     _ => Ok(()),
                 }
             };

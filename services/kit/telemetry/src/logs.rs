@@ -20,6 +20,8 @@ pub const AUDIT: &str = "audit";
 pub fn start_logs(filter: &str, resource: Resource) -> anyhow::Result<()> {
     let filter = EnvFilter::try_new(filter).with_context(|| format!("log filter `{filter}`"))?;
     let filter = filter.add_directive(format!("{AUDIT}=info").parse()?);
+    // Its errors are told by whoever gets them.
+    let filter = filter.add_directive("rskafka=off".parse()?);
     let lines = tracing_subscriber::fmt::layer().event_format(JsonLines(resource));
     let logs = tracing_subscriber::registry().with(lines).with(filter_fn(may_log));
     if logs.with(filter).try_init().is_ok() {

@@ -8,7 +8,7 @@ use crate::provider::{Key, Outcome, Provider};
 use crate::store::payment::Payment;
 use crate::store::{reference, refund};
 use futures::future::join_all;
-use shop_contract::event::PAYMENT_DISPUTED;
+use shop_contract::event::{PAYMENT_DISPUTED, PAYMENT_REFUND_FAILED};
 use shop_kit_postgres::{Pool, Time};
 use std::time::Duration;
 
@@ -35,7 +35,12 @@ async fn read<P: Provider>(pool: &Pool, calls: &Calls<P>, mut payment: Payment, 
     if !reference::settle(&mut transaction, payment.id, lease, statement.dispute.as_ref()).await? {
         return Ok(());
     }
-    refund::take_back(&mut transaction, payment.id, &statement.failed).await?;
+    if let Some((before, after)) = refund::take_back(&mut transaction, payment.id, &statement.failed).await? {
+        payment.refunded_minor = after;
+        let mut effects = Effects::default();
+        effects.publish(&payment, PAYMENT_REFUND_FAILED, before - after);
+        effects.write(&mut transaction, [].iter()).await?;
+    }
     let mut answers = Vec::new();
     for reversal in &statement.reversals {
         refund::insert_reported(&mut transaction, payment.id, reversal).await?;

@@ -73,15 +73,24 @@ pub async fn insert_credit(transaction: &mut Transaction, credit: &CreditEvent) 
         .map(drop)
 }
 
-/// Of refunds that were done and have failed since. The money can be refunded anew.
-pub async fn take_back(transaction: &mut Transaction, payment: Uuid, failed: &[Uuid]) -> Result<(), StoreError> {
+/// Of refunds that were done and have failed since. The money can be refunded anew. Returns the refunded total
+/// before and after, if there were any.
+pub async fn take_back(
+    transaction: &mut Transaction,
+    payment: Uuid,
+    failed: &[Uuid],
+) -> Result<Option<(i64, i64)>, StoreError> {
     let update = sqlx::query(
         "with failed as (update payment_refunds set state = 'declined', reason = 'the bank has sent it back' \
              where payment_id = $1 and id = any($2) and state = 'done' returning amount_minor) \
          update payments set state = 'captured', refunded_minor = greatest(0, refunded_minor - (select sum(amount_minor) from failed)) \
-         where id = $1 and exists (table failed)",
+         where id = $1 and exists (table failed) returning (select refunded_minor from payments where id = $1), refunded_minor",
     );
-    transaction.execute(update.bind(payment).bind(failed)).await.map(drop)
+    transaction
+        .fetch_optional(update.bind(payment).bind(failed), |row| {
+            Ok((row.try_get(0)?, row.try_get(1)?))
+        })
+        .await
 }
 
 /// Adds one that the provider reports, unless it is known.

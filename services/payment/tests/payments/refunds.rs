@@ -234,3 +234,20 @@ async fn a_refund_is_made_though_its_client_hangs_up() {
     assert_eq!(again.status, 201, "{again:?}");
     assert_eq!(again.headers["idempotency-replayed"], "true");
 }
+
+#[tokio::test]
+async fn one_that_the_bank_sends_back_is_taken_from_the_total_once() {
+    let shop = Shop::start().await;
+    let (_, payment) = captured(&shop, "tok_ok").await;
+    shop.run("update payments set refunded_minor = 800").await;
+    shop.run("insert into payment_refunds (id, payment_id, amount_minor, reason, state) select id, id, 500, 'late', 'done' from payments").await;
+    let mut transaction = shop.pool.begin().await.unwrap();
+    for totals in [Some((800, 300)), None] {
+        assert_eq!(
+            shop_payment::store::refund::take_back(&mut transaction, payment, &[payment])
+                .await
+                .unwrap(),
+            totals
+        );
+    }
+}

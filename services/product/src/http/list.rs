@@ -4,17 +4,17 @@
 use super::{CACHED_SECONDS, body, category, json, product, query_error, values};
 use crate::cache::{Entry, Kind};
 use crate::router::AppState;
-use crate::search::{Filter, Position, SearchQuery, Sort};
+use crate::search::{Filter, Position, SearchPage, SearchQuery, Sort};
 use crate::validate::{is_attribute_key, is_slug};
-use axum::body::Bytes;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use shop_contract::api::product::{Facets, ProductPage, Suggestions};
 use shop_contract::degradation::Degradation;
 use shop_kit_http::{ApiError, PageQuery, Public, Query, cursor, id_list, position};
 use shop_kit_postgres::StoreError;
 use std::collections::BTreeMap;
+use std::time::Instant;
 use uuid::Uuid;
 
 /// For which the edge cache keeps a page, unless one of its products changes: for so long it may lack a new one.
@@ -104,7 +104,7 @@ pub struct Typed {
     operation_id = "suggestSearches",
     tag = "products",
     params(Typed),
-    responses((status = 200, description = "Shortest first", body = Suggestions))
+    responses((status = 200, description = "Best first", body = Suggestions))
 )]
 pub async fn suggest(
     State(state): State<AppState>,
@@ -112,33 +112,52 @@ pub async fn suggest(
     Query(typed): Query<Typed>,
 ) -> Result<Response, ApiError> {
     let text = search_text(Some(&typed.q))?.unwrap_or_default();
-    let (key, search) = (format!("suggestions {text}"), state.search);
-    let load = async move {
-        Ok(Entry::found(
-            0,
-            body(&Suggestions {
-                items: search.suggest(text).await?,
-            }),
-        ))
+    // An answer in the engine's place must not outlast its return for long.
+    let kind = if state.engine.is_some() {
+        Kind::Page
+    } else {
+        Kind::Facets
     };
-    let entry = state.cache.get(Kind::Facets, &key, load).await?;
-    Ok(public.json(entry.body.unwrap_or_default(), CACHED_SECONDS))
+    let (key, search, engine) = (format!("suggestions {text}"), state.search, state.engine);
+    let load = async move {
+        if let Some(engine) = &engine
+            && let Some(items) = engine.suggest(&text).await?
+        {
+            return Ok(entry(&Suggestions { items }, false));
+        }
+        let items = search.suggest(text).await?;
+        Ok(entry(&Suggestions { items }, engine.is_some()))
+    };
+    Ok(answer(&public, state.cache.get(kind, &key, load).await?))
+}
+
+/// Lists have no versions, so the version says whether PostgreSQL has answered in the engine's place.
+fn entry(of: &impl Serialize, is_basic: bool) -> Entry {
+    Entry::found(is_basic.into(), body(of))
+}
+
+fn answer(public: &Public, entry: Entry) -> Response {
+    let degraded = (entry.version > 0).then(|| Degradation::BasicSearch.header());
+    (degraded, public.json(entry.body.unwrap_or_default(), CACHED_SECONDS)).into_response()
 }
 
 async fn page(state: &AppState, public: &Public, search: SearchQuery, facets: bool) -> Result<Response, StoreError> {
     if public.fills_edge || search.after.is_some() {
-        let page = load(state, search, facets).await?;
+        let (page, is_basic) = load(state, search, facets).await?;
         let products = Vec::from_iter(page.items.iter().map(|product| product.id));
         let kept = public.until_changed(&products, EDGE_SECONDS);
-        return Ok((kept, public.json(body(&page), CACHED_SECONDS)).into_response());
+        return Ok((kept, answer(public, entry(&page, is_basic))).into_response());
     }
-    Ok(public.json(cached(state, search, facets).await?, CACHED_SECONDS))
+    Ok(answer(public, cached(state, search, facets).await?))
 }
 
-async fn cached(state: &AppState, search: SearchQuery, facets: bool) -> Result<Bytes, StoreError> {
+async fn cached(state: &AppState, search: SearchQuery, facets: bool) -> Result<Entry, StoreError> {
     let (key, searching) = (format!("{search:?} {facets}"), state.clone());
-    let load = async move { Ok(Entry::found(0, body(&load(&searching, search, facets).await?))) };
-    Ok(state.cache.get(Kind::Page, &key, load).await?.body.unwrap_or_default())
+    let load = async move {
+        let (page, is_basic) = load(&searching, search, facets).await?;
+        Ok(entry(&page, is_basic))
+    };
+    state.cache.get(Kind::Page, &key, load).await
 }
 
 /// For the first page of a search for words: the category that it was within, or that they name.
@@ -153,17 +172,35 @@ async fn category_instead(state: &AppState, mut search: SearchQuery) -> Option<P
     Some(ProductPage {
         fallback_category: search.filter.category.clone(),
         next_cursor: None,
-        ..serde_json::from_slice(&cached(state, search, false).await.ok()?).ok()?
+        ..serde_json::from_slice(&cached(state, search, false).await.ok()?.body?).ok()?
     })
 }
 
-async fn load(state: &AppState, query: SearchQuery, facets: bool) -> Result<ProductPage, StoreError> {
+/// With whether PostgreSQL has answered in the engine's place.
+async fn load(state: &AppState, query: SearchQuery, facets: bool) -> Result<(ProductPage, bool), StoreError> {
+    let Some(engine) = state.engine.as_ref().filter(|_| query.suits_engine()) else {
+        return Ok((load_from_postgres(state, query, facets).await?, false));
+    };
+    let begun = Instant::now();
+    let (page, is_basic) = match engine.find(&query, facets).await? {
+        Some((found, facets)) => (product_page(found, facets), false),
+        None => (load_from_postgres(state, query, facets).await, true),
+    };
+    engine.count_search(is_basic, begun.elapsed());
+    Ok((page?, is_basic))
+}
+
+async fn load_from_postgres(state: &AppState, query: SearchQuery, facets: bool) -> Result<ProductPage, StoreError> {
     let filter = query.filter.clone();
     let found = state.search.find(query).await?;
     let facets = match facets {
         true => Some(count(state, filter).await?),
         false => None,
     };
+    product_page(found, facets)
+}
+
+fn product_page(found: SearchPage, facets: Option<Facets>) -> Result<ProductPage, StoreError> {
     let next_cursor = found.next.map(|next| cursor(&next)).transpose();
     Ok(ProductPage {
         items: found.products,

@@ -9,6 +9,7 @@ pub mod offers;
 pub mod picture;
 pub mod pricing;
 pub mod product;
+pub mod search;
 pub(crate) mod values;
 
 use axum::body::Bytes;

@@ -12,11 +12,11 @@ use sqlx::types::Json;
 use sqlx::{QueryBuilder, Row};
 
 /// Values returned per property.
-const MAX_VALUES: usize = 20;
+pub(super) const MAX_VALUES: usize = 20;
 /// Attribute values read at most.
-const MAX_ATTRIBUTE_VALUES: usize = 1_000;
+pub(super) const MAX_ATTRIBUTE_VALUES: usize = 1_000;
 /// Where price bands begin, in minor units.
-const BANDS: [i64; 8] = [0, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000];
+pub(super) const BANDS: [i64; 8] = [0, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000];
 
 pub(super) async fn count(pool: Pool, filter: Filter) -> Result<Facets, StoreError> {
     let mut transaction = pool.begin_read_only(TIMEOUT).await?;
@@ -90,15 +90,15 @@ async fn read(
     transaction.fetch_all(statement.build(), read).await
 }
 
-struct Counted {
-    facet: String,
-    key: String,
-    value: String,
-    count: i64,
+pub(super) struct Counted {
+    pub facet: String,
+    pub key: String,
+    pub value: String,
+    pub count: i64,
 }
 
 /// Rows of each facet come most frequent first.
-fn facets(counted: Vec<Counted>) -> Facets {
+pub(super) fn facets(counted: Vec<Counted>) -> Facets {
     let mut facets = Facets::default();
     for Counted {
         facet,

@@ -1,6 +1,7 @@
-//! Product search: the interface, which Postgres implements and a search engine could. An implementation decides on ranking
-//! and language; filters, order and paging are the same in all.
+//! Product search. PostgreSQL can answer everything; a shop with an [`engine`] asks that first for words. Each has its own
+//! ranking; syntax, filters and the other orders are the same.
 
+pub mod engine;
 mod facets;
 mod filter;
 mod postgres;
@@ -65,6 +66,8 @@ pub enum Sort {
 pub enum Position {
     /// The rank as bits, because a decimal number may not be read back as the same rank.
     Relevance(u32, Uuid),
+    /// Likewise the search engine's, which means nothing to PostgreSQL.
+    Score(u32, Uuid),
     /// Too many were found to rank them, so the newest come first.
     Unranked(Uuid),
     Newest(Uuid),
@@ -79,10 +82,17 @@ pub struct SearchPage {
     pub next: Option<Position>,
 }
 
+impl SearchQuery {
+    /// A list that PostgreSQL has begun to rank stays there.
+    pub fn suits_engine(&self) -> bool {
+        self.filter.text.is_some() && !matches!(self.after, Some(Position::Relevance(..) | Position::Unranked(_)))
+    }
+}
+
 impl Position {
     pub fn sort(self) -> Sort {
         match self {
-            Self::Relevance(..) | Self::Unranked(_) => Sort::Relevance,
+            Self::Relevance(..) | Self::Score(..) | Self::Unranked(_) => Sort::Relevance,
             Self::Newest(_) => Sort::Newest,
             Self::PriceAsc(..) => Sort::PriceAsc,
             Self::PriceDesc(..) => Sort::PriceDesc,

@@ -74,7 +74,7 @@ impl PostgresSearch {
     }
 
     /// Runs to completion although the client has hung up: the server goes on too, so the connection is not free.
-    async fn run<T, R, F>(&self, is_list: bool, read: R) -> Result<T, StoreError>
+    pub(super) async fn run<T, R, F>(&self, is_list: bool, read: R) -> Result<T, StoreError>
     where
         T: Send + 'static,
         R: Fn(Pool) -> F + Send + Sync + 'static,
@@ -147,6 +147,8 @@ async fn find(pool: Pool, mut query: SearchQuery) -> Result<SearchPage, StoreErr
     if query.sort == Sort::Relevance {
         transaction.execute(NO_WALK).await?;
     }
+    // A list that the engine has ranked begins anew: products may come again, but none is left out.
+    query.after.take_if(|after| matches!(after, Position::Score(..)));
     let is_unranked = match query.after {
         None if query.sort != Sort::Relevance => false,
         None => conditions.words.is_none() || conditions.find_too_many(&mut transaction).await?,
@@ -215,6 +217,7 @@ fn statement(query: &SearchQuery, conditions: &Conditions, walks: bool) -> Query
 fn push_after(statement: &mut QueryBuilder<Postgres>, after: Option<Position>) {
     let Some(after) = after else { return };
     let id = match after {
+        Position::Score(..) => return,
         Position::Relevance(bits, id) => {
             statement
                 .push(" where (rank, id) < (")

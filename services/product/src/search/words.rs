@@ -6,7 +6,7 @@ use sqlx::Row;
 use sqlx::postgres::PgRow;
 
 /// A shorter beginning would find too much.
-const MIN_PREFIX: usize = 3;
+pub(super) const MIN_PREFIX: usize = 3;
 
 /// Both are empty if nothing is to be found.
 pub(super) struct Words {
@@ -16,10 +16,10 @@ pub(super) struct Words {
 }
 
 /// A phrase, or what stands between spaces.
-struct Term<'a> {
-    text: &'a str,
-    is_phrase: bool,
-    is_excluded: bool,
+pub(super) struct Term<'a> {
+    pub text: &'a str,
+    pub is_phrase: bool,
+    pub is_excluded: bool,
     words: Vec<Word>,
 }
 
@@ -65,7 +65,7 @@ pub(super) async fn expand(transaction: &mut Transaction, text: &str) -> Result<
     })
 }
 
-fn terms(mut rest: &str) -> Vec<Term<'_>> {
+pub(super) fn terms(mut rest: &str) -> Vec<Term<'_>> {
     let mut terms = Vec::new();
     while !rest.is_empty() {
         let excluded = rest.strip_prefix('-');

@@ -6,3 +6,4 @@ pub mod import;
 pub mod picture;
 pub mod pricing;
 pub mod product;
+pub mod search;

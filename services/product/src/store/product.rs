@@ -39,6 +39,13 @@ pub async fn find(pool: &Pool, ids: &[Uuid]) -> Result<Vec<Found>, StoreError> {
     pool.fetch_all(select, read).await
 }
 
+/// In the order of the ids.
+pub async fn find_published(pool: Pool, ids: Vec<Uuid>) -> Result<Vec<CatalogProduct>, StoreError> {
+    let select =
+        format!("select {COLUMNS} from products where published and id = any($1) order by array_position($1, id)");
+    pool.fetch_all(sqlx::query(AssertSqlSafe(select)).bind(ids), read).await
+}
+
 /// Those that have one of these ids, or a variant with one; no drafts.
 pub async fn find_offered(pool: &Pool, ids: &[Uuid]) -> Result<Vec<CatalogProduct>, StoreError> {
     let select = format!(

@@ -18,6 +18,7 @@ use shop_product::cache::{Cache, CacheMetrics, Entry, Kind, RedisCache};
 use shop_product::config::RedisSettings;
 use shop_product::router::{AppState, router};
 use shop_product::search::PostgresSearch;
+use shop_product::search::engine::{Client, Engine};
 use shop_product::{MIGRATIONS_TABLE, migrator};
 use std::sync::Arc;
 use std::time::Duration;
@@ -55,6 +56,21 @@ impl Catalogue {
     }
 
     pub async fn start_with(redis: &HostPort, password: &str, cluster: bool, replica: Option<Pool>) -> Self {
+        Self::assemble(redis, password, cluster, replica, None).await
+    }
+
+    /// Uncached, with a search engine at this address.
+    pub async fn with_engine(url: &str) -> Self {
+        Self::assemble(&nowhere(), "none", false, None, Some(Client::new(url, None).unwrap())).await
+    }
+
+    async fn assemble(
+        redis: &HostPort,
+        password: &str,
+        cluster: bool,
+        replica: Option<Pool>,
+        engine: Option<Client>,
+    ) -> Self {
         let pool = database().await;
         let settings = RedisSettings {
             tls: None,
@@ -69,11 +85,13 @@ impl Catalogue {
         let registry = Registry::new();
         let reads = Reads::new(pool.clone(), replica);
         let signer = Signer::from_seed("AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=").unwrap();
+        let search = Arc::new(PostgresSearch::new(reads.clone(), CONNECTIONS));
         let state = AppState {
             catalog: pool.clone(),
-            reads: reads.clone(),
+            reads,
             cache: Cache::new(Some(redis.clone()), CacheMetrics::new(&registry).unwrap()),
-            search: Arc::new(PostgresSearch::new(reads, CONNECTIONS)),
+            engine: engine.map(|client| Arc::new(Engine::new(client, search.clone(), &registry).unwrap())),
+            search,
             pictures: None,
             verifier: signer.verifier(),
             uncached: Arc::new(tokio::sync::Semaphore::new(2)),

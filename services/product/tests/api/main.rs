@@ -5,6 +5,7 @@ mod bodies;
 mod cache;
 mod catalogue;
 mod edge;
+mod engine;
 mod events;
 mod facets;
 mod files;

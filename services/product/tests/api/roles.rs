@@ -8,7 +8,7 @@ use std::path::Path;
 use uuid::Uuid;
 
 /// Method and route, and whether only merchants and admins may.
-const ROUTES: [(&str, &str, bool); 24] = [
+const ROUTES: [(&str, &str, bool); 28] = [
     ("GET", "/api/v1/products", false),
     ("POST", "/api/v1/products", true),
     ("GET", "/api/v1/products/{id}", false),
@@ -24,6 +24,10 @@ const ROUTES: [(&str, &str, bool); 24] = [
     ("GET", "/api/v1/products/all", true),
     ("GET", "/api/v1/products/{id}/history", true),
     ("GET", "/api/v1/products/suggestions", false),
+    ("GET", "/api/v1/products/search/synonyms", true),
+    ("PUT", "/api/v1/products/search/synonyms", true),
+    ("GET", "/api/v1/products/search/index", true),
+    ("PUT", "/api/v1/products/search/rebuild", true),
     ("POST", "/api/v1/products/imports", true),
     ("GET", "/api/v1/products/imports/{id}", true),
     ("GET", "/api/v1/products/export", true),
@@ -59,6 +63,7 @@ async fn every_route_serves_the_roles_it_names_and_no_other() {
                 (true, None) => 401,
                 (true, Some(Role::Customer | Role::Support)) => 403,
                 (true, Some(Role::Merchant | Role::Admin)) if route.ends_with("imports") => 415,
+                (true, Some(Role::Merchant | Role::Admin)) if route.ends_with("rebuild") => 409,
                 (true, Some(Role::Merchant | Role::Admin)) if route.contains("pictures/") => 404,
                 (true, Some(Role::Merchant | Role::Admin)) if method == "DELETE" || route.contains("imports") => 404,
                 (true, Some(Role::Merchant | Role::Admin)) if method == "GET" => 200,

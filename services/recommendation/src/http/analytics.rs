@@ -1,20 +1,18 @@
-//! `GET /api/v1/analytics/sales` and `/funnel`: the merchant's analytics, by hour.
+//! `GET /api/v1/analytics/…`: the merchant's analytics.
 
-use super::query_error;
-use crate::analytics::hour_of;
+use super::{MERCHANTS, query_error};
+use crate::analytics::{hour_of, total_of};
 use crate::router::AppState;
-use crate::store::analytics;
+use crate::store::{self, analytics};
 use axum::Json;
 use axum::extract::State;
 use jiff::Timestamp;
 use serde::Deserialize;
-use shop_contract::api::Role;
-use shop_contract::api::recommendation::{Funnel, FunnelCounts, Sales, TotalSales};
+use shop_contract::api::recommendation::{ClickShares, Cohorts, Funnel, Sales, TotalSales};
 use shop_kit_http::{ApiError, Query};
 use shop_kit_token::Caller;
 use std::collections::BTreeMap;
 
-const MERCHANTS: [Role; 2] = [Role::Merchant, Role::Admin];
 const HOUR: i64 = 3_600;
 const DAY: i64 = 24 * HOUR;
 const MAX_RANGE: i64 = 92 * DAY;
@@ -75,7 +73,7 @@ pub async fn sales(
     }))
 }
 
-/// How many registered, ordered, were confirmed and cancelled, by hour.
+/// How many viewed, added to the cart, registered, ordered, were confirmed and cancelled, by hour.
 #[utoipa::path(
     get,
     path = "/api/v1/analytics/funnel",
@@ -93,21 +91,49 @@ pub async fn funnel(
     caller.require(&MERCHANTS)?;
     let range = range.hours()?;
     let hours = analytics::funnel(&state.pool, range.from, range.to).await?;
-    let mut total = FunnelCounts::default();
-    for hour in &hours {
-        total.registered += hour.counts.registered;
-        total.placed += hour.counts.placed;
-        total.confirmed += hour.counts.confirmed;
-        for (reason, count) in &hour.counts.cancelled {
-            *total.cancelled.entry(reason.clone()).or_default() += count;
-        }
-    }
+    let total = total_of(&hours);
     Ok(Json(Funnel {
         from: rfc3339(range.from)?,
         to: rfc3339(range.to)?,
         hours,
         total,
     }))
+}
+
+/// Of the customers who first ordered in this month or one of the twelve before, how many came back.
+#[utoipa::path(
+    get,
+    path = "/api/v1/analytics/cohorts",
+    operation_id = "monthlyCohorts",
+    tag = "analytics",
+    responses((status = 200, description = "By month", body = Cohorts)),
+    security(("bearer" = []))
+)]
+pub async fn cohorts(State(state): State<AppState>, caller: Caller) -> Result<Json<Cohorts>, ApiError> {
+    caller.require(&MERCHANTS)?;
+    let items = store::cohorts::list(&state.pool).await?;
+    Ok(Json(Cohorts { items }))
+}
+
+/// How many recommended products were shown and clicked.
+#[utoipa::path(
+    get,
+    path = "/api/v1/analytics/click-share",
+    operation_id = "clickShare",
+    tag = "analytics",
+    params(TimeRange),
+    responses((status = 200, description = "By reason", body = ClickShares)),
+    security(("bearer" = []))
+)]
+pub async fn click_share(
+    State(state): State<AppState>,
+    caller: Caller,
+    Query(range): Query<TimeRange>,
+) -> Result<Json<ClickShares>, ApiError> {
+    caller.require(&MERCHANTS)?;
+    let range = range.hours()?;
+    let items = store::clicks::shares(&state.pool, range.from, range.to).await?;
+    Ok(Json(ClickShares { items }))
 }
 
 impl TimeRange {

@@ -3,7 +3,7 @@
 
 use super::query_error;
 use crate::router::AppState;
-use crate::store::{pairs, recent};
+use crate::store::{model, pairs, recent, sales, viewed};
 use axum::Json;
 use axum::extract::State;
 use axum::response::Response;
@@ -30,7 +30,7 @@ pub struct LimitQuery {
     limit: Option<i64>,
 }
 
-/// What others bought in one order with this product.
+/// What others viewed or bought with this product.
 #[utoipa::path(
     get,
     path = "/api/v1/recommendations/bought-together/{product_id}",
@@ -46,11 +46,11 @@ pub async fn bought_together(
     Query(query): Query<LimitQuery>,
 ) -> Result<Response, ApiError> {
     let limit = query.limit()?;
-    let related = or_empty(pairs::bought_with(&state.pool, &[product], &[product], limit).await);
+    let related = related(&state, &[product], &[product], limit).await;
     for_everybody(&public, &with_best_sellers(&state, related, &[product], limit).await?.0)
 }
 
-/// What the caller may like, after what they bought last.
+/// What the caller may like, after what they viewed and bought last.
 #[utoipa::path(
     get,
     path = "/api/v1/recommendations/for-you",
@@ -66,12 +66,9 @@ pub async fn for_you(
     Query(query): Query<LimitQuery>,
 ) -> Result<Json<Recommendations>, ApiError> {
     let limit = query.limit()?;
-    let bought = or_empty(recent::of_user(&state.pool, caller.user).await);
-    let related = match &bought[..bought.len().min(BASIS_PRODUCTS)] {
-        [] => Vec::new(),
-        basis => or_empty(pairs::bought_with(&state.pool, basis, &bought, limit).await),
-    };
-    with_best_sellers(&state, related, &bought, limit).await
+    let (basis, known) = or_empty(history(&state, caller.user).await);
+    let related = related(&state, &basis, &known, limit).await;
+    with_best_sellers(&state, related, &known, limit).await
 }
 
 /// What sold most in the last seven days.
@@ -97,22 +94,56 @@ fn for_everybody(public: &Public, list: &Recommendations) -> Result<Response, Ap
     Ok(public.json(body.into(), CACHED_SECONDS))
 }
 
+/// The products that a customer's recommendations are based on, and all that they know already.
+async fn history(state: &AppState, user: Uuid) -> Result<(Vec<Uuid>, Vec<Uuid>), StoreError> {
+    let mut known = recent::of_user(&state.pool, user).await?;
+    let mut basis = known[..known.len().min(BASIS_PRODUCTS)].to_vec();
+    if state.has_stream() {
+        let mut viewed = viewed::of_user(&state.pool, user).await?;
+        viewed.retain(|it| !basis.contains(it));
+        basis.extend(&viewed);
+        known.extend(viewed);
+    }
+    Ok((basis, known))
+}
+
+/// Asks one source after the other, until the list is full or the database fails.
+async fn related(state: &AppState, basis: &[Uuid], excluded: &[Uuid], limit: i64) -> Vec<Recommendation> {
+    let (pool, mut items, mut excluded) = (&state.pool, Vec::new(), excluded.to_vec());
+    for reason in Reason::ALL {
+        let missing = limit - items.len() as i64;
+        let found = match reason {
+            _ if missing == 0 || basis.is_empty() => break,
+            Reason::AlsoLiked if state.has_stream() => model::also_liked(pool, basis, &excluded, missing).await,
+            Reason::BoughtTogether => pairs::bought_with(pool, basis, &excluded, missing).await,
+            Reason::SameCategory if state.has_stream() => {
+                sales::of_same_category(pool, basis, &excluded, missing).await
+            }
+            _ => continue,
+        };
+        let Some(found) = or_empty(found.map(Some)) else { break };
+        excluded.extend(found.iter().map(|it| it.0));
+        items.extend(found.into_iter().map(recommend(reason)));
+    }
+    items
+}
+
+fn recommend(reason: Reason) -> impl Fn((Uuid, f64)) -> Recommendation {
+    move |(product_id, score)| Recommendation {
+        product_id,
+        reason,
+        score,
+    }
+}
+
 /// Fills a list up to `limit` with best sellers that are neither in it nor `excluded`.
 async fn with_best_sellers(
     state: &AppState,
-    related: Vec<(Uuid, f64)>,
+    mut items: Vec<Recommendation>,
     excluded: &[Uuid],
     limit: i64,
 ) -> Result<Json<Recommendations>, ApiError> {
     let limit = usize::try_from(limit).unwrap_or_default();
-    let recommend = |reason| {
-        move |(product_id, score)| Recommendation {
-            product_id,
-            reason,
-            score,
-        }
-    };
-    let mut items: Vec<Recommendation> = related.into_iter().map(recommend(Reason::BoughtTogether)).collect();
     if items.len() < limit {
         let unknown = || ApiError::unavailable(&**state.pool.tier(), "the best sellers have not been read yet");
         let ranking = match state.best_sellers.ranking().await {
@@ -130,10 +161,10 @@ async fn with_best_sellers(
     Ok(Json(Recommendations { items }))
 }
 
-fn or_empty<T>(read: Result<Vec<T>, StoreError>) -> Vec<T> {
+fn or_empty<T: Default>(read: Result<T, StoreError>) -> T {
     read.unwrap_or_else(|error| {
         tracing::warn!("recommending best sellers instead: {error}");
-        Vec::new()
+        T::default()
     })
 }
 

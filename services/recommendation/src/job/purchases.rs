@@ -4,7 +4,7 @@
 use super::time;
 use crate::TABLES;
 use crate::purchases::PurchaseCounts;
-use crate::store::{pairs, recent, sales};
+use crate::store::{analytics, pairs, recent, sales, viewed};
 use shop_contract::event::{AccountEvent, OrderEvent, RECOMMENDATION_WORK, USER_DELETED};
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
 use shop_kit_postgres::Pool;
@@ -37,7 +37,13 @@ impl Handler for PurchaseHandler {
         let (deleted, confirmed): (Vec<_>, Vec<_>) = batch.iter().partition(|it| it.kind == USER_DELETED);
         self.count(confirmed).await?;
         for message in deleted {
-            recent::forget(&self.pool, message.read::<AccountEvent>()?.user_id).await?;
+            let user = message.read::<AccountEvent>()?.user_id;
+            recent::forget(&self.pool, user).await?;
+            // The stream may be away, or switched off.
+            let mut transaction = self.pool.begin().await?;
+            analytics::lock(&mut transaction).await?;
+            viewed::forget(&mut transaction, user).await?;
+            transaction.commit().await?;
         }
         Ok(())
     }

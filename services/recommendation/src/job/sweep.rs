@@ -1,5 +1,5 @@
 //! Removes the weakest pairs of products that gained new ones, days that no longer count for best sellers, and old rows of
-//! the inbox.
+//! the inbox, of views and of events that were set aside.
 
 use crate::store::{pairs, sales};
 use shop_kit_postgres::{Pool, StoreError, purge};
@@ -18,5 +18,7 @@ pub async fn sweep(pool: &Pool, unpruned: Vec<Uuid>) -> Result<(), StoreError> {
     sales::remove_old(pool).await?;
     // Reconciliation may send an event again for some days.
     purge(pool, "recommendation_inbox", "handled_at < now() - interval '30 days'").await?;
+    purge(pool, "recommendation_viewed", "viewed_at < now() - interval '30 days'").await?;
+    purge(pool, "recommendation_set_aside", "at < now() - interval '30 days'").await?;
     Ok(())
 }

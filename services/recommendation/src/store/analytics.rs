@@ -1,10 +1,16 @@
 //! Sales and the funnel by hour.
 
 use crate::analytics::{FunnelStep, HourlySums};
-use shop_contract::api::recommendation::{FunnelCounts, HourlyFunnel, HourlySales};
+use shop_contract::api::recommendation::{CLICK_ADDED_TO_CART, CLICK_VIEWED, FunnelCounts, HourlyFunnel, HourlySales};
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction, parsed};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
+
+/// One writer at a time: refunds and cohorts are read before they are changed. All would wait for this hour's row anyway.
+pub async fn lock(transaction: &mut Transaction) -> Result<(), StoreError> {
+    let lock = "select pg_advisory_xact_lock(hashtextextended('analytics', 0))";
+    transaction.execute(lock).await.map(drop)
+}
 
 pub async fn add(transaction: &mut Transaction, sums: &HourlySums) -> Result<(), StoreError> {
     let hours: Vec<i64> = sums.sales.keys().map(|(hour, _)| *hour).collect();
@@ -64,14 +70,17 @@ pub async fn sales(pool: &Pool, from: i64, to: i64) -> Result<Vec<HourlySales>, 
 
 pub async fn funnel(pool: &Pool, from: i64, to: i64) -> Result<Vec<HourlyFunnel>, StoreError> {
     let select = sqlx::query(
-        "select hour, step, reason, count from analytics_funnel \
+        "select * from (select hour, step, reason, count from analytics_funnel union all \
+             select hour, case kind when $3 then 'viewed' else 'added_to_cart' end, reason, count \
+             from analytics_clicks where kind in ($3, $4)) as steps \
          where hour >= to_timestamp($1) and hour < to_timestamp($2) order by hour, step, reason",
     );
     let read = |row: &PgRow| {
         let step: FunnelStep = parsed(row, "step")?;
         Ok((hour(row)?, step, row.try_get("reason")?, row.try_get("count")?))
     };
-    let rows: Vec<(String, FunnelStep, String, i64)> = pool.fetch_all(select.bind(from).bind(to), read).await?;
+    let select = select.bind(from).bind(to).bind(CLICK_VIEWED).bind(CLICK_ADDED_TO_CART);
+    let rows: Vec<(String, FunnelStep, String, i64)> = pool.fetch_all(select, read).await?;
     let mut hours: Vec<HourlyFunnel> = Vec::new();
     for (hour, step, reason, count) in rows {
         let mut last = hours.pop_if(|last| last.hour == hour).unwrap_or_else(|| HourlyFunnel {
@@ -79,6 +88,8 @@ pub async fn funnel(pool: &Pool, from: i64, to: i64) -> Result<Vec<HourlyFunnel>
             counts: FunnelCounts::default(),
         });
         match step {
+            FunnelStep::Viewed => *last.counts.viewed.get_or_insert(0) += count,
+            FunnelStep::AddedToCart => *last.counts.added_to_cart.get_or_insert(0) += count,
             FunnelStep::Registered => last.counts.registered += count,
             FunnelStep::Placed => last.counts.placed += count,
             FunnelStep::Confirmed => last.counts.confirmed += count,

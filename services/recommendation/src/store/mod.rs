@@ -2,9 +2,14 @@
 //! that are no longer published are never recommended.
 
 pub mod analytics;
+pub mod clicks;
+pub mod cohorts;
+pub mod model;
 pub mod pairs;
 pub mod recent;
+pub mod refunds;
 pub mod sales;
+pub mod viewed;
 
 /// Whether the product of the row `candidate` is published, and it or one of its variants is in stock. Reads tables of `product` and
 /// `inventory`, which are in the same database. As a value, not a join, it is only asked until a list is full.

@@ -14,7 +14,7 @@ fn handler(shop: &Shop) -> AnalyticsHandler {
     }
 }
 
-async fn count(shop: &Shop, messages: &[Message]) {
+pub async fn count(shop: &Shop, messages: &[Message]) {
     handler(shop).handle(messages).await.unwrap();
 }
 

@@ -17,7 +17,7 @@ fn handler(shop: &Shop) -> PurchaseHandler {
     }
 }
 
-async fn handle(shop: &Shop, messages: &[Message]) {
+pub async fn handle(shop: &Shop, messages: &[Message]) {
     handler(shop).handle(messages).await.unwrap();
 }
 
@@ -29,12 +29,12 @@ async fn handle_both(shop: &Shop, messages: &[Message]) {
     analytics.handle(messages).await.unwrap();
 }
 
-fn bought(products: &[u128]) -> Message {
+pub fn bought(products: &[u128]) -> Message {
     order(ORDER_CONFIRMED, Uuid::now_v7(), Uuid::now_v7(), products)
 }
 
 /// The n of each product, with the reason.
-fn shown(body: &Value) -> Vec<(u128, String)> {
+pub fn shown(body: &Value) -> Vec<(u128, String)> {
     let items = body["items"].as_array().unwrap();
     let first = product(0).as_u128();
     let item = |item: &Value| {
@@ -44,7 +44,7 @@ fn shown(body: &Value) -> Vec<(u128, String)> {
     items.iter().map(item).collect()
 }
 
-async fn together(shop: &Shop, n: u128) -> Vec<(u128, String)> {
+pub async fn together(shop: &Shop, n: u128) -> Vec<(u128, String)> {
     let path = format!("/api/v1/recommendations/bought-together/{}?limit=3", product(n));
     let (status, body) = shop.get(&path, None).await;
     assert_eq!(status, 200, "{body}");

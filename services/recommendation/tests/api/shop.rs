@@ -3,17 +3,25 @@
 use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
+use axum::http::request::Builder;
+use prometheus::{Registry, TextEncoder};
 use serde_json::{Value, json};
 use shop_contract::api::Role;
-use shop_kit_events::Message;
+use shop_contract::api::recommendation::CLICK_VIEWED;
+use shop_kit_events::stream::Projection;
+use shop_kit_events::{Message, Outgoing};
 use shop_kit_http::HttpLayer;
 use shop_kit_postgres::Pool;
 use shop_kit_telemetry::Metrics;
 use shop_kit_testshards::{OneDatabase, TIMEOUT};
 use shop_kit_token::{Claims, Signer};
 use shop_recommendation::best_sellers::BestSellers;
+use shop_recommendation::http::click::Clicks;
+use shop_recommendation::job::gauges::Gauges;
+use shop_recommendation::job::projection::AnalyticsProjection;
 use shop_recommendation::router::{AppState, router};
 use shop_recommendation::{MIGRATIONS_TABLE, migrator};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tower::ServiceExt;
 use uuid::Uuid;
@@ -22,11 +30,23 @@ pub struct Shop {
     app: Router,
     signer: Signer,
     pub pool: Pool,
+    /// What went to the stream.
+    pub sent: Arc<Mutex<Vec<Message>>>,
+    registry: Registry,
+    gauges: Gauges,
 }
 
 impl Shop {
-    /// Best sellers are not cached.
     pub async fn start() -> Self {
+        Self::new(false).await
+    }
+
+    pub async fn with_stream() -> Self {
+        Self::new(true).await
+    }
+
+    /// Best sellers are not cached.
+    async fn new(has_stream: bool) -> Self {
         let database = OneDatabase::start(&[
             (|| sqlx::migrate!("../product/migrations"), "product_migrations"),
             (|| sqlx::migrate!("../inventory/migrations"), "inventory_migrations"),
@@ -37,7 +57,18 @@ impl Shop {
         let signer = Signer::from_seed("AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=").unwrap();
         let mut layer = HttpLayer::new("recommendation", Metrics::new("recommendation").unwrap());
         layer.deadline = TIMEOUT;
+        let (sent, registry) = (Arc::new(Mutex::new(Vec::new())), Registry::new());
+        let stream = sent.clone();
+        let offer = move |_, event: Outgoing| {
+            stream.lock().unwrap().push(Message {
+                id: event.id,
+                kind: event.kind.to_owned(),
+                payload: event.payload.into_bytes(),
+                attempt: 1,
+            });
+        };
         let state = AppState {
+            clicks: has_stream.then(|| Clicks::new(&registry, offer).unwrap()),
             pool: pool.clone(),
             best_sellers: BestSellers::with_max_age(pool.clone(), Duration::ZERO),
             verifier: signer.verifier(),
@@ -45,18 +76,33 @@ impl Shop {
         Self {
             app: layer.wrap(router(state)),
             signer,
+            sent,
+            gauges: Gauges::new(&registry, has_stream).unwrap(),
+            registry,
             pool,
         }
     }
 
     pub async fn get(&self, path: &str, caller: Option<(Uuid, Role)>) -> (u16, Value) {
-        let mut request = Request::builder().uri(path);
+        self.send(Request::get(path), Body::empty(), caller).await
+    }
+
+    pub async fn post(&self, request: Builder, body: &Value, caller: Option<(Uuid, Role)>) -> (u16, Value) {
+        self.send(
+            request.header("content-type", "application/json"),
+            body.to_string().into(),
+            caller,
+        )
+        .await
+    }
+
+    async fn send(&self, mut request: Builder, body: Body, caller: Option<(Uuid, Role)>) -> (u16, Value) {
         if let Some((user, role)) = caller {
             let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
             let token = self.signer.sign(&Claims::new(user, false, now).with_role(role));
             request = request.header("authorization", format!("Bearer {token}"));
         }
-        let request = request.body(Body::empty()).unwrap();
+        let request = request.body(body).unwrap();
         let response = self.app.clone().oneshot(request).await.unwrap();
         let status = response.status().as_u16();
         let bytes = axum::body::to_bytes(response.into_body(), 1 << 20).await.unwrap();
@@ -67,6 +113,18 @@ impl Shop {
         let (status, body) = self.get(path, Some((Uuid::now_v7(), Role::Merchant))).await;
         assert_eq!(status, 200, "{path}: {body}");
         body
+    }
+
+    pub async fn project(&self, batch: &[Message]) {
+        let mut transaction = self.pool.begin().await.unwrap();
+        AnalyticsProjection.apply(&mut transaction, batch).await.unwrap();
+        transaction.commit().await.unwrap();
+    }
+
+    pub async fn metric(&self, series: &str) -> Option<f64> {
+        self.gauges.refresh(&self.pool).await.unwrap();
+        let text = TextEncoder::new().encode_to_string(&self.registry.gather()).unwrap();
+        text.lines().find_map(|it| it.strip_prefix(series)?.trim().parse().ok())
     }
 
     /// All rows of this service's counts, as text that can be compared.
@@ -112,6 +170,11 @@ pub fn order(kind: &str, id: Uuid, user: Uuid, products: &[u128]) -> Message {
         kind,
         json!({"order_id": id, "user_id": user, "lines": lines, "total_minor": 100 * products.len()}),
     )
+}
+
+/// Of a customer, now.
+pub fn view(user: Uuid, n: u128) -> Message {
+    message(CLICK_VIEWED, json!({"user_id": user, "product_id": product(n)}))
 }
 
 /// An order event; what is not given is filled in.

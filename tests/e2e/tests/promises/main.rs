@@ -12,6 +12,7 @@ mod degradation_ladder;
 mod deletion;
 mod deletion_leftovers;
 mod edited_by_hand;
+mod engines;
 mod failover_loses_nothing;
 mod faults_leave_the_books_right;
 mod fenced_member;

@@ -18,9 +18,13 @@ const PORTS: [&str; 3] = ["admin", "patroni", "metrics"];
 /// What the kubelet exports, not the shop.
 const KUBELET: &str = "kubelet_volume_stats_";
 /// The scraper makes the first. The others appear with what they count: the demo is not managed elsewhere, its drill
-/// is suspended, it has no rate limit and no backups, nothing has moved or is degraded, and `observability` has a client
+/// is suspended, it has no rate limit, Kafka or backups, nothing has moved or is degraded, and `observability` has a client
 /// leave.
-const NOT_ALWAYS_EXPORTED: [&str; 11] = [
+const NOT_ALWAYS_EXPORTED: [&str; 15] = [
+    "shop_stream_oldest_seconds",
+    "shop_stream_lag_seconds",
+    "shop_stream_set_aside",
+    "shop_searches_total",
     "shop_backup_state",
     "shop_move_stuck",
     "up",
@@ -255,9 +259,9 @@ async fn every_metric_that_an_alert_names_is_exported() {
 }
 
 /// Of our own metrics: their values are fixed words, or grow with the spec alone. Whoever adds one has checked that.
-const BOUNDED_LABELS: &str = "age answer bound cache component condition container currency database destination difference drill from \
+const BOUNDED_LABELS: &str = "age answer bound cache component condition consumer container currency database destination difference drill from \
     http_request_method http_response_status_code http_route invariant item kind le member method namespace operation \
-    outbox outcome part persistentvolumeclaim pod queue reason resource service shard shop signal state status step task tier";
+    outbox outcome part partition persistentvolumeclaim pod queue reason resource service shard shop signal state status step task tier topic";
 
 /// Whatever there is any number of has a UUID, a trace id or a mail address, or a label that nobody has vouched for.
 fn has_unbounded_label(line: &str) -> bool {

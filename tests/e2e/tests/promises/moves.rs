@@ -15,8 +15,8 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
-/// Eight customers buy about once a second each. Afterwards the books agree. Returns the checkouts that failed.
-async fn under_load(shop: &Shop, work: impl Future<Output = ()>) -> Vec<String> {
+/// Customers buy about once a second each. Afterwards the books agree. Returns the checkouts that failed.
+pub async fn under_load(shop: &Shop, customers: usize, work: impl Future<Output = ()>) -> Vec<String> {
     shop.comes_up().await;
     let (storefront, is_done) = (shop.storefront().await, AtomicBool::new(false));
     let customer = async |_| {
@@ -39,7 +39,7 @@ async fn under_load(shop: &Shop, work: impl Future<Output = ()>) -> Vec<String> 
         work.await;
         is_done.store(true, Relaxed);
     };
-    let (outcomes, mut times): (Vec<_>, Vec<_>) = tokio::join!(join_all((0..8).map(customer)), work)
+    let (outcomes, mut times): (Vec<_>, Vec<_>) = tokio::join!(join_all((0..customers).map(customer)), work)
         .0
         .into_iter()
         .flatten()
@@ -110,7 +110,7 @@ async fn shards_version_and_volumes_change_and_no_checkout_fails() {
                 );
             }
         };
-        assert_eq!(under_load(&shop, work).await, [""; 0]);
+        assert_eq!(under_load(&shop, 8, work).await, [""; 0]);
     };
     let spec = json!({"services": null, "postgres": {"orders": {"shards": 2}, "moves": {"undoWindow": "2m"}}});
     minutes(30).with_tiny_shop("moves", spec, test).await;
@@ -173,7 +173,7 @@ async fn whoever_is_killed_in_whatever_phase_nothing_is_lost() {
             )
             .await;
         };
-        under_load(&shop, work).await;
+        under_load(&shop, 8, work).await;
     };
     let spec = json!({"services": null, "postgres": {"orders": {"replicas": 1}, "moves": {"maxPause": "2s"}}});
     minutes(40).with_tiny_shop("moves-killed", spec, test).await;

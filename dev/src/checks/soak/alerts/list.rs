@@ -94,8 +94,14 @@ pub const GROUPS: &[&[Rehearsal]] = &[
     ],
     &[idle("ShopPublishersBlocked")],
     &[loaded("ShopQueueBacklog"), idle("ShopOperatorOverloaded")],
+    &[idle(OF_ENGINES[0]).about("outbox", "outbox")],
+    &[idle(OF_ENGINES[1])],
+    &[idle(OF_ENGINES[2])],
     &[idle("ShopMetricsMissing")],
 ];
+
+/// They need `./shop up --engines on`.
+pub const OF_ENGINES: [&str; 3] = ["ShopStreamBehind", "ShopEventsSetAside", "ShopSearchFallsBack"];
 
 /// They are quick and leave customers alone. Those of one row exclude each other: both edit the spec, or both need the
 /// same worker.

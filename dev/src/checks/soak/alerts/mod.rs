@@ -37,6 +37,13 @@ pub(super) fn table(round: &Round<'_>) -> Result<String> {
     for group in list::GROUPS {
         let mut due = Vec::new();
         for rehearsal in group.iter().filter(is_wanted) {
+            if named.is_empty()
+                && list::OF_ENGINES.contains(&rehearsal.alert)
+                && !crate::shop::demo::has_engines(&round.kube)?
+            {
+                row([rehearsal.alert, "", "", "", "left out: it needs ./shop up --engines on"]);
+                continue;
+            }
             let script = Script::read(&place.checkout, rehearsal)?;
             match progress.get(&script.digest).filter(|_| named.is_empty()) {
                 Some(earlier) => passed_row(&script, earlier, " (earlier run)"),

@@ -62,6 +62,21 @@ impl PodVolumes {
         self.secret(name, secret, keys, path, Some(true))
     }
 
+    /// The same for all its keys, so that a new one restarts nothing.
+    pub fn whole_secret(mut self, name: &str, secret: &str, path: &str) -> Self {
+        let source = SecretVolumeSource {
+            secret_name: Some(secret.into()),
+            optional: Some(true),
+            ..SecretVolumeSource::default()
+        };
+        self.volumes.push(Volume {
+            name: name.into(),
+            secret: Some(source),
+            ..Volume::default()
+        });
+        self.mount(name, path, true)
+    }
+
     pub(super) fn secret(
         mut self,
         name: &str,

@@ -6,6 +6,7 @@ use super::cluster;
 use crate::component::observability::{self, Sampling, collector, sampling};
 use crate::shop::{Service, ValidatedShop};
 use serde_json::{Value, json};
+use shop_contract::api::recommendation::CLICK_REPORTS;
 use shop_contract::degradation::{DEGRADED, Degradation};
 use shop_contract::port::OTLP_HTTP;
 use shop_contract::request_id::SAMPLED;
@@ -33,6 +34,7 @@ pub fn journeys() -> Vec<Value> {
         ("cart", None, vec!["/api/v1/cart"]),
         ("account", None, USER.routes.to_vec()),
         // No journey, but so many that they would hide the failures of `other`.
+        ("files", Some("POST"), vec![CLICK_REPORTS]),
         (
             "files",
             Some("GET"),

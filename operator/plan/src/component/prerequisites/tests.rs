@@ -66,7 +66,7 @@ fn the_secret_has_every_key_once() {
     let count = keys.len();
     keys.sort();
     keys.dedup();
-    assert_eq!((keys.len(), count), (18, 18));
+    assert_eq!((keys.len(), count), (20, 20));
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use super::Program;
 use crate::component::fragment::env::{optional_secret, plain, secret};
-use crate::component::{observability, provider, storage};
+use crate::component::{kafka, observability, opensearch, provider, storage};
 use crate::names::{self, key};
 use crate::shop::{self, ValidatedShop};
 use crate::task::SecretRef;
@@ -60,6 +60,8 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
         Uses::Inventory => vec![plain(env::INVENTORY_URL, url(shop, &INVENTORY))],
         Uses::WebhookSecret => vec![accepted(shop, env::WEBHOOK_SECRET, key::WEBHOOK_SECRET)],
         Uses::Pictures => storage::pictures(shop).unwrap_or_default(),
+        Uses::Stream => kafka::environment(shop).unwrap_or_default(),
+        Uses::Search => opensearch::environment(shop).unwrap_or_default(),
         Uses::Smtp => smtp(shop),
         Uses::PaymentProvider if shop.spec.restore_from.as_ref().is_some_and(|it| it.rehearsal) => {
             vec![plain(env::REHEARSAL, "true")]

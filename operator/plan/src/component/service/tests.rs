@@ -52,7 +52,8 @@ fn everything_a_service_uses_is_in_its_environment() {
     let shop = shop_of(
         "{email: {host: smtp.example.com, from: orders@example.com}, payment: {provider: stripe, secretRef: {name: a}}, \
          staffLogin: {issuer: 'https://a', clientId: a, secretRef: {name: a}, redirectUrl: 'https://a', roles: []}, \
-         webhooks: [{name: a, url: 'http://a', secretRef: {name: a}}], repairsPerHour: 0, storage: {buckets: [abc], pictureBucket: abc}}",
+         webhooks: [{name: a, url: 'http://a', secretRef: {name: a}}], repairsPerHour: 0, kafka: {}, opensearch: {}, \
+         storage: {buckets: [abc], pictureBucket: abc}}",
     );
     for (service, uses) in ALL
         .iter()

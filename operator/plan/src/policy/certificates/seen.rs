@@ -11,13 +11,15 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The names of the ports at which a pod presents it, and whether PostgreSQL's protocol comes before TLS there.
-const PORTS: [(&str, bool); 6] = [
+const PORTS: [(&str, bool); 8] = [
     ("postgres", true),
     ("pgbouncer", true),
     ("redis", false),
     ("amqp", false),
     ("https", false),
     ("s3", false),
+    ("kafka", false),
+    ("search", false),
 ];
 
 /// Without those that cannot be read, or do not fit their key.

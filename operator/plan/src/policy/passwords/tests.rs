@@ -98,7 +98,7 @@ fn without_tls_the_password_of_replication_stays() {
     let (mut plain, seen) = (shop_of("tls: {enabled: false}"), world(0, 60, "postgres-replication"));
     plain.rotate = "passwords/1".into();
     let (wanted, _) = next(&plain, &seen, |_| ());
-    assert_eq!((wanted.step, wanted.generate.len()), (Step(0), 14));
+    assert_eq!((wanted.step, wanted.generate.len()), (Step(0), 16));
     assert!(problems(&plain, &seen)[0].contains("only with spec.tls"));
 }
 

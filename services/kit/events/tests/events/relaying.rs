@@ -208,7 +208,15 @@ async fn only_what_was_published_long_ago_is_removed() {
         let updated = sqlx::query(statement).bind(id).bind(published).execute(pool.executor());
         updated.await.unwrap();
     }
-    purge(&pool, &TABLES).await.unwrap();
+    // With a stream, however old or young the event is that it waits for.
+    for change in ["position = position", "created_at = now()"] {
+        pool.execute(sqlx::AssertSqlSafe(format!("update test_outbox set {change}")))
+            .await
+            .unwrap();
+        purge(&pool, &TABLES, true).await.unwrap();
+        assert_eq!(place.count(0, "select count(*) from test_outbox").await, 3);
+    }
+    purge(&pool, &TABLES, false).await.unwrap();
     assert_eq!(place.count(0, "select count(*) from test_outbox").await, 2);
     assert_eq!(place.count(0, UNPUBLISHED).await, 1);
 }

@@ -6,7 +6,9 @@ create table test_outbox (
     created_at timestamptz not null default now(),
     retry_at timestamptz not null default now(),
     attempts integer not null default 0,
-    published_at timestamptz
+    published_at timestamptz,
+    position bigserial,
+    stream_offset bigint
 );
 
 create index test_outbox_due on test_outbox (id) where published_at is null;

@@ -3,7 +3,7 @@
 use super::super::{Shard, names, shards};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::storage::{self, ACCESS_KEY, AUTHORITY, SECRET_KEY};
-use crate::component::{postgres, rabbitmq, redis};
+use crate::component::{kafka, postgres, rabbitmq, redis};
 use crate::names::COMPONENT;
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
@@ -165,7 +165,7 @@ pub fn check_edit(shop: &ValidatedShop, seen: &Observed, problems: &mut Problems
             claim
                 .labels()
                 .get(COMPONENT)
-                .is_some_and(|it| [postgres::NAME, rabbitmq::NAME, redis::NAME].contains(&it.as_str()))
+                .is_some_and(|it| [postgres::NAME, rabbitmq::NAME, redis::NAME, kafka::NAME].contains(&it.as_str()))
         };
         if let Some(wanted) = shop.spec.restore_from.as_ref().filter(|_| !shop.has_sold)
             && let Some(claim) = seen.claims.known().into_iter().flatten().find(has_state)

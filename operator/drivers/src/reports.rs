@@ -1,13 +1,13 @@
-//! Asks the agents of a shop's gateway which configuration is in force.
+//! Asks pods that report as JSON: the agents of the gateway, and the members of Kafka and OpenSearch. Who does not answer is left out.
 
 use futures::future::join_all;
-use shop_plan::component::gateway::View;
+use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 const DEADLINE: Duration = Duration::from_secs(3);
 
-pub async fn read_view(urls: &BTreeMap<String, String>) -> View {
+pub async fn read<T: DeserializeOwned>(urls: &BTreeMap<String, String>) -> BTreeMap<String, T> {
     let client = &shop_kit_tls::plain_http_client();
     let asked = urls.iter().map(|(pod, url)| async move {
         let answer = client.get(url).timeout(DEADLINE).send().await.ok()?;

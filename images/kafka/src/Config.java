@@ -1,0 +1,69 @@
+package shop.kafka;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** What the operator asks for. The file changes while the member runs. */
+record Config(List<String> members, Broker broker, List<User> users, List<Topic> topics) {
+    record Broker(String passwordFile, String acceptedFile) {}
+
+    record User(String name, String acceptedFile, List<String> read, List<String> write, boolean subscriber) {
+        User {
+            // Neither the wildcard of ACLs, nor the members' own name, nor a part of another user's group prefix.
+            if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]*")) {
+                throw new IllegalArgumentException("no user can be called " + name);
+            }
+            read = Objects.requireNonNullElse(read, List.of());
+            write = Objects.requireNonNullElse(write, List.of());
+        }
+    }
+
+    record Topic(String name, int partitions, Map<String, String> config) {
+        Topic {
+            config = Objects.requireNonNullElse(config, Map.of());
+        }
+    }
+
+    static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    static final Path DATA = Path.of(System.getProperty("shop.data", "/data"));
+    static final String BIND = System.getProperty("shop.bind", "");
+    static final String TLS = System.getenv("SHOP_TLS");
+    /** This member's ordinal, which is its node ID. */
+    static final int ME = Integer.parseInt(System.getenv("HOSTNAME").replaceAll(".*-", ""));
+
+    private static final Path FILE = Path.of(System.getProperty("shop.config", "/etc/shop/engine/config.json"));
+    private static volatile Config current;
+
+    Config {
+        Objects.requireNonNull(broker, "broker is missing");
+        Objects.requireNonNull(topics, "topics is missing");
+        if (members.size() <= ME) {
+            throw new IllegalArgumentException("this member is not listed");
+        }
+        if (users.stream().map(User::name).distinct().count() < users.size()) {
+            throw new IllegalArgumentException("two users have the same name");
+        }
+    }
+
+    /** The last valid one, or null. */
+    static Config current() {
+        return current;
+    }
+
+    static void reload() throws IOException {
+        current = JSON.readValue(FILE.toFile(), Config.class);
+    }
+
+    String host() {
+        return members.get(ME);
+    }
+
+    int replicationFactor() {
+        return Math.min(3, members.size());
+    }
+}

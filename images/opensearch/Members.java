@@ -1,0 +1,122 @@
+package shop.search;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.logging.log4j.LogManager;
+import org.opensearch.common.xcontent.XContentHelper;
+import org.opensearch.common.xcontent.json.JsonXContent;
+import org.opensearch.core.common.transport.TransportAddress;
+
+/** The members that the operator lists, and how to reach them. */
+final class Members {
+    static final int TRANSPORT_PORT = 9300;
+    static final int ORDINAL = Integer.parseInt(Main.NAME.substring(Main.NAME.lastIndexOf('-') + 1));
+
+    private static List<String> names = List.of();
+    private static boolean unreadable;
+
+    /** The current list, or the last one that could be read. */
+    static synchronized List<String> names() {
+        try (var file = Files.newInputStream(Main.CONFIG)) {
+            if (!(json(file).get("members") instanceof List<?> listed) || listed.isEmpty()) {
+                throw new IOException("no members");
+            }
+            names = listed.stream().map(String.class::cast).toList();
+            unreadable = false;
+        } catch (IOException | RuntimeException error) {
+            if (!unreadable) {
+                LogManager.getLogger(Members.class).warn("cannot read {}: {}", Main.CONFIG, error.toString());
+            }
+            unreadable = true;
+        }
+        return names;
+    }
+
+    /** DNS may lack this pod or still have its predecessor's address; the pod's hosts file has its host name. */
+    static InetAddress awaitOwnAddress() throws IOException, InterruptedException {
+        for (var first = true; ; first = false) {
+            var listed = names();
+            for (var name : ORDINAL < listed.size() ? List.of(listed.get(ORDINAL), Main.NAME) : List.<String>of()) {
+                for (var address : resolve(name)) {
+                    if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                        return address;
+                    }
+                }
+            }
+            if (first) {
+                LogManager.getLogger(Members.class).info("waiting until this member is listed and its name resolves");
+            }
+            Thread.sleep(Duration.ofSeconds(1));
+        }
+    }
+
+    static List<TransportAddress> seeds() {
+        return others().stream()
+            .flatMap(name -> resolve(name).stream())
+            .map(address -> new TransportAddress(address, TRANSPORT_PORT))
+            .toList();
+    }
+
+    private static List<String> others() {
+        var listed = names();
+        return listed.stream().filter(name -> listed.indexOf(name) != ORDINAL).toList();
+    }
+
+    /** Nothing unless that very member answers and has read its volume. */
+    static Optional<Member> ask(String name) {
+        try {
+            var connection = URI.create("http://" + name + ":" + Admin.PORT + "/status").toURL().openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(1000);
+            connection.setReadTimeout(1000);
+            try (var body = connection.getInputStream()) {
+                return Optional.ofNullable((Map<?, ?>) json(body).get("member"))
+                    .map(Member::fromJson)
+                    .filter(member -> member.name().equals(name));
+            }
+        } catch (IOException | RuntimeException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private static List<InetAddress> resolve(String name) {
+        try {
+            return List.of(InetAddress.getAllByName(name));
+        } catch (UnknownHostException notYet) {
+            return List.of();
+        }
+    }
+
+    private static Map<String, Object> json(InputStream input) {
+        return XContentHelper.convertToMap(JsonXContent.jsonXContent, input, false);
+    }
+
+    /** What a member's volume holds: its node ID, and the IDs of the voters in the last cluster state it accepted. */
+    record Member(String name, String id, long stateVersion, List<?> voters) {
+        static Member fromJson(Map<?, ?> json) {
+            var version = ((Number) json.get("stateVersion")).longValue();
+            return new Member((String) json.get("name"), (String) json.get("id"), version, List.copyOf((List<?>) json.get("voters")));
+        }
+
+        Map<String, Object> toJson() {
+            return Map.of("name", name, "id", id, "stateVersion", stateVersion, "voters", voters);
+        }
+
+        boolean empty() {
+            return voters.isEmpty();
+        }
+
+        String pod() {
+            return name.split("\\.")[0];
+        }
+    }
+}

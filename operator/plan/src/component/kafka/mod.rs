@@ -1,0 +1,188 @@
+//! The event stream: Kafka with its topics, logins and rights, which its members take from one file. See docs/events.md.
+
+use super::Volume;
+use super::fragment::env::{plain, secret};
+use super::fragment::passwords;
+use super::fragment::volume::PodVolumes;
+use super::self_managed::{Engine, Settings};
+use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
+use crate::health::Health;
+use crate::names::{self, key::ACCEPTED};
+use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Wave};
+use crate::observed::Observed;
+use crate::shop::{Bytes, ValidatedShop};
+use crate::task::SecretRef;
+use crate::validate::{Context, Problems};
+use k8s_openapi::api::core::v1::EnvVar;
+use serde_json::{Value, json};
+use shop_api::spec::Subscriber;
+use shop_contract::env;
+use shop_contract::port::{KAFKA, KAFKA_CONTROLLER, KAFKA_REPLICATION, KAFKA_SUBSCRIBERS};
+use shop_contract::service::Uses;
+use shop_contract::stream::{CLICKS, PARTITIONS, TOPICS, Topic, USER};
+
+pub const NAME: &str = "kafka";
+pub const ENGINE: Engine = Engine {
+    name: NAME,
+    program: "/usr/local/bin/shop-kafka",
+    client_ports: &[("kafka", KAFKA), ("subscribers", KAFKA_SUBSCRIBERS)],
+    member_ports: &[("controller", KAFKA_CONTROLLER), ("replication", KAFKA_REPLICATION)],
+    credentials: &[BROKER_PASSWORD, USER_PASSWORD],
+    keeps_data: true,
+    least_memory: Bytes(640 << 20),
+    while_away: "events wait in the outboxes",
+};
+
+/// The login of its members.
+const BROKER: &str = "broker";
+/// Keys of the shop's generated Secret.
+const BROKER_PASSWORD: &str = "kafka-broker";
+const USER_PASSWORD: &str = "kafka-shop";
+const SUBSCRIBERS_FOLDER: &str = "/etc/shop/subscribers";
+const RETENTION_DAYS: u16 = 30;
+/// Of the volume. Kafka deletes whole segments, some minutes late, and has logs of its own.
+const PERCENT_FOR_TOPICS: u64 = 55;
+const DAY_MS: u64 = 86_400_000;
+
+pub struct Kafka(pub Settings);
+
+pub(super) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
+    let spec = context.spec.kafka.as_ref()?;
+    problems.between(
+        "spec.kafka.retentionDays",
+        spec.retention_days,
+        RETENTION_DAYS,
+        (1, 3650),
+    );
+    let known = TOPICS.map(|topic| topic.name);
+    for (index, Subscriber { name, topics, .. }) in spec.subscribers.iter().enumerate() {
+        let field = format!("spec.kafka.subscribers[{index}]");
+        if [USER, BROKER].contains(&name.as_str()) {
+            problems.add(
+                format!("{field}.name"),
+                name,
+                "is a login of the shop itself: choose another",
+            );
+        }
+        for topic in topics.iter().filter(|topic| !known.contains(&topic.as_str())) {
+            problems.add(
+                format!("{field}.topics"),
+                topic,
+                format!("must be one of {}", known.join(", ")),
+            );
+        }
+    }
+    Some(ENGINE.validate(context, &spec.members, problems))
+}
+
+/// In which a service finds it.
+pub(super) fn environment(shop: &ValidatedShop) -> Option<Vec<EnvVar>> {
+    shop.datastores.kafka.as_ref()?;
+    Some(vec![
+        plain(
+            env::KAFKA_ADDRESSES,
+            names::address(&shop.namespace, &ENGINE.object_name(&shop.name), KAFKA),
+        ),
+        plain(env::KAFKA_USER, USER),
+        secret(env::KAFKA_PASSWORD, &SecretRef::of(&shop.name, USER_PASSWORD)),
+    ])
+}
+
+impl Component for Kafka {
+    fn id(&self) -> ComponentId {
+        NAME.into()
+    }
+
+    fn needs(&self) -> Vec<ComponentId> {
+        Vec::new()
+    }
+
+    fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
+        let name = ENGINE.object_name(&shop.name);
+        let [of_brokers, of_services] = [BROKER_PASSWORD, USER_PASSWORD].map(|key| format!("{key}{ACCEPTED}"));
+        let all = TOPICS.map(|topic| topic.name);
+        let mut users = vec![
+            json!({"name": USER, "acceptedFile": passwords::path(&of_services), "read": all, "write": all, "subscriber": false}),
+        ];
+        let mut keys = Vec::new();
+        for Subscriber { name, topics, .. } in subscribers(shop) {
+            let key = format!("{name}.password");
+            let file = format!("{SUBSCRIBERS_FOLDER}/{key}");
+            users.push(json!({"name": name, "acceptedFile": file, "read": topics, "write": [], "subscriber": true}));
+            keys.push(GeneratedKey {
+                key,
+                how: Generator::Password { length: 32 },
+            });
+        }
+        // Volumes may not have grown yet.
+        let sizes = ENGINE
+            .members(shop, &self.0)
+            .into_iter()
+            .filter_map(|pod| Some(Volume::of(seen, &pod)?.size()));
+        let room = sizes.min().unwrap_or(self.0.storage.size);
+        let config = json!({
+            "broker": {"passwordFile": passwords::path(BROKER_PASSWORD), "acceptedFile": passwords::path(&of_brokers)},
+            "users": users,
+            "topics": TOPICS.map(|it| topic(shop, it, room)),
+        });
+        let volumes = PodVolumes::default()
+            .passwords(shop, &[BROKER_PASSWORD, &of_brokers, &of_services])
+            .whole_secret("subscribers", &name, SUBSCRIBERS_FOLDER);
+        let mut plan = ENGINE.plan(shop, &self.0, config, volumes, seen);
+        plan.objects.extend((!keys.is_empty()).then(|| Object {
+            component: self.id(),
+            wave: Wave::Prerequisites,
+            body: Body::Generated {
+                name,
+                labels: ENGINE.owner(shop).labels(),
+                keys,
+            },
+        }));
+        Ok(plan)
+    }
+
+    fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
+        let namespaces = subscribers(shop).filter_map(|it| it.namespace.clone().map(Caller::Namespace));
+        ENGINE.listeners([
+            Listener::new(NAME, KAFKA, [Caller::UsersOf(Uses::Stream), Caller::Operator]),
+            // With `kafka-tool` in a member's pod a person tries a subscriber's login.
+            Listener::new(
+                NAME,
+                KAFKA_SUBSCRIBERS,
+                namespaces.chain([Caller::CustomServices, Caller::Own(NAME.into())]),
+            ),
+        ])
+    }
+
+    fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
+        ENGINE.certificates(shop)
+    }
+
+    fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
+        ENGINE.health(shop, &self.0, seen)
+    }
+}
+
+fn subscribers(shop: &ValidatedShop) -> impl Iterator<Item = &Subscriber> {
+    shop.spec.kafka.iter().flat_map(|it| &it.subscribers)
+}
+
+fn topic(shop: &ValidatedShop, topic: Topic, volume: Bytes) -> Value {
+    let days = shop
+        .spec
+        .kafka
+        .as_ref()
+        .and_then(|it| it.retention_days)
+        .unwrap_or(RETENTION_DAYS);
+    let bytes = volume.0 / 100 * PERCENT_FOR_TOPICS / 100 * topic.percent / PARTITIONS as u64;
+    let config = [
+        ("retention.ms", u64::from(days) * DAY_MS),
+        ("retention.bytes", bytes),
+        ("segment.ms", DAY_MS),
+        ("segment.bytes", (bytes / 8).clamp(2 << 20, 1 << 30)),
+        // An outbox forgets what Kafka has acknowledged, so that has to be on the disk.
+        ("flush.messages", if topic == CLICKS { 10_000 } else { 1 }),
+    ];
+    let config = Value::from_iter(config.map(|(name, value)| (name, value.to_string())));
+    json!({"name": topic.name, "partitions": PARTITIONS, "config": config})
+}

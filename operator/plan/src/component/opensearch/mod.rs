@@ -1,0 +1,81 @@
+//! The search engine. Its index belongs to the service `product`, which builds it again when it is lost. See docs/search.md.
+
+use super::fragment::env::plain;
+use super::fragment::volume::PodVolumes;
+use super::self_managed::{Engine, Settings};
+use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
+use crate::health::Health;
+use crate::names;
+use crate::object::ComponentId;
+use crate::observed::Observed;
+use crate::shop::{Bytes, ValidatedShop};
+use crate::validate::{Context, Problems};
+use k8s_openapi::api::core::v1::EnvVar;
+use serde_json::json;
+use shop_contract::env::SEARCH_URL;
+use shop_contract::port::{SEARCH, SEARCH_TRANSPORT};
+use shop_contract::service::Uses;
+
+pub const NAME: &str = "opensearch";
+pub const ENGINE: Engine = Engine {
+    name: NAME,
+    program: "/usr/local/bin/shop-search",
+    client_ports: &[("search", SEARCH)],
+    member_ports: &[("transport", SEARCH_TRANSPORT)],
+    credentials: &[],
+    keeps_data: false,
+    least_memory: Bytes(960 << 20),
+    while_away: "PostgreSQL answers searches",
+};
+
+pub struct OpenSearch(pub Settings);
+
+pub(super) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
+    let spec = context.spec.opensearch.as_ref()?;
+    if context.spec.kafka.is_none() {
+        problems.add(
+            "spec.opensearch",
+            "set",
+            "its index follows the event stream: add `kafka: {}`, or remove both",
+        );
+    }
+    Some(ENGINE.validate(context, spec, problems))
+}
+
+/// In which a service finds it.
+pub(super) fn environment(shop: &ValidatedShop) -> Option<Vec<EnvVar>> {
+    shop.datastores.opensearch.as_ref()?;
+    let scheme = if shop.is_encrypted { "https" } else { "http" };
+    let address = names::address(&shop.namespace, &ENGINE.object_name(&shop.name), SEARCH);
+    Some(vec![plain(SEARCH_URL, format!("{scheme}://{address}"))])
+}
+
+impl Component for OpenSearch {
+    fn id(&self) -> ComponentId {
+        NAME.into()
+    }
+
+    fn needs(&self) -> Vec<ComponentId> {
+        Vec::new()
+    }
+
+    fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
+        Ok(ENGINE.plan(shop, &self.0, json!({}), PodVolumes::default(), seen))
+    }
+
+    fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
+        ENGINE.listeners([Listener::new(
+            NAME,
+            SEARCH,
+            [Caller::UsersOf(Uses::Search), Caller::Operator],
+        )])
+    }
+
+    fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
+        ENGINE.certificates(shop)
+    }
+
+    fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
+        ENGINE.health(shop, &self.0, seen)
+    }
+}

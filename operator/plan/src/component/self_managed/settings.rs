@@ -1,0 +1,86 @@
+//! Its section of the spec, validated: what the user wrote over what the audience asks for.
+
+use super::Engine;
+use crate::shop::{Bytes, Storage};
+use crate::topology::sizing::{GI, Tier, compute};
+use crate::validate::{self, Context, Problems};
+use k8s_openapi::api::core::v1::ResourceRequirements;
+use serde::Serialize;
+use shop_api::spec::Members;
+
+/// Beyond it Java's pointers take twice the room.
+const MOST_HEAP_MIB: u64 = 30 * 1024;
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Settings {
+    pub image: String,
+    pub nodes: u16,
+    pub storage: Storage,
+    pub resources: ResourceRequirements,
+    pub heap_mib: u64,
+}
+
+impl Engine {
+    pub(in crate::component) fn validate(
+        &self,
+        context: &Context,
+        spec: &Members,
+        problems: &mut Problems,
+    ) -> Settings {
+        let (name, least) = (self.object_name(context.shop), self.least_memory.0 >> 20);
+        let field = |field: &str| format!("spec.{}.{field}", self.name);
+        let (sized_nodes, cpu, memory, volume) = match context.tier {
+            Tier::Tiny | Tier::Small => (1, 250, least, 2),
+            tier => (3, 500 * tier.scale(), 2 * least * tier.scale(), 50 * tier.scale()),
+        };
+        let existing = context
+            .shape
+            .get(&name, |shape| shape.replicas)
+            .map(|found| if found > 1 { 3 } else { 1 });
+        let nodes = spec.nodes.or(existing).unwrap_or(sized_nodes);
+        if ![1, 3].contains(&nodes) {
+            problems.add(field("nodes"), nodes, "must be one of 1, 3");
+        } else if existing > Some(nodes) {
+            let rule = format!(
+                "cannot be lowered: write 3, or remove spec.{} and delete its volumes to begin anew",
+                self.name
+            );
+            problems.add(field("nodes"), nodes, rule);
+        }
+        let image = context.image(spec.image.as_ref(), self.name);
+        if image.is_empty() {
+            problems.add(
+                field("image"),
+                "none",
+                format!("write one, or give the operator's chart images.{}", self.name),
+            );
+        }
+        let sized = compute(cpu, memory, memory);
+        let (resources, limit) =
+            validate::compute::resources(context, &field("resources"), &spec.resources, sized, problems);
+        if limit < self.least_memory {
+            problems.add(
+                field("resources.limits.memory"),
+                limit,
+                format!("must be at least {}", self.least_memory),
+            );
+        }
+        let storage = validate::compute::storage(
+            &field("storage"),
+            &spec.storage,
+            Bytes(volume * GI),
+            context.shape.volume(&name),
+            problems,
+        );
+        if storage.size < Bytes(GI) {
+            problems.add(field("storage.size"), storage.size, "must be at least 1Gi");
+        }
+        Settings {
+            image,
+            nodes,
+            storage,
+            resources,
+            heap_mib: ((limit.0 >> 20) * 2 / 5).min(MOST_HEAP_MIB),
+        }
+    }
+}

@@ -1,0 +1,6 @@
+-- For the event stream: the order in which events were written, and where Kafka has put each. Those that are there
+-- already are left out (-1), so that the index is built quickly.
+alter table payment_outbox add position bigint not null default 0, add stream_offset bigint default -1;
+create sequence payment_outbox_position owned by payment_outbox.position;
+alter table payment_outbox alter position set default nextval('payment_outbox_position'), alter stream_offset drop default;
+create index payment_outbox_unstreamed on payment_outbox (position, id) where stream_offset is null;

@@ -1,0 +1,123 @@
+//! What an index and its documents look like, and what indexes are called. PostgreSQL folds all texts, as for its own search.
+
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+use uuid::Uuid;
+
+pub const ALIAS: &str = "products";
+pub const SOURCES: &str = include_str!("sources.sql");
+pub const DOCUMENTS: &str = include_str!("documents.sql");
+
+/// Snowball's, by ISO 639-1.
+const STEMMERS: [(&str, &str); 21] = [
+    ("ar", "Arabic"),
+    ("ca", "Catalan"),
+    ("da", "Danish"),
+    ("de", "German"),
+    ("el", "Greek"),
+    ("en", "English"),
+    ("es", "Spanish"),
+    ("fi", "Finnish"),
+    ("fr", "French"),
+    ("hi", "Hindi"),
+    ("hu", "Hungarian"),
+    ("id", "Indonesian"),
+    ("it", "Italian"),
+    ("nb", "Norwegian"),
+    ("nl", "Dutch"),
+    ("no", "Norwegian"),
+    ("pt", "Portuguese"),
+    ("ro", "Romanian"),
+    ("ru", "Russian"),
+    ("sv", "Swedish"),
+    ("tr", "Turkish"),
+];
+/// Languages that join words.
+const COMPOUNDING: [&str; 8] = ["da", "de", "fi", "hu", "nb", "nl", "no", "sv"];
+
+/// Of the names of this release's indexes. It changes with the layout, which makes the worker build a new one.
+static PREFIX: LazyLock<String> = LazyLock::new(|| {
+    let sample = document(json!({"name": "ab 1", "labels": "cd", "description": "ef", "language": "de"}));
+    format!("{ALIAS}-{}-", digest(json!([definition(), SOURCES, DOCUMENTS, sample])))
+});
+
+pub fn new_name() -> String {
+    format!("{}{}", *PREFIX, Uuid::now_v7().simple())
+}
+
+pub fn is_of_this_release(index: &str) -> bool {
+    index.starts_with(&*PREFIX)
+}
+
+pub fn is_of_any_release(index: &str) -> bool {
+    matches!(Vec::from_iter(index.split('-'))[..], [ALIAS, layout, id] if layout.len() == 8 && Uuid::parse_str(id).is_ok())
+}
+
+pub fn digest(mut of: Value) -> String {
+    of.sort_all_objects();
+    String::from_iter(
+        Sha256::digest(of.to_string())[..4]
+            .iter()
+            .map(|byte| format!("{byte:02x}")),
+    )
+}
+
+pub fn has_stemmer(language: &str) -> bool {
+    STEMMERS.iter().any(|(code, _)| *code == language)
+}
+
+pub fn definition() -> Value {
+    let text = |analyzer: &str| json!({"type": "text", "analyzer": analyzer, "norms": false});
+    let analyzer = |filter: &str| json!({"tokenizer": "whitespace", "filter": [filter]});
+    let keyword = json!({"type": "keyword"});
+    let mut filters = json!({"joined": {"type": "shingle", "token_separator": "", "output_unigrams": false}});
+    let mut analyzers = json!({"joined": analyzer("joined"), "reversed": analyzer("reverse")});
+    let mut fields = json!({
+        "id": keyword, "brand": keyword, "categories": keyword, "properties": keyword, "language": keyword, "completions": keyword,
+        "digest": {"type": "keyword", "index": false}, "refused": {"type": "boolean"},
+        "price_minor": {"type": "long"}, "weight": {"type": "float"},
+        "name": text("whitespace"), "labels": text("whitespace"), "text": text("whitespace"),
+        "joined": text("joined"), "name_reversed": text("reversed"), "text_reversed": text("reversed"),
+    });
+    for (code, language) in STEMMERS {
+        filters[code] = json!({"type": "snowball", "language": language});
+        analyzers[code] = analyzer(code);
+        fields[format!("name_{code}")] = text(code);
+        fields[format!("text_{code}")] = text(code);
+    }
+    json!({
+        "settings": {
+            "number_of_shards": 1, "auto_expand_replicas": "0-2", "refresh_interval": "1s",
+            // What is not flushed is indexed again after a crash.
+            "translog.flush_threshold_size": "16mb",
+            // For so long a late write cannot bring back what was deleted.
+            "gc_deletes": "10m",
+            "analysis": {"filter": filters, "analyzer": analyzers},
+        },
+        "mappings": {"dynamic": "strict", "properties": fields},
+    })
+}
+
+/// From what [`DOCUMENTS`] gives.
+pub fn document(mut row: Value) -> Value {
+    let description = row.as_object_mut().and_then(|row| row.remove("description"));
+    let [name, labels, language] =
+        ["name", "labels", "language"].map(|key| row[key].as_str().unwrap_or_default().to_owned());
+    let words = name.split_whitespace().chain(labels.split_whitespace());
+    let is_word = |word: &&str| word.len() > 1 && !word.starts_with(|first: char| first.is_ascii_digit());
+    row["completions"] = json!(BTreeSet::from_iter(words.filter(is_word)));
+    row["joined"] = json!([name, labels]);
+    row["text"] = json!([name, labels, description]);
+    let stemmed = has_stemmer(&language).then_some(&*language);
+    for form in stemmed
+        .into_iter()
+        .chain(COMPOUNDING.contains(&&*language).then_some("reversed"))
+    {
+        for field in ["name", "text"] {
+            row[format!("{field}_{form}")] = row[field].clone();
+        }
+    }
+    row
+}

@@ -1,0 +1,212 @@
+//! Searches for words in OpenSearch. It says which products are found and in which order; the products themselves come from
+//! PostgreSQL. `None` always means that PostgreSQL has to search instead. See docs/decisions/search.md.
+
+mod breaker;
+pub(crate) mod client;
+pub(crate) mod layout;
+mod page;
+mod query;
+
+pub use client::Client;
+pub use layout::new_name;
+
+use super::{Filter, PostgresSearch, SearchPage, SearchQuery, words};
+use crate::store::product;
+use breaker::Breaker;
+use client::entries;
+use prometheus::{Histogram, HistogramOpts, IntCounterVec, Registry};
+use query::Context;
+use reqwest::StatusCode;
+use serde_json::{Value, json};
+use shop_contract::api::product::{Facets, SearchIndex, SearchIndexState};
+use shop_kit_postgres::{Pool, StoreError};
+use shop_kit_telemetry::counters;
+use sqlx::Row;
+use sqlx::types::Json;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// For all that one search asks of the engine.
+const TIMEOUT: Duration = Duration::from_secs(1);
+/// Suggestions are taken from so many products.
+const SAMPLE: u32 = 5_000;
+
+pub struct Engine {
+    client: Client,
+    /// For its share of the connections.
+    postgres: Arc<PostgresSearch>,
+    breaker: Breaker,
+    searches: IntCounterVec,
+    duration: Histogram,
+}
+
+impl Engine {
+    pub fn new(client: Client, postgres: Arc<PostgresSearch>, registry: &Registry) -> prometheus::Result<Self> {
+        let help = "How long searches for words took that no cache answered";
+        let duration = Histogram::with_opts(HistogramOpts::new("shop_search_duration_seconds", help))?;
+        registry.register(Box::new(duration.clone()))?;
+        let help = "Searches for words that no cache answered, by who did";
+        Ok(Self {
+            client,
+            postgres,
+            breaker: Breaker::default(),
+            searches: counters(registry, "shop_searches_total", help, "answer", ["engine", "postgres"])?,
+            duration,
+        })
+    }
+
+    pub fn count_search(&self, is_basic: bool, took: Duration) {
+        let answer = if is_basic { "postgres" } else { "engine" };
+        self.searches.with_label_values(&[answer]).inc();
+        self.duration.observe(took.as_secs_f64());
+    }
+
+    pub async fn find(
+        &self,
+        query: &SearchQuery,
+        with_facets: bool,
+    ) -> Result<Option<(SearchPage, Option<Facets>)>, StoreError> {
+        let terms = words::terms(query.filter.text.as_deref().unwrap_or_default());
+        let Some(context) = self
+            .admit(terms.iter().map(|term| term.text.to_owned()).collect())
+            .await?
+        else {
+            return Ok(None);
+        };
+        let answer = self
+            .first_that_finds(context.readings(&terms), query, with_facets)
+            .await
+            .unwrap_or_default();
+        let Some(mut hits) = page::hits(&answer, query.sort) else {
+            return Ok(None);
+        };
+        let limit = usize::try_from(query.limit).unwrap_or_default();
+        let more = hits.len() > limit;
+        hits.truncate(limit);
+        let next = hits.last().filter(|_| more).map(|(_, position)| *position);
+        let ids = Vec::from_iter(hits.iter().map(|(id, _)| *id));
+        let products = self
+            .postgres
+            .run(false, move |pool| product::find_published(pool, ids.clone()))
+            .await?;
+        Ok(Some((SearchPage { products, next }, page::facets(&answer))))
+    }
+
+    /// The words alone choose their reading, so that it is the same with each filter and on each page.
+    async fn first_that_finds(&self, readings: Vec<Value>, query: &SearchQuery, with_facets: bool) -> Option<Value> {
+        let deadline = Instant::now() + TIMEOUT;
+        let words_alone = Filter {
+            text: query.filter.text.clone(),
+            ..Filter::default()
+        };
+        let is_narrowed = query.after.is_some() || query.filter != words_alone;
+        let mut answer = Value::Null;
+        for reading in &readings {
+            answer = self.ask(&page::request(query, reading, with_facets), deadline).await?;
+            if entries(&answer["hits"]["hits"]).next().is_some() {
+                break;
+            }
+            let any = json!({"query": reading, "size": 0, "track_total_hits": 1});
+            if is_narrowed && self.ask(&any, deadline).await?["hits"]["total"]["value"] != 0 {
+                break;
+            }
+        }
+        self.breaker.note(false);
+        Some(answer)
+    }
+
+    /// The most frequent first.
+    pub async fn suggest(&self, text: &str) -> Result<Option<Vec<String>>, StoreError> {
+        let Some(context) = self.admit(vec![text.to_owned()]).await? else {
+            return Ok(None);
+        };
+        let Some((last, before)) = context
+            .words
+            .split_last()
+            .filter(|(last, _)| last.text.chars().count() > 1)
+        else {
+            return Ok(Some(Vec::new()));
+        };
+        let mut all = Vec::from_iter(before.iter().map(|word| json!({"term": {"text": word.text}})));
+        all.push(json!({"prefix": {"completions": last.text}}));
+        // A folded word has no character that means something in a regular expression.
+        let words =
+            json!({"field": "completions", "include": format!("{}.*", last.text), "size": 8, "execution_hint": "map"});
+        let request = json!({
+            "query": {"bool": {"filter": all}}, "size": 0, "terminate_after": SAMPLE, "aggs": {"words": {"terms": words}},
+        });
+        let before = query::joined(before);
+        let complete = |bucket: &Value| Some(format!("{before} {}", bucket["key"].as_str()?).trim_start().to_owned());
+        let answer = self
+            .ask(&request, Instant::now() + TIMEOUT)
+            .await
+            .inspect(|_| self.breaker.note(false));
+        Ok(answer.and_then(|answer| {
+            entries(&answer["aggregations"]["words"]["buckets"])
+                .map(complete)
+                .collect()
+        }))
+    }
+
+    pub async fn index(&self, pool: &Pool) -> Result<SearchIndex, StoreError> {
+        let mut index = crate::store::search::index(pool).await?;
+        index.state = state(&context(pool.clone(), Vec::new()).await?);
+        if index.state == SearchIndexState::Missing {
+            return Ok(index);
+        }
+        let request = json!({
+            "post_filter": {"term": {"refused": true}}, "size": 20, "_source": false,
+            "aggs": {"found": {"value_count": {"field": "weight"}}},
+        });
+        match self.client.search(layout::ALIAS, &request, TIMEOUT).await {
+            Ok(answer) => {
+                index.products = answer["aggregations"]["found"]["value"].as_i64();
+                index.refused = entries(&answer["hits"]["hits"])
+                    .filter_map(|hit| hit["_id"].as_str()?.parse().ok())
+                    .collect();
+            }
+            Err(_) => index.state = SearchIndexState::Unavailable,
+        }
+        Ok(index)
+    }
+
+    async fn admit(&self, terms: Vec<String>) -> Result<Option<Context>, StoreError> {
+        if !self.breaker.admits() {
+            return Ok(None);
+        }
+        let context = self
+            .postgres
+            .run(false, move |pool| context(pool, terms.clone()))
+            .await?;
+        Ok(Some(context).filter(|context| state(context) == SearchIndexState::Current))
+    }
+
+    async fn ask(&self, request: &Value, deadline: Instant) -> Option<Value> {
+        let limit = deadline.saturating_duration_since(Instant::now());
+        let answer = self.client.search(layout::ALIAS, request, limit).await;
+        if let Err(error) = &answer {
+            tracing::warn!("searching in PostgreSQL instead: {error}");
+            // Else anybody could open it, with a search that the engine refuses.
+            self.breaker.note(error.status.is_none_or(|status| {
+                status == StatusCode::TOO_MANY_REQUESTS || status == StatusCode::SERVICE_UNAVAILABLE
+            }));
+        }
+        answer.ok()
+    }
+}
+
+async fn context(pool: Pool, terms: Vec<String>) -> Result<Context, StoreError> {
+    let select = sqlx::query(include_str!("context.sql")).bind(terms);
+    pool.fetch_one(select, |row| Ok(row.try_get::<Json<_>, _>(0)?.0)).await
+}
+
+fn state(context: &Context) -> SearchIndexState {
+    match (
+        context.live.as_deref().is_some_and(layout::is_of_this_release),
+        context.is_behind,
+    ) {
+        (false, _) => SearchIndexState::Missing,
+        (true, true) => SearchIndexState::Behind,
+        (true, false) => SearchIndexState::Current,
+    }
+}

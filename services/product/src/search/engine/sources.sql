@@ -1,0 +1,13 @@
+-- What the document of each published product is made of. Sales count in powers of two, so that few orders change it.
+select id, language, brand, price_minor, properties, description, name, categories,
+    product_text(array[sku, jsonb_path_query_array(variants, '$[*].sku')::text]) as skus,
+    array(
+        select distinct member from product_categories, unnest(array[slug, parent]) as member
+        where slug = any(categories) and member is not null order by 1
+    ) as families,
+    exists (
+        select from stock_slots where on_hand > reserved and product_id = any(coalesce(
+            nullif(array(select id from product_items where product_id = products.id), '{}'), array[products.id]))
+    ) as is_in_stock,
+    floor(ln(1.5::float8 + greatest(0, (select quantity from recommendation_best_sellers where product_id = products.id))) / ln(2)) as sales
+from products where published

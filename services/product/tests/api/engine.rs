@@ -1,0 +1,150 @@
+//! What needs no running search engine: synonyms are kept, and PostgreSQL answers in its place.
+
+use crate::catalogue::{Answer, Catalogue};
+use serde_json::json;
+use shop_contract::api::Role;
+use shop_contract::degradation::DEGRADED;
+use shop_product::search::Position;
+use shop_product::search::engine::new_name;
+use shop_product::store::search::{self, Index, Progress};
+use std::net::TcpListener;
+use std::time::Duration;
+use uuid::Uuid;
+
+const SYNONYMS: &str = "/api/v1/products/search/synonyms";
+const DEAD: &str = "http://127.0.0.1:1";
+const LEASE: Duration = Duration::from_secs(600);
+
+async fn get(shop: &Catalogue, below: &str) -> Answer {
+    shop.ask(
+        "GET",
+        &format!("/api/v1/products{below}"),
+        Some(Role::Merchant),
+        None,
+        &[],
+    )
+    .await
+}
+
+/// As a worker does when it has built one. Returns the holder of the lease.
+async fn note_index(shop: &Catalogue) -> Uuid {
+    let holder = Uuid::now_v7();
+    let mut progress = search::take_lease(&shop.pool, holder, LEASE).await.unwrap().unwrap();
+    progress.live = Some(Index {
+        name: new_name(),
+        mapping: String::new(),
+        rebuilds_asked: 0,
+    });
+    assert!(search::save(&shop.pool, holder, &progress).await.unwrap());
+    holder
+}
+
+async fn postgres_finds_the_kettle(shop: &Catalogue, query: &str) {
+    let answer = get(shop, &format!("?q=kettle&facets=true{query}")).await;
+    assert_eq!(answer.body["items"][0]["name"], "Kettle", "{answer:?}");
+    assert_eq!(answer.body["facets"]["total"], 1);
+    assert_eq!(answer.headers[DEGRADED], "basic-search");
+}
+
+/// It takes connections and never answers.
+fn hung() -> (String, TcpListener) {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    listener.set_nonblocking(true).unwrap();
+    (format!("http://{}", listener.local_addr().unwrap()), listener)
+}
+
+#[tokio::test]
+async fn postgres_answers_without_an_index_and_without_the_engine() {
+    let shop = Catalogue::with_engine(DEAD).await;
+    shop.create(json!({})).await;
+    postgres_finds_the_kettle(&shop, "").await;
+    assert_eq!(get(&shop, "/search/index").await.body["state"], "missing");
+    note_index(&shop).await;
+    postgres_finds_the_kettle(&shop, "").await;
+    assert_eq!(get(&shop, "/search/index").await.body["state"], "unavailable");
+    let cursor = shop_kit_http::cursor(&Position::Score(0, Uuid::nil())).unwrap();
+    postgres_finds_the_kettle(&shop, &format!("&cursor={cursor}")).await;
+    let suggested = get(&shop, "/suggestions?q=ket").await;
+    assert_eq!(suggested.body["items"], json!(["kettle"]));
+    assert_eq!(suggested.headers[DEGRADED], "basic-search");
+    assert!(!get(&shop, "").await.headers.contains_key(DEGRADED));
+    assert_eq!(shop.counter("shop_searches_total", &[("answer", "postgres")]), 3.0);
+}
+
+#[tokio::test]
+async fn few_searches_wait_for_an_engine_that_hangs() {
+    let (url, listener) = hung();
+    let shop = Catalogue::with_engine(&url).await;
+    shop.create(json!({})).await;
+    note_index(&shop).await;
+    for _ in 0..12 {
+        postgres_finds_the_kettle(&shop, "").await;
+    }
+    let asked = listener.incoming().map_while(Result::ok).count();
+    assert!((1..12).contains(&asked), "{asked}");
+}
+
+#[tokio::test]
+async fn an_index_that_is_behind_is_not_asked() {
+    let (url, listener) = hung();
+    let shop = Catalogue::with_engine(&url).await;
+    note_index(&shop).await;
+    shop.insert(Uuid::now_v7(), "Kettle").await;
+    let age = sqlx::query("update product_search_pending set due_at = now() - interval '1 minute'");
+    shop.pool.execute(age).await.unwrap();
+    postgres_finds_the_kettle(&shop, "").await;
+    assert!(listener.accept().is_err());
+}
+
+#[tokio::test]
+async fn a_change_is_pending_until_the_holder_of_the_lease_has_written_it() {
+    let shop = Catalogue::with_engine(DEAD).await;
+    let (pool, holder, other) = (&shop.pool, note_index(&shop).await, Uuid::now_v7());
+    assert!(search::take_lease(pool, other, LEASE).await.unwrap().is_none());
+    assert!(!search::save(pool, other, &Progress::default()).await.unwrap());
+    let id = shop.create(json!({})).await;
+    pool.execute(sqlx::query("update product_search_pending set due_at = now()"))
+        .await
+        .unwrap();
+    let settled = async |by, tokens: Vec<Uuid>| {
+        search::settle(pool, by, &[id], &tokens).await.unwrap();
+        search::due(pool, 10).await.unwrap().1
+    };
+    let read = search::due(pool, 10).await.unwrap().1;
+    shop.send("PATCH", &format!("/api/v1/products/{id}"), json!({"name": "Urn"}))
+        .await;
+    let left = settled(other, settled(holder, read).await).await;
+    assert_eq!(left.len(), 1);
+    assert!(settled(holder, left).await.is_empty());
+}
+
+#[tokio::test]
+async fn synonyms_are_replaced_whole_or_not_at_all() {
+    let shop = Catalogue::uncached().await;
+    let good = json!({"groups": [["Sofa", "couch"], ["TV", "télé", "television set"]]});
+    for body in [json!({"groups": [["a", "b"]]}), good.clone()] {
+        assert_eq!(shop.send("PUT", SYNONYMS, body).await.status, 200);
+    }
+    for bad in [
+        json!(["alone"]),
+        json!(["a", "?"]),
+        json!(["a", "b\0"]),
+        json!(["a", "b".repeat(61)]),
+    ] {
+        let answer = shop.send("PUT", SYNONYMS, json!({"groups": [["a", "b"], bad]})).await;
+        assert_eq!(answer.body["errors"][0]["pointer"], "/groups/1", "{answer:?}");
+    }
+    assert_eq!(get(&shop, "/search/synonyms").await.body, good);
+}
+
+#[tokio::test]
+async fn a_query_of_ten_thousand_characters_is_refused_by_name() {
+    let shop = Catalogue::with_engine(DEAD).await;
+    for below in ["", "/suggestions"] {
+        let answer = get(&shop, &format!("{below}?q={}", "a".repeat(10_000))).await;
+        assert!(
+            answer.status == 400 && answer.text.contains("q: must be at most 200"),
+            "{answer:?}"
+        );
+    }
+}

@@ -1,0 +1,144 @@
+//! Kafka and OpenSearch make a shop better, and no customer depends on them.
+
+#![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
+
+mod learning;
+mod search;
+mod stream;
+
+use crate::moves::under_load;
+use anyhow::{Context, ensure};
+use kube::ResourceExt;
+use serde_json::{Value, json};
+use shop_api::condition::DEGRADED;
+use shop_api::status::ComponentState;
+use shop_e2e::fixture::minutes;
+use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault};
+use std::time::{Duration, Instant};
+
+const BOTH: [&str; 2] = ["kafka", "opensearch"];
+const PODS: &str = "app.kubernetes.io/component in (kafka, opensearch)";
+
+fn spec() -> Value {
+    let small = json!({"requests": {"cpu": "100m"}});
+    let subscribers = json!([{"name": "erp", "topics": ["shop.orders"]}]);
+    json!({"services": null, "kafka": {"resources": small, "subscribers": subscribers}, "opensearch": {"resources": small}})
+}
+
+/// With so many pods each, none of which is among the `former` uids.
+async fn are_well(shop: &Shop, after: &str, nodes: usize, former: &[String]) {
+    let begun = Instant::now();
+    eventually(2 * TIMEOUT, format!("both engines are well after {after}"), || async {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        let pods = shop.ready_pods(PODS).await?;
+        let status = shop.is_settled().await?.status.unwrap_or_default();
+        ensure!(
+            pods.iter().filter(|pod| !former.contains(&pod.uid().unwrap())).count() == 2 * nodes,
+            "a pod is missing"
+        );
+        for name in BOTH {
+            let told = status.components.iter().find(|it| it.name == name).context(name)?;
+            ensure!(told.state == ComponentState::Ready, "{told:?}");
+        }
+        ensure!(search::is_answered_by_engine(shop).await?, "PostgreSQL answers");
+        Ok(())
+    })
+    .await;
+    eprintln!("well {:.0?} after {after}", begun.elapsed());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn a_shop_gains_them_and_parts_with_them() {
+    minutes(12)
+        .with_shared_shop("engines", spec(), |shop| async move {
+            shop.comes_up().await;
+            are_well(&shop, "they were added", 1, &[]).await;
+            tokio::join!(search::finds(&shop), async {
+                learning::learns(&shop).await;
+                learning::agrees_with_the_books(&shop).await;
+                stream::a_late_and_unreadable_event_is_set_aside(&shop).await;
+                stream::a_subscriber_reads_every_order_event_in_order(&shop).await;
+            });
+            shop.edit(json!({"kafka": null, "opensearch": null})).await;
+            shop.settles().await;
+        })
+        .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn long_outages_kills_lost_volumes_and_upgrades_cost_no_order_and_no_event() {
+    minutes(50)
+        .with_tiny_shop("engines-fail", spec(), |shop| async move {
+            let (shop, cluster, namespace) = (&shop, &shop.cluster, shop.namespace());
+            let first = BOTH.map(|name| format!("tiny-{name}-0"));
+            let uids = async |selector: &str| {
+                Vec::from_iter(shop.pods(selector).await.unwrap().iter().filter_map(ResourceExt::uid))
+            };
+            let of_first = format!("{PODS},apps.kubernetes.io/pod-index=0");
+            let faults = async {
+                are_well(shop, "the start", 1, &[]).await;
+                stream::a_subscriber_reads_nothing_else(shop).await;
+
+                let outage = fault::take_down(cluster, namespace, &first).await;
+                shop.until_condition(DEGRADED, "True", &["PostgreSQL answers searches"])
+                    .await;
+                eventually(SOON, "it does", || async {
+                    ensure!(
+                        !search::is_answered_by_engine(shop).await.expect("no search fails"),
+                        "the engine answers"
+                    );
+                    Ok(())
+                })
+                .await;
+                stream::events_outlast_two_hours(shop).await;
+                outage.end().await;
+                are_well(shop, "an outage", 1, &[]).await;
+                stream::a_subscriber_reads_every_order_event_in_order(shop).await;
+
+                for nodes in [1, 3] {
+                    shop.edit(json!({"kafka": {"nodes": nodes}, "opensearch": {"nodes": nodes}}))
+                        .await;
+                    are_well(shop, &format!("asking for {nodes}"), nodes, &[]).await;
+                    let former = uids(&of_first).await;
+                    fault::kill(cluster, namespace, &first).await;
+                    are_well(shop, "a kill", nodes, &former).await;
+                    let former = uids(&of_first).await;
+                    for pod in &first {
+                        fault::lose_volume(cluster, namespace, pod).await;
+                    }
+                    are_well(shop, "a lost volume", nodes, &former).await;
+                    stream::a_subscriber_reads_every_order_event_in_order(shop).await;
+                }
+
+                // By their digests, the same images are new ones to the operator.
+                let former = uids(PODS).await;
+                for pod in shop.pods(&of_first).await.unwrap() {
+                    let container = pod.status.unwrap().container_statuses.unwrap().remove(0);
+                    shop.edit(json!({container.name: {"image": container.image_id}})).await;
+                }
+                are_well(shop, "other images", 3, &former).await;
+            };
+            let failed = under_load(shop, 2, Box::pin(faults)).await;
+            stream::a_subscriber_reads_every_order_event_in_order(shop).await;
+            learning::agrees_with_the_books(shop).await;
+            stream::a_late_and_unreadable_event_is_set_aside(shop).await;
+            assert!(failed.is_empty(), "{failed:#?}");
+        })
+        .await;
+}
+
+/// It prints its times, and judges none.
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn long_catalogues_and_busy_outboxes() {
+    minutes(40)
+        .with_tiny_shop("engines-size", spec(), |shop| async move {
+            shop.comes_up().await;
+            are_well(&shop, "the start", 1, &[]).await;
+            stream::keeps_up_with_a_hundred_orders_a_second(&shop).await;
+            search::at_size(&shop).await;
+        })
+        .await;
+}
