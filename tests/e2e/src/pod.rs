@@ -29,8 +29,9 @@ pub fn in_url(ip: &str) -> String {
 /// `Ok` when the command succeeded.
 pub async fn run(shop: &Shop, pod: &str, command: &[&str]) -> Result<()> {
     let pods: Api<Pod> = shop.cluster.api(shop.namespace());
+    // Output that nobody reads would hold it up.
     let mut running = pods
-        .exec(pod, command.iter().copied(), &AttachParams::default())
+        .exec(pod, command.iter().copied(), &AttachParams::default().stdout(false))
         .await?;
     let ended = running.take_status();
     let mut errors = String::new();

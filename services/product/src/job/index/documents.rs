@@ -100,6 +100,7 @@ impl Indexer<'_> {
         let Some(live) = self.progress.live.as_ref().filter(|_| due <= Instant::now()) else {
             return Ok(());
         };
+        let begun = Instant::now();
         let request = json!({
             "size": COMPARED, "sort": ["id"], "query": {"range": {"id": {"gt": after}}},
             "stored_fields": "_none_", "docvalue_fields": ["digest"], "track_total_hits": false,
@@ -117,6 +118,8 @@ impl Indexer<'_> {
         let mut different = Vec::from_iter(indexed.symmetric_difference(&wanted).map(|(id, _)| *id));
         different.retain(|id| end.is_none_or(|end| *id <= end));
         self.add_pending(different).await?;
+        // Searches need the same processors, so it takes a tenth of the time.
+        let due = begun + begun.elapsed() * 10;
         self.comparison = end.map_or((Instant::now() + COMPARISON_PAUSE, Uuid::nil()), |end| (due, end));
         Ok(())
     }
