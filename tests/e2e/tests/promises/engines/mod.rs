@@ -50,8 +50,10 @@ async fn are_well(shop: &Shop, after: &str, nodes: usize, former: &[String]) {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn a_shop_gains_them_and_parts_with_them() {
+    // The shared shop is one process already, and merging a second null would undo that.
+    let sections = Value::from_iter(BOTH.map(|name| (name, spec()[name].take())));
     minutes(12)
-        .with_shared_shop("engines", spec(), |shop| async move {
+        .with_shared_shop("engines", sections, |shop| async move {
             shop.comes_up().await;
             are_well(&shop, "they were added", 1, &[]).await;
             tokio::join!(search::finds(&shop), async {
