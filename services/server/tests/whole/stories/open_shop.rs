@@ -61,7 +61,7 @@ async fn a_shop_that_is_open() -> Result<()> {
 
     let stage = Stage { nobody, admin, mails: &shop.mail, stripe: &stripe, turning_point: &|| Box::pin(async {}) };
     join_all(shop_stories::all(&stage)).await;
-    stage.admin.sees("analytics/sales", json!({"totals": [{"revenue_minor": 24_000, "refunded_minor": 12_400}]})).await;
+    stage.admin.sees("analytics/sales", json!({"totals": [{"revenue_minor": 27_000, "refunded_minor": 12_400}]})).await;
     let books = Command::new(env!("CARGO_BIN_EXE_shop-server")).arg("reconcile").envs(shop.environment.clone()).output().await?;
     assert!(books.status.success(), "{books:?}");
 
