@@ -108,6 +108,9 @@ pub struct Order {
     pub generation: u64,
     /// The former servers are to serve in the end.
     pub undo: bool,
+    /// The new servers start on volumes that existed before this ShopDeployment did, and may hold the only copy of the data.
+    #[serde(default)]
+    pub is_adopted: bool,
     /// Why it may not switch now.
     pub hold: Option<String>,
     pub max_pause_milliseconds: u64,

@@ -150,7 +150,9 @@ pub fn next(order: &Order, world: &World, now: Timestamp) -> Step {
     if known.is_none() {
         let used = world.those(|index, it| !state.serves(index) && it.structure.is_some());
         let used = used.map(|it| wait(it[0], "has tables that this move has not made"));
+        // Cancelling deletes the other side's volumes, so adopted ones are read first.
         return used
+            .or(away(false).filter(|_| order.is_adopted))
             .or(order.undo.then_some(Step::Ended))
             .or(away(false))
             .unwrap_or(Step::Plan);

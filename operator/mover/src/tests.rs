@@ -54,6 +54,7 @@ impl Simulation {
             volume_bytes: 0,
             generation: 1,
             undo: false,
+            is_adopted: false,
             hold: None,
             max_pause_milliseconds: 0,
             undo_seconds: 0,
@@ -321,6 +322,18 @@ fn a_server_that_has_lost_its_data_never_overwrites_the_copy() {
             matches!(next(&order, &it.world(), Timestamp::UNIX_EPOCH), Step::Wait(why) if why.contains("no tables"))
         );
     }
+}
+
+#[test]
+fn adopted_volumes_are_read_before_a_move_is_cancelled() {
+    let mut it = Simulation::new([1, 1], Victim::Mover, u32::MAX, 0);
+    let mut world = it.world();
+    world.facts.remove(&1);
+    world.missing.insert(1, "connection refused".into());
+    it.order.undo = true;
+    assert_eq!(next(&it.order, &world, Timestamp::UNIX_EPOCH), Step::Ended);
+    it.order.is_adopted = true;
+    assert!(matches!(next(&it.order, &world, Timestamp::UNIX_EPOCH), Step::Wait(why) if why.contains("orders-1")));
 }
 
 #[test]

@@ -130,6 +130,7 @@ impl Servers {
             volume_bytes: 1 << 30,
             generation: 1,
             undo: false,
+            is_adopted: false,
             hold: None,
             max_pause_milliseconds: 3000,
             undo_seconds: 3600,

@@ -46,6 +46,7 @@ impl Wish<'_> {
         build: impl Fn(Layout, Storage, &mut Problems) -> Database,
     ) -> Database {
         let mut layouts = self.layouts();
+        let foreign = self.remove_foreign(&mut layouts);
         let Some(last) = layouts.pop_last() else {
             let storage = Storage {
                 size: self.size.unwrap_or(new.1),
@@ -59,7 +60,7 @@ impl Wish<'_> {
         };
         let (from, to) = match layouts.pop_last() {
             Some(from) => (from, last),
-            None => match self.begin(last, problems) {
+            None => match foreign.map_or_else(|| self.begin(last, problems), |it| Err(Some(it))) {
                 Ok(to) => (last, to),
                 Err(pending) => {
                     return Database {
@@ -101,6 +102,7 @@ impl Wish<'_> {
             other,
             report,
             undo: stays && !is_rehearsal,
+            is_adopted: self.is_adopted(to),
             is_rehearsal,
             image: self.context.image(None, MOVER),
         };
@@ -117,10 +119,7 @@ impl Wish<'_> {
             return Err(None);
         }
         let status = self.context.status;
-        let has_servers = self
-            .scopes(from)
-            .any(|it| self.context.shape.stateful_sets.contains_key(&it));
-        if !has_servers && !status.is_some_and(|it| it.has_sold()) {
+        if !self.has_servers(from) && !status.is_some_and(|it| it.has_sold()) {
             for (field, is, written) in differences {
                 problems.add(
                     self.field(field),
@@ -268,7 +267,7 @@ impl Wish<'_> {
         all
     }
 
-    fn scopes(&self, layout: Layout) -> impl Iterator<Item = String> {
+    pub(super) fn scopes(&self, layout: Layout) -> impl Iterator<Item = String> {
         layout.indexes().map(|index| {
             names::scope(
                 self.context.shop,

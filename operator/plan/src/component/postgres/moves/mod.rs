@@ -3,6 +3,7 @@
 
 mod layout;
 mod mover;
+mod provenance;
 #[cfg(test)]
 mod tests;
 
@@ -34,6 +35,8 @@ pub struct Move {
     pub other: Database,
     pub report: Report,
     pub undo: bool,
+    /// The servers with the higher indexes start on volumes of an earlier ShopDeployment.
+    pub is_adopted: bool,
     pub is_rehearsal: bool,
     pub image: String,
 }

@@ -65,6 +65,7 @@ fn order(shop: &ValidatedShop, database: &Database, moving: &Move, seen: &Observ
         volume_bytes: to.storage.size.0,
         generation: shop.map_generation.max(1),
         undo: moving.undo,
+        is_adopted: moving.is_adopted,
         hold: super::hold(shop, moving, seen),
         max_pause_milliseconds: duration(written.max_pause.as_deref()).map_or(400, |it| it.as_millis() as u64),
         undo_seconds: duration(window).unwrap_or(SignedDuration::from_hours(24)).as_secs(),

@@ -157,6 +157,54 @@ fn a_cancelled_move_leaves_nothing_and_its_names_are_not_used_again() {
     assert_eq!(world.settle("{orders: {storage: {className: fast}}}"), ["0145", "01"]);
 }
 
+/// Adds the claim of a server that an earlier shop had moved `payments` to.
+fn restore_a_claim(world: &mut World) {
+    let mut claims = world.seen.claims.known().unwrap().clone();
+    let own = claims
+        .iter()
+        .find(|it| it.metadata.uid.as_deref() == Some("demo-payments-0"));
+    let mut claim: Value = serde_json::from_str(&json!(own).to_string().replace("payments-0", "payments-1")).unwrap();
+    let layout = json!({"first": 1, "shards": 1, "version": 17, "revision": 0});
+    claim["metadata"]["annotations"] = json!({crate::names::LAYOUT_ANNOTATION: layout.to_string()});
+    claims.push(from_value(claim).unwrap());
+    world.seen.claims = Seen::Known(claims);
+}
+
+#[test]
+fn claims_that_no_move_of_this_shop_has_created_are_kept() {
+    let mut world = World::new();
+    world.settle("{}");
+    restore_a_claim(&mut world);
+    let (sets, claims) = (world.seen.stateful_sets.clone(), world.volumes());
+    for _ in 0..3 {
+        let refused = refusal(&world.pass("{}").unwrap()).unwrap();
+        assert!(
+            refused.contains("demo-payments-1 were not created by this shop"),
+            "{refused}"
+        );
+        assert!(world.seen.moves.is_empty() && world.seen.stateful_sets == sets && world.volumes() == claims);
+        assert!(
+            !world
+                .plan
+                .tasks
+                .iter()
+                .any(|it| matches!(it, Task::DeleteVolume { .. }))
+        );
+    }
+}
+
+#[test]
+fn a_shop_that_is_created_over_two_layouts_tells_its_mover_that_they_are_adopted() {
+    let mut world = World::new();
+    world.settle(FOUR);
+    assert!(!world.seen.moves["orders"].order.is_adopted);
+    restore_a_claim(&mut world);
+    world.seen.stateful_sets = Seen::Known(Vec::new());
+    world.seen.moves.clear();
+    world.settle(FOUR);
+    assert!(world.seen.moves["payments"].order.is_adopted);
+}
+
 #[test]
 fn what_cannot_be_is_told_and_touches_nothing() {
     let mut world = World::new();
