@@ -22,5 +22,5 @@ pub const MIGRATIONS_TABLE: &str = "inventory_migrations";
 const SERVICE: &str = "service/inventory";
 
 pub fn migrator() -> Migrator {
-    sqlx::migrate!("./migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/migrations")
 }

@@ -34,5 +34,5 @@ pub const MIGRATIONS_TABLE: &str = "order_migrations";
 const SERVICE: &str = "service/order";
 
 pub fn migrator() -> Migrator {
-    sqlx::migrate!("./migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/migrations")
 }

@@ -27,5 +27,5 @@ pub const TABLES: Tables = Tables {
 pub const IDEMPOTENCY: &str = "product_idempotency";
 
 pub fn migrator() -> Migrator {
-    sqlx::migrate!("./migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/migrations")
 }

@@ -32,5 +32,5 @@ pub const TABLES: Tables = Tables {
 };
 
 pub fn migrator() -> Migrator {
-    sqlx::migrate!("./migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/migrations")
 }

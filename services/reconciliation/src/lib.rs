@@ -22,5 +22,5 @@ use sqlx::migrate::Migrator;
 pub const MIGRATIONS_TABLE: &str = "reconciliation_migrations";
 
 pub fn migrator() -> Migrator {
-    sqlx::migrate!("./migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/migrations")
 }

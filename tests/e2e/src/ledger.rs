@@ -3,7 +3,8 @@
 
 use anyhow::{Result, ensure};
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
-use sqlx::{Connection, FromRow};
+use sqlx::postgres::PgRow;
+use sqlx::{Connection, FromRow, Row};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -11,7 +12,7 @@ use crate::Shop;
 use crate::postgres::{connect, connect_to, shard_map};
 
 /// An order of the product.
-#[derive(Clone, Debug, FromRow)]
+#[derive(Clone, Debug)]
 pub struct Sale {
     pub id: Uuid,
     pub status: String,
@@ -19,7 +20,7 @@ pub struct Sale {
     pub quantity: i64,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, FromRow)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stock {
     /// Not sold; reserved ones are among them.
     pub on_hand: i64,
@@ -27,13 +28,28 @@ pub struct Stock {
 }
 
 /// What the provider did for one order.
-#[derive(Clone, Debug, Default, FromRow)]
+#[derive(Clone, Debug, Default)]
 struct Charges {
     order_id: Uuid,
     captures: i64,
     captured_minor: i64,
     refunded_minor: i64,
 }
+
+/// Reads each field from the column of the same name.
+macro_rules! from_columns {
+    ($type:ident: $($field:ident),+) => {
+        impl FromRow<'_, PgRow> for $type {
+            fn from_row(row: &PgRow) -> sqlx::Result<Self> {
+                Ok(Self { $($field: row.try_get(stringify!($field))?),+ })
+            }
+        }
+    };
+}
+
+from_columns!(Sale: id, status, total_minor, quantity);
+from_columns!(Stock: on_hand, reserved);
+from_columns!(Charges: order_id, captures, captured_minor, refunded_minor);
 
 const SALES: &str = "select o.id, o.status, o.total_minor, sum(l.quantity)::bigint as quantity \
     from orders o join order_lines l on l.order_id = o.id where l.product_id = $1 group by o.id, o.status, o.total_minor";

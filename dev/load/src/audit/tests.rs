@@ -13,19 +13,19 @@ use uuid::Uuid;
 const LAMP: Uuid = Uuid::from_u128(7);
 
 fn orders() -> Migrator {
-    sqlx::migrate!("../../services/order/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../../services/order/migrations")
 }
 
 fn users() -> Migrator {
-    sqlx::migrate!("../../services/user/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../../services/user/migrations")
 }
 
 fn inventory() -> Migrator {
-    sqlx::migrate!("../../services/inventory/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../../services/inventory/migrations")
 }
 
 fn payment() -> Migrator {
-    sqlx::migrate!("../../services/payment/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../../services/payment/migrations")
 }
 
 async fn run(pool: &Pool, statements: &[String]) {

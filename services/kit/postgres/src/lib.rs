@@ -5,6 +5,7 @@
 mod acquire_timeout;
 mod connections;
 mod database;
+pub mod embedded;
 mod error;
 mod executor;
 mod map_file;

@@ -14,7 +14,7 @@ const TABLE: &str = "_migrations_test";
 const AWAY: Duration = Duration::from_secs(2);
 
 fn migrator() -> Migrator {
-    sqlx::migrate!("./tests/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/tests/migrations")
 }
 
 /// Whether the migration was made in each shard.

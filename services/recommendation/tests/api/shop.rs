@@ -48,8 +48,14 @@ impl Shop {
     /// Best sellers are not cached.
     async fn new(has_stream: bool) -> Self {
         let database = OneDatabase::start(&[
-            (|| sqlx::migrate!("../product/migrations"), "product_migrations"),
-            (|| sqlx::migrate!("../inventory/migrations"), "inventory_migrations"),
+            (
+                || shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../product/migrations"),
+                "product_migrations",
+            ),
+            (
+                || shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../inventory/migrations"),
+                "inventory_migrations",
+            ),
             (migrator, MIGRATIONS_TABLE),
         ]);
         let pool = database.await.unwrap().pool("postgres/catalog");

@@ -17,23 +17,23 @@ pub const TOTAL: i64 = 1_000;
 const QUANTITY: i32 = 2;
 
 fn orders() -> Migrator {
-    sqlx::migrate!("../order/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../order/migrations")
 }
 
 fn users() -> Migrator {
-    sqlx::migrate!("../user/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../user/migrations")
 }
 
 fn products() -> Migrator {
-    sqlx::migrate!("../product/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../product/migrations")
 }
 
 fn inventory() -> Migrator {
-    sqlx::migrate!("../inventory/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../inventory/migrations")
 }
 
 fn payment() -> Migrator {
-    sqlx::migrate!("../payment/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../payment/migrations")
 }
 
 /// That nobody looks at.

@@ -20,7 +20,7 @@ pub const TABLES: Tables = Tables {
 pub const KIND: &str = PAYMENT_CAPTURED;
 
 fn migrator() -> Migrator {
-    sqlx::migrate!("tests/migrations")
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/tests/migrations")
 }
 
 pub struct Place {
