@@ -21,8 +21,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: Backups of shops/demo fail
-              description: Customers notice nothing, but what they do now may be in no restore point.
+              summary: Backups of shops/demo are failing
+              description: Customers are not affected, but recent data may not be recoverable from a backup.
               dashboard_url: http://localhost:3000/d/shop-backups?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRecoverable.md
       - {eval_time: 30m, alertname: ShopNotRecoverable}

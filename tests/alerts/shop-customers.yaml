@@ -33,9 +33,9 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: critical}
             exp_annotations:
-              summary: Customers of shops/demo cannot buy
+              summary: Customers of shops/demo cannot place orders
               description: >-
-                Synthetic orders fail at postgres/orders/1. Those of customers probably fail as well, at least in one shard.
+                Synthetic orders are failing at postgres/orders/1. Customer orders are probably failing too, on at least one shard.
                 postgres/orders is Unavailable.
               dashboard_url: http://localhost:3000/d/shop-overview?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotReady.md
@@ -60,8 +60,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: critical}
             exp_annotations:
-              summary: Nobody knows whether customers of shops/demo can buy
-              description: The operator cannot complete a synthetic order. All customers may be affected, or none.
+              summary: Availability of shops/demo is unknown
+              description: >-
+                The operator has no recent synthetic order result, so it cannot determine whether customers can place
+                orders.
               dashboard_url: http://localhost:3000/d/shop-overview?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReadyUnknown.md
       - {eval_time: 20m, alertname: ShopReadyUnknown}
@@ -87,8 +89,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: critical}
             exp_annotations:
-              summary: The payment provider of shops/demo does not answer
-              description: 90% of the calls fail. All customers' orders wait for their payment.
+              summary: The payment provider of shops/demo is not responding
+              description: 90% of calls to the provider are failing. Customers' orders are waiting for payment.
               dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentProviderFails.md
       - {eval_time: 45m, alertname: ShopPaymentProviderFails}
@@ -109,8 +111,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: critical}
             exp_annotations:
-              summary: Orders of shops/demo are stuck
-              description: Customers have waited more than a minute for the confirmation of 12 orders.
+              summary: Orders in shops/demo are stuck
+              description: 12 customer orders have been waiting for confirmation for more than a minute.
               dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOrdersStuck.md
       - {eval_time: 35m, alertname: ShopOrdersStuck}
@@ -136,8 +138,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: critical}
             exp_annotations:
-              summary: The payment provider of shops/demo declines most payments
-              description: 90% of the payments are declined, and those customers' orders cancelled.
+              summary: The payment provider of shops/demo is declining most payments
+              description: 90% of payments are declined. The affected customers' orders are cancelled.
               dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentsDeclined.md
       - {eval_time: 45m, alertname: ShopPaymentsDeclined}
@@ -163,8 +165,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: shops/demo sends no mails
-              description: No mail was sent in 30 minutes, and attempts fail. Customers miss their confirmations.
+              summary: shops/demo cannot send email
+              description: >-
+                Delivery attempts are failing, and no email was sent in the last 30 minutes. Customers are not receiving
+                order confirmations.
               dashboard_url: http://localhost:3000/d/shop-services?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMailsNotSent.md
       - {eval_time: 65m, alertname: ShopMailsNotSent}

@@ -44,13 +44,13 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, part: orders-0, severity: critical}
             exp_annotations:
               summary: Database orders-0 of shops/demo has no primary
-              description: It takes no writes. Customers whose data it holds cannot buy.
+              description: The database does not accept writes. Customers whose data it holds cannot place orders.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
           - exp_labels: {namespace: shops, shop: demo, part: payments-0, severity: critical}
             exp_annotations:
               summary: Database payments-0 of shops/demo has no primary
-              description: It takes no writes. Customers whose data it holds cannot buy.
+              description: The database does not accept writes. Customers whose data it holds cannot place orders.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
       - {eval_time: 22m, alertname: ShopDatabaseWithoutPrimary}
@@ -77,7 +77,9 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, database: orders-0, severity: warning}
             exp_annotations:
               summary: Database orders-0 of shops/demo keeps failing over
-              description: Three times within an hour. Customers wait each time, and the next failover may take 25 s.
+              description: >-
+                The primary changed at least three times in the last hour. Each failover delays customer requests, and
+                the next one may take 25 s.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPrimaryFlapping.md
       - {eval_time: 140m, alertname: ShopPrimaryFlapping}
@@ -109,8 +111,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, part: orders-0, pod: demo-orders-0-1, severity: warning}
             exp_annotations:
-              summary: Standby demo-orders-0-1 of shops/demo does not hear all sentinels
-              description: Customers notice nothing yet. A failover to it may take 25 s instead of 3.
+              summary: Standby demo-orders-0-1 of shops/demo has lost contact with some sentinels
+              description: A failover to this standby may take 25 s instead of 3 s. Customers are not affected yet.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSentinelsMissing.md
       - {eval_time: 40m, alertname: ShopSentinelsMissing}
@@ -130,8 +132,9 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, member: demo-orders-0-1, severity: warning}
             exp_annotations:
-              summary: Standby demo-orders-0-1 of shops/demo lags behind
-              description: It is 32MiB behind its primary and cannot take over. Customers notice nothing yet.
+              summary: Standby demo-orders-0-1 of shops/demo has high replication lag
+              description: >-
+                The standby is 32MiB behind its primary and cannot be promoted. Customers are not affected yet.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReplicationLag.md
       - {eval_time: 40m, alertname: ShopReplicationLag}
@@ -172,20 +175,20 @@ tests:
           - exp_labels: &rabbitmq
               {namespace: shops, shop: demo, persistentvolumeclaim: data-demo-rabbitmq-0, severity: critical}
             exp_annotations: &nearly-full
-              summary: A volume of shops/demo fills up
+              summary: A volume of shops/demo is filling up
               description: >-
-                data-demo-rabbitmq-0 has 8% free.
-                Customers cannot buy when a database or RabbitMQ runs out of space.
+                data-demo-rabbitmq-0 has 8% free. Customers cannot place orders if a database or RabbitMQ runs out of
+                space.
               dashboard_url: http://localhost:3000/d/shop-capacity?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopVolumeFillsUp.md
           - exp_labels: {namespace: shops, shop: demo, persistentvolumeclaim: data-demo-rabbitmq-0, severity: warning}
             exp_annotations: *nearly-full
           - exp_labels: {namespace: shops, shop: demo, persistentvolumeclaim: data-demo-orders-0-0, severity: warning}
             exp_annotations:
-              summary: A volume of shops/demo fills up
+              summary: A volume of shops/demo is filling up
               description: >-
-                data-demo-orders-0-0 has 40% free.
-                Customers cannot buy when a database or RabbitMQ runs out of space.
+                data-demo-orders-0-0 has 40% free. Customers cannot place orders if a database or RabbitMQ runs out of
+                space.
               dashboard_url: http://localhost:3000/d/shop-capacity?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopVolumeFillsUp.md
       - {eval_time: 70m, alertname: ShopVolumeFillsUp}
@@ -225,8 +228,9 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: critical}
             exp_annotations:
-              summary: RabbitMQ of shops/demo refuses events
-              description: A node is short of disk space or memory. Customers can order, but no order is confirmed.
+              summary: RabbitMQ of shops/demo is blocking publishers
+              description: >-
+                A RabbitMQ node is low on disk space or memory. Customers can place orders, but no order is confirmed.
               dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPublishersBlocked.md
       - {eval_time: 27m, alertname: ShopPublishersBlocked}
@@ -246,8 +250,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, part: orders-0-pooler, severity: warning}
             exp_annotations:
-              summary: orders-0-pooler of shops/demo has no free connection
-              description: 7 clients wait. Customers whose data this database holds get slow answers or errors.
+              summary: Connection pool orders-0-pooler of shops/demo is exhausted
+              description: >-
+                7 clients are waiting for a connection. Customers whose data this database holds get slow responses or
+                errors.
               dashboard_url: http://localhost:3000/d/shop-databases?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPoolerSaturated.md
       - {eval_time: 30m, alertname: ShopPoolerSaturated}
@@ -267,8 +273,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, pod: demo-orders-0-0, severity: warning}
             exp_annotations:
-              summary: A transaction in demo-orders-0-0 of shops/demo does not end
-              description: It has been open for 20m 0s. Tables bloat, and customers wait for what it locks.
+              summary: Long-running transaction in demo-orders-0-0 of shops/demo
+              description: >-
+                A transaction has been open for 20m 0s. It causes table bloat, and its locks can block customer
+                requests.
               dashboard_url: http://localhost:3000/d/shop-databases?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLongTransaction.md
       - {eval_time: 30m, alertname: ShopLongTransaction}
@@ -288,8 +296,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, shard: "1", severity: warning}
             exp_annotations:
-              summary: Shard 1 of shops/demo runs out of partitions
-              description: "Months with a partition after this one: 1. Then its customers cannot buy."
+              summary: Shard 1 of shops/demo is running out of order partitions
+              description: >-
+                Monthly partitions left after the current month: 1. When they run out, customers on this shard cannot
+                place orders.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPartitionsRunOut.md
       - {eval_time: 31m, alertname: ShopPartitionsRunOut}

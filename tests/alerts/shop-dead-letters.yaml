@@ -22,14 +22,18 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, queue: email.work, severity: warning}
             exp_annotations:
-              summary: shops/demo gave up messages of email.work
-              description: About 1 in 24 hours. Single customers may miss a confirmation or a mail.
+              summary: shops/demo has dead-lettered messages from email.work
+              description: >-
+                Messages dead-lettered in the last 24 hours: about 1. Some customers may be missing an order
+                confirmation or an email.
               dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDeadLetters.md
           - exp_labels: {namespace: shops, shop: other, severity: warning}
             exp_annotations:
-              summary: shops/other gave up messages
-              description: About 3 in 24 hours. Single customers may miss a confirmation or a mail.
+              summary: shops/other has dead-lettered messages
+              description: >-
+                Messages dead-lettered in the last 24 hours: about 3. Some customers may be missing an order
+                confirmation or an email.
               dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=other
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDeadLetters.md
       - {eval_time: 25h, alertname: ShopDeadLetters}

@@ -15,7 +15,7 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, drill: nightly, severity: warning}
             exp_annotations:
               summary: Drill nightly of shops/demo has failed
-              description: A real failure of its kind would cost customers more than is planned for.
+              description: A real failure of the same kind would affect customers more than the drill allows.
               dashboard_url: http://localhost:3000/d/shop-drills?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDrillFailed.md
       - {eval_time: 22m, alertname: ShopDrillFailed}
@@ -33,8 +33,9 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, drill: nightly, severity: warning}
             exp_annotations:
-              summary: Drill nightly of shops/demo has not run
-              description: Customers notice nothing, but nobody knows what a failure would cost by now.
+              summary: Drill nightly of shops/demo is overdue
+              description: >-
+                The drill did not run on schedule, so its last result may be out of date. Customers are not affected.
               dashboard_url: http://localhost:3000/d/shop-drills?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDrillOverdue.md
       - {eval_time: 72m, alertname: ShopDrillOverdue}

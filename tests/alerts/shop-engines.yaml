@@ -16,14 +16,18 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, outbox: outbox, severity: warning}
             exp_annotations:
-              summary: The event stream of shops/demo is behind
-              description: Customers can buy, but subscribers and the search index wait, and outboxes may grow.
+              summary: The event stream of shops/demo is lagging
+              description: >-
+                Customers can place orders, but subscribers and the search index receive events late, and outbox tables
+                may grow.
               dashboard_url: http://localhost:3000/d/shop-stream?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopStreamBehind.md
           - exp_labels: {namespace: shops, shop: demo, consumer: search, severity: warning}
             exp_annotations:
-              summary: The event stream of shops/demo is behind
-              description: Customers can buy, but subscribers and the search index wait, and outboxes may grow.
+              summary: The event stream of shops/demo is lagging
+              description: >-
+                Customers can place orders, but subscribers and the search index receive events late, and outbox tables
+                may grow.
               dashboard_url: http://localhost:3000/d/shop-stream?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopStreamBehind.md
       - {eval_time: 40m, alertname: ShopStreamBehind}
@@ -39,8 +43,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, consumer: search, severity: warning}
             exp_annotations:
-              summary: A consumer of shops/demo has set events aside
-              description: Customers notice nothing. The consumer goes on with the next ones.
+              summary: A stream consumer of shops/demo has set events aside
+              description: >-
+                The consumer could not process some events and has continued with later ones. Customers are not
+                affected.
               dashboard_url: http://localhost:3000/d/shop-stream?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopEventsSetAside.md
       - {eval_time: 40m, alertname: ShopEventsSetAside}
@@ -58,8 +64,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: PostgreSQL answers the searches of shops/demo
-              description: Customers find products, but without synonyms and in a worse order.
+              summary: Search in shops/demo has fallen back to PostgreSQL
+              description: Customers can still search, but without synonyms and with less relevant ranking.
               dashboard_url: http://localhost:3000/d/shop-search?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSearchFallsBack.md
       - {eval_time: 40m, alertname: ShopSearchFallsBack}

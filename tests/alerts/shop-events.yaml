@@ -18,10 +18,10 @@ tests:
           - exp_labels:
               {namespace: shops, shop: demo, outbox: outbox, tier: postgres/orders/0, severity: warning}
             exp_annotations:
-              summary: Events of shops/demo are not published
+              summary: Events of shops/demo are not being published
               description: >-
-                The oldest in outbox of postgres/orders/0 waits for 15m 0s.
-                Customers' orders or mails wait with it.
+                The oldest event in outbox of postgres/orders/0 has been waiting for 15m 0s. Customers' orders or emails
+                are delayed.
               dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOutboxNotDraining.md
       - {eval_time: 25m, alertname: ShopOutboxNotDraining}
@@ -41,8 +41,9 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: Messages of shops/demo pile up
-              description: 500 wait for a worker. Customers' orders, mails or recommendations are late.
+              summary: The message backlog of shops/demo is growing
+              description: >-
+                500 messages are waiting for a worker. Customers' orders, emails or recommendations are delayed.
               dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopQueueBacklog.md
       - {eval_time: 35m, alertname: ShopQueueBacklog}
@@ -62,8 +63,9 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, invariant: paid_once, severity: warning}
             exp_annotations:
-              summary: Orders, stock and payments of shops/demo disagree
-              description: 2 violations of paid_once were not repaired. Single customers' orders may be wrong.
+              summary: Orders, stock and payments of shops/demo are inconsistent
+              description: >-
+                Reconciliation has not repaired 2 violations of paid_once. Some customers' orders may be incorrect.
               dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationViolation.md
       - {eval_time: 35m, alertname: ShopReconciliationViolation}
@@ -93,8 +95,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: Orders, stock and payments of shops/demo are not compared
-              description: The last complete check was 30m 0s ago. A customer's stuck order stays stuck.
+              summary: Consistency checks of shops/demo have stopped
+              description: >-
+                Orders, stock and payments were last fully checked 30m 0s ago. Stuck customer orders are not being
+                repaired.
               dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationStale.md
       - {eval_time: 35m, alertname: ShopReconciliationStale}

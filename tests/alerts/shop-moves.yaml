@@ -14,8 +14,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, database: orders, severity: warning}
             exp_annotations:
-              summary: The move of orders of shops/demo does not go on
-              description: Customers notice nothing, but two sets of servers run and migrations wait.
+              summary: The move of database orders of shops/demo is stuck
+              description: >-
+                Customers are not affected, but the source and target servers are both running, and schema migrations
+                are on hold.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMoveStuck.md
       - {eval_time: 40m, alertname: ShopMoveStuck}

@@ -46,8 +46,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: fast, journey: checkout, severity: critical, window: 1h}
             exp_annotations: &checkouts-fast
-              summary: Checkouts of shops/fast fail
-              description: Customers got an error for 1% of their checkouts; 0.01% may fail.
+              summary: Checkout errors in shops/fast are burning the error budget
+              description: 1% of customers' checkouts failed. The SLO allows 0.01%.
               dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=fast
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopCheckoutErrorBudgetBurn.md
           - exp_labels: {namespace: shops, shop: fast, journey: checkout, severity: critical, window: 6h}
@@ -58,8 +58,8 @@ tests:
             exp_annotations: *checkouts-fast
           - exp_labels: {namespace: shops, shop: slow, journey: checkout, severity: warning, window: 3d}
             exp_annotations:
-              summary: Checkouts of shops/slow fail
-              description: Customers got an error for 0.02% of their checkouts; 0.01% may fail.
+              summary: Checkout errors in shops/slow are burning the error budget
+              description: 0.02% of customers' checkouts failed. The SLO allows 0.01%.
               dashboard_url: http://localhost:3000/d/shop-checkout?var-namespace=shops&var-shop=slow
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopCheckoutErrorBudgetBurn.md
       - {eval_time: 6h40m, alertname: ShopCheckoutErrorBudgetBurn}
@@ -99,8 +99,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: fast, severity: critical, window: 1h}
             exp_annotations: &reads-fast
-              summary: Reads of shops/fast fail
-              description: Customers got an error for 1% of their reads; 0.01% may fail.
+              summary: Read errors in shops/fast are burning the error budget
+              description: 1% of customers' read requests failed. The SLO allows 0.01%.
               dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=fast
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReadErrorBudgetBurn.md
           - exp_labels: {namespace: shops, shop: fast, severity: critical, window: 6h}
@@ -111,8 +111,8 @@ tests:
             exp_annotations: *reads-fast
           - exp_labels: {namespace: shops, shop: slow, severity: warning, window: 3d}
             exp_annotations:
-              summary: Reads of shops/slow fail
-              description: Customers got an error for 0.02% of their reads; 0.01% may fail.
+              summary: Read errors in shops/slow are burning the error budget
+              description: 0.02% of customers' read requests failed. The SLO allows 0.01%.
               dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=slow
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReadErrorBudgetBurn.md
       - {eval_time: 6h40m, alertname: ShopReadErrorBudgetBurn}
@@ -173,8 +173,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, journey: browse, severity: critical, window: 1h}
             exp_annotations: &slow
-              summary: The journey browse of shops/demo is slow
-              description: Customers waited too long for 20% of the answers; 1% may be slow.
+              summary: High latency for browse requests in shops/demo
+              description: 20% of customers' browse requests exceeded the latency threshold. The SLO allows 1%.
               dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLatencyBudgetBurn.md
           - exp_labels: {namespace: shops, shop: demo, journey: browse, severity: critical, window: 6h}
@@ -206,8 +206,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, journey: cart, severity: critical}
             exp_annotations:
-              summary: The journey cart of shops/demo fails
-              description: Customers got an error for 10% of these requests in the last five minutes.
+              summary: High error rate for cart requests in shops/demo
+              description: 10% of customers' cart requests failed in the last five minutes.
               dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
       - {eval_time: 40m, alertname: ShopJourneyFails}
@@ -235,9 +235,9 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: Requests of shops/demo that belong to no journey fail
+              summary: High error rate for requests without an SLO in shops/demo
               description: >-
-                25% of them get an error. Customers may be unable to cancel, staff to refund, and merchants to edit; pictures and custom
+                25% of these requests are failing. Customer cancellations, refunds, merchant edits, pictures or custom
                 services may be affected.
               dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRequestsFail.md
@@ -257,8 +257,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: The rate limit of shops/demo refuses many requests
-              description: 50% of them get a 429. Either it fends somebody off, or it hits customers.
+              summary: The rate limit of shops/demo is rejecting many requests
+              description: >-
+                50% of requests are rejected with HTTP 429. The limit is either blocking an abusive client or is too low
+                for legitimate customers.
               dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRateLimitRefusesMany.md
       - {eval_time: 55m, alertname: ShopRateLimitRefusesMany}
@@ -277,8 +279,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning, reason: stale}
             exp_annotations:
-              summary: Customers of shops/demo get degraded answers (stale)
-              description: 10% of customers' requests are affected. The shop's status names the service.
+              summary: shops/demo is serving degraded responses (stale)
+              description: >-
+                10% of customers' requests get a degraded response. The ShopDeployment status names the affected
+                service.
               dashboard_url: http://localhost:3000/d/shop-gateway?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopAnswersDegraded.md
       - {eval_time: 50m, alertname: ShopAnswersDegraded}

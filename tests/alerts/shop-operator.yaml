@@ -22,8 +22,8 @@ tests:
         exp_alerts: &not-scraped
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: Pods of shops/demo are not scraped
-              description: Customers notice nothing, but some alerts about this shop cannot fire.
+              summary: Pods of shops/demo are not being scraped
+              description: Some alerts for this shop cannot fire. Customers are not affected.
               dashboard_url: http://localhost:3000/d/shop-capacity?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMetricsMissing.md
       - {eval_time: 35m, alertname: ShopMetricsMissing}
@@ -45,8 +45,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shop-system, severity: critical}
             exp_annotations:
-              summary: No shop-operator is at work in shop-system
-              description: Shops run on, but nothing is repaired, and nobody is told when customers cannot buy.
+              summary: No shop-operator is active in shop-system
+              description: >-
+                Shops keep running, but the operator does not repair them, and ShopNotReady cannot fire if customers are
+                unable to place orders.
               dashboard_url: http://localhost:3000/d/shop-operator
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorDown.md
       - {eval_time: 25m, alertname: ShopOperatorDown}
@@ -65,8 +67,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: No shop-operator is at work
-              description: Shops run on, but nothing is repaired, and nobody is told when customers cannot buy.
+              summary: No shop-operator is active
+              description: >-
+                Shops keep running, but the operator does not repair them, and ShopNotReady cannot fire if customers are
+                unable to place orders.
               dashboard_url: http://localhost:3000/d/shop-operator
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorDown.md
       - {eval_time: 25m, alertname: ShopOperatorDown}
@@ -86,8 +90,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, task: grow_volume, severity: warning}
             exp_annotations:
-              summary: Task grow_volume for shops/demo keeps failing
-              description: The shop is not changed or repaired as it should be. Customers usually notice nothing.
+              summary: Operator task grow_volume for shops/demo keeps failing
+              description: The operator cannot complete a change or repair. Customers are usually not affected.
               dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorTaskFails.md
       - {eval_time: 60m, alertname: ShopOperatorTaskFails}
@@ -115,8 +119,8 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shop-system, severity: warning}
             exp_annotations:
-              summary: The shop-operator in shop-system cannot keep up
-              description: 7 shops wait for their turn. Customers notice only when a repair comes late.
+              summary: The shop-operator in shop-system is overloaded
+              description: 7 shops are waiting to be reconciled. Customers are affected only if a repair is delayed.
               dashboard_url: http://localhost:3000/d/shop-operator
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorOverloaded.md
       - {eval_time: 35m, alertname: ShopOperatorOverloaded}
@@ -142,7 +146,8 @@ tests:
             exp_annotations:
               summary: No running shop-operator manages shops/demo
               description: >-
-                It is left to an installation that reports nothing. Customers are served, but nothing is repaired.
+                The shop belongs to an operator installation that reports no metrics. The shop still serves customers,
+                but no operator repairs it.
               dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopManagedElsewhere.md
       - {eval_time: 35m, alertname: ShopManagedElsewhere}

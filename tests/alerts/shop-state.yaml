@@ -17,8 +17,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: The spec of shops/demo is refused
-              description: The last edit has no effect. Customers are served by the spec that was accepted before.
+              summary: The spec of shops/demo was rejected
+              description: >-
+                The latest change to the ShopDeployment was not applied. The shop serves customers with the last
+                accepted spec.
               dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSpecRefused.md
       - {eval_time: 24m, alertname: ShopSpecRefused}
@@ -42,8 +44,9 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: shops/demo waits for a person
-              description: Pods cannot start, or the spec cannot be carried out. Customers usually notice nothing yet.
+              summary: shops/demo is stalled and requires manual action
+              description: >-
+                Pods cannot start, or the operator cannot apply the spec. Customers are usually not affected yet.
               dashboard_url: http://localhost:3000/d/shop-operator?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopStalled.md
       - {eval_time: 34m, alertname: ShopStalled}
@@ -74,7 +77,7 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, component: service, part: order, severity: warning}
             exp_annotations:
               summary: service/order of shops/demo is degraded
-              description: It has not served as it should for 30 minutes. Customers may not notice yet.
+              description: The component has not been fully healthy for 30 minutes. Customers may not be affected yet.
               dashboard_url: http://localhost:3000/d/shop-overview?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDegraded.md
       - {eval_time: 55m, alertname: ShopDegraded}
@@ -99,7 +102,8 @@ tests:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
               summary: shops/demo is no longer redundant
-              description: Customers still buy. The loss of one more node or volume can stop them or lose orders.
+              description: >-
+                Customers can still place orders, but losing one more node or volume can cause an outage or data loss.
               dashboard_url: http://localhost:3000/d/shop-shards?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRedundant.md
       - {eval_time: 65m, alertname: ShopNotRedundant}
@@ -116,8 +120,10 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, severity: warning}
             exp_annotations:
-              summary: A part of shops/demo is too small, or soon will be
-              description: Customers may not notice yet. The condition CapacitySufficient says which part, when and why.
+              summary: A component of shops/demo is running out of capacity
+              description: >-
+                Customers may not be affected yet. The CapacitySufficient condition names the component, the expected
+                date and the cause.
               dashboard_url: http://localhost:3000/d/shop-sizing?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopCapacityShort.md
       - {eval_time: 45m, alertname: ShopCapacityShort}
@@ -137,8 +143,9 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shops, shop: demo, part: logs, pod: demo-logs-0, container: store, severity: warning}
             exp_annotations:
-              summary: demo-logs-0 of shops/demo keeps crashing
-              description: Its container store was restarted 3 times in an hour. Each time, single customers may get an error.
+              summary: Pod demo-logs-0 of shops/demo keeps crashing
+              description: >-
+                Container store restarted 3 times in the last hour. Each restart can fail some customer requests.
               dashboard_url: http://localhost:3000/d/shop-capacity?var-namespace=shops&var-shop=demo
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopContainerRestarts.md
       - {eval_time: 135m, alertname: ShopContainerRestarts}

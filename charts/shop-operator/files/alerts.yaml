@@ -112,11 +112,11 @@ groups:
         keep_firing_for: 3m
         labels: {severity: critical}
         annotations:
-          summary: Customers of {{ $labels.namespace }}/{{ $labels.shop }} cannot buy
+          summary: Customers of {{ $labels.namespace }}/{{ $labels.shop }} cannot place orders
           description: >-
-            Synthetic orders fail
+            Synthetic orders are failing
             {{- range printf "shop_synthetic_order_failure{namespace='%s',shop='%s'} > 0" $labels.namespace $labels.shop | query }}
-            at {{ .Labels.tier }}{{ end }}. Those of customers probably fail as well, at least in one shard.
+            at {{ .Labels.tier }}{{ end }}. Customer orders are probably failing too, on at least one shard.
             {{- range printf "shop_component_state{namespace='%s',shop='%s',state=~'Unavailable|Progressing',component!='observability'}" $labels.namespace $labels.shop | query }}
             {{ .Labels.component }}{{ with .Labels.part }}/{{ . }}{{ end }} is {{ .Labels.state }}.{{ end }}
           dashboard_url: >-
@@ -132,8 +132,10 @@ groups:
         keep_firing_for: 3m
         labels: {severity: critical}
         annotations:
-          summary: Nobody knows whether customers of {{ $labels.namespace }}/{{ $labels.shop }} can buy
-          description: The operator cannot complete a synthetic order. All customers may be affected, or none.
+          summary: Availability of {{ $labels.namespace }}/{{ $labels.shop }} is unknown
+          description: >-
+            The operator has no recent synthetic order result, so it cannot determine whether customers can place
+            orders.
           dashboard_url: >-
             http://localhost:3000/d/shop-overview?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReadyUnknown.md
@@ -151,8 +153,8 @@ groups:
           and sum_over_time(shop:journey_errors:rate5m{journey="checkout"}[1h]) * 60 > 10
         labels: {severity: critical, window: 1h}
         annotations: &checkouts
-          summary: Checkouts of {{ $labels.namespace }}/{{ $labels.shop }} fail
-          description: Customers got an error for {{ $value | humanizePercentage }} of their checkouts; 0.01% may fail.
+          summary: Checkout errors in {{ $labels.namespace }}/{{ $labels.shop }} are burning the error budget
+          description: "{{ $value | humanizePercentage }} of customers' checkouts failed. The SLO allows 0.01%."
           dashboard_url: >-
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopCheckoutErrorBudgetBurn.md
@@ -196,8 +198,8 @@ groups:
           and sum without (journey) (sum_over_time(shop:journey_errors:rate5m{journey=~"browse|read"}[1h])) * 60 > 10
         labels: {severity: critical, window: 1h}
         annotations: &reads
-          summary: Reads of {{ $labels.namespace }}/{{ $labels.shop }} fail
-          description: Customers got an error for {{ $value | humanizePercentage }} of their reads; 0.01% may fail.
+          summary: Read errors in {{ $labels.namespace }}/{{ $labels.shop }} are burning the error budget
+          description: "{{ $value | humanizePercentage }} of customers' read requests failed. The SLO allows 0.01%."
           dashboard_url: >-
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReadErrorBudgetBurn.md
@@ -243,8 +245,10 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The journey {{ $labels.journey }} of {{ $labels.namespace }}/{{ $labels.shop }} fails
-          description: Customers got an error for {{ $value | humanizePercentage }} of these requests in the last five minutes.
+          summary: High error rate for {{ $labels.journey }} requests in {{ $labels.namespace }}/{{ $labels.shop }}
+          description: >-
+            {{ $value | humanizePercentage }} of customers' {{ $labels.journey }} requests failed in the last five
+            minutes.
           dashboard_url: >-
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopJourneyFails.md
@@ -265,10 +269,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Requests of {{ $labels.namespace }}/{{ $labels.shop }} that belong to no journey fail
+          summary: High error rate for requests without an SLO in {{ $labels.namespace }}/{{ $labels.shop }}
           description: >-
-            {{ $value | humanizePercentage }} of them get an error. Customers may be unable to cancel, staff to refund, and
-            merchants to edit; pictures and custom services may be affected.
+            {{ $value | humanizePercentage }} of these requests are failing. Customer cancellations, refunds, merchant
+            edits, pictures or custom services may be affected.
           dashboard_url: >-
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRequestsFail.md
@@ -286,9 +290,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The rate limit of {{ $labels.namespace }}/{{ $labels.shop }} refuses many requests
+          summary: The rate limit of {{ $labels.namespace }}/{{ $labels.shop }} is rejecting many requests
           description: >-
-            {{ $value | humanizePercentage }} of them get a 429. Either it fends somebody off, or it hits customers.
+            {{ $value | humanizePercentage }} of requests are rejected with HTTP 429. The limit is either blocking an
+            abusive client or is too low for legitimate customers.
           dashboard_url: >-
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRateLimitRefusesMany.md
@@ -306,9 +311,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Customers of {{ $labels.namespace }}/{{ $labels.shop }} get degraded answers ({{ $labels.reason }})
+          summary: "{{ $labels.namespace }}/{{ $labels.shop }} is serving degraded responses ({{ $labels.reason }})"
           description: >-
-            {{ $value | humanizePercentage }} of customers' requests are affected. The shop's status names the service.
+            {{ $value | humanizePercentage }} of customers' requests get a degraded response. The ShopDeployment status
+            names the affected service.
           dashboard_url: >-
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopAnswersDegraded.md
@@ -323,8 +329,10 @@ groups:
           and sum_over_time(shop:journey_slow:rate5m[1h]) * 60 > 50
         labels: {severity: critical, window: 1h}
         annotations: &latency
-          summary: The journey {{ $labels.journey }} of {{ $labels.namespace }}/{{ $labels.shop }} is slow
-          description: Customers waited too long for {{ $value | humanizePercentage }} of the answers; 1% may be slow.
+          summary: High latency for {{ $labels.journey }} requests in {{ $labels.namespace }}/{{ $labels.shop }}
+          description: >-
+            {{ $value | humanizePercentage }} of customers' {{ $labels.journey }} requests exceeded the latency
+            threshold. The SLO allows 1%.
           dashboard_url: >-
             http://localhost:3000/d/shop-gateway?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLatencyBudgetBurn.md
@@ -359,9 +367,10 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The payment provider of {{ $labels.namespace }}/{{ $labels.shop }} does not answer
+          summary: The payment provider of {{ $labels.namespace }}/{{ $labels.shop }} is not responding
           description: >-
-            {{ $value | humanizePercentage }} of the calls fail. All customers' orders wait for their payment.
+            {{ $value | humanizePercentage }} of calls to the provider are failing. Customers' orders are waiting for
+            payment.
           dashboard_url: >-
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentProviderFails.md
@@ -373,8 +382,8 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Orders of {{ $labels.namespace }}/{{ $labels.shop }} are stuck
-          description: Customers have waited more than a minute for the confirmation of {{ $value }} orders.
+          summary: Orders in {{ $labels.namespace }}/{{ $labels.shop }} are stuck
+          description: "{{ $value }} customer orders have been waiting for confirmation for more than a minute."
           dashboard_url: >-
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOrdersStuck.md
@@ -389,9 +398,9 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The payment provider of {{ $labels.namespace }}/{{ $labels.shop }} declines most payments
+          summary: The payment provider of {{ $labels.namespace }}/{{ $labels.shop }} is declining most payments
           description: >-
-            {{ $value | humanizePercentage }} of the payments are declined, and those customers' orders cancelled.
+            {{ $value | humanizePercentage }} of payments are declined. The affected customers' orders are cancelled.
           dashboard_url: >-
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentsDeclined.md
@@ -405,8 +414,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.shop }} sends no mails"
-          description: No mail was sent in 30 minutes, and attempts fail. Customers miss their confirmations.
+          summary: "{{ $labels.namespace }}/{{ $labels.shop }} cannot send email"
+          description: >-
+            Delivery attempts are failing, and no email was sent in the last 30 minutes. Customers are not receiving
+            order confirmations.
           dashboard_url: >-
             http://localhost:3000/d/shop-services?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMailsNotSent.md
@@ -419,8 +430,10 @@ groups:
         keep_firing_for: 3m
         labels: {severity: warning}
         annotations:
-          summary: The spec of {{ $labels.namespace }}/{{ $labels.shop }} is refused
-          description: The last edit has no effect. Customers are served by the spec that was accepted before.
+          summary: The spec of {{ $labels.namespace }}/{{ $labels.shop }} was rejected
+          description: >-
+            The latest change to the ShopDeployment was not applied. The shop serves customers with the last accepted
+            spec.
           dashboard_url: >-
             http://localhost:3000/d/shop-operator?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSpecRefused.md
@@ -434,8 +447,8 @@ groups:
         keep_firing_for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.shop }} waits for a person"
-          description: Pods cannot start, or the spec cannot be carried out. Customers usually notice nothing yet.
+          summary: "{{ $labels.namespace }}/{{ $labels.shop }} is stalled and requires manual action"
+          description: Pods cannot start, or the operator cannot apply the spec. Customers are usually not affected yet.
           dashboard_url: >-
             http://localhost:3000/d/shop-operator?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopStalled.md
@@ -454,7 +467,7 @@ groups:
           summary: >-
             {{ $labels.component }}{{ with $labels.part }}/{{ . }}{{ end }} of
             {{ $labels.namespace }}/{{ $labels.shop }} is degraded
-          description: It has not served as it should for 30 minutes. Customers may not notice yet.
+          description: The component has not been fully healthy for 30 minutes. Customers may not be affected yet.
           dashboard_url: >-
             http://localhost:3000/d/shop-overview?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDegraded.md
@@ -470,7 +483,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.shop }} is no longer redundant"
-          description: Customers still buy. The loss of one more node or volume can stop them or lose orders.
+          description: >-
+            Customers can still place orders, but losing one more node or volume can cause an outage or data loss.
           dashboard_url: >-
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRedundant.md
@@ -481,8 +495,10 @@ groups:
         keep_firing_for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "A part of {{ $labels.namespace }}/{{ $labels.shop }} is too small, or soon will be"
-          description: Customers may not notice yet. The condition CapacitySufficient says which part, when and why.
+          summary: A component of {{ $labels.namespace }}/{{ $labels.shop }} is running out of capacity
+          description: >-
+            Customers may not be affected yet. The CapacitySufficient condition names the component, the expected date
+            and the cause.
           dashboard_url: >-
             http://localhost:3000/d/shop-sizing?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopCapacityShort.md
@@ -495,10 +511,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} keeps crashing"
+          summary: Pod {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} keeps crashing
           description: >-
-            Its container {{ $labels.container }} was restarted {{ $value }} times in an hour.
-            Each time, single customers may get an error.
+            Container {{ $labels.container }} restarted {{ $value }} times in the last hour. Each restart can fail some
+            customer requests.
           dashboard_url: >-
             http://localhost:3000/d/shop-capacity?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopContainerRestarts.md
@@ -520,7 +536,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Database {{ $labels.part }} of {{ $labels.namespace }}/{{ $labels.shop }} has no primary
-          description: It takes no writes. Customers whose data it holds cannot buy.
+          description: The database does not accept writes. Customers whose data it holds cannot place orders.
           dashboard_url: >-
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDatabaseWithoutPrimary.md
@@ -534,7 +550,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Database {{ $labels.database }} of {{ $labels.namespace }}/{{ $labels.shop }} keeps failing over
-          description: Three times within an hour. Customers wait each time, and the next failover may take 25 s.
+          description: >-
+            The primary changed at least three times in the last hour. Each failover delays customer requests, and the
+            next one may take 25 s.
           dashboard_url: >-
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPrimaryFlapping.md
@@ -546,8 +564,8 @@ groups:
         keep_firing_for: 3m
         labels: {severity: warning}
         annotations:
-          summary: Backups of {{ $labels.namespace }}/{{ $labels.shop }} fail
-          description: Customers notice nothing, but what they do now may be in no restore point.
+          summary: Backups of {{ $labels.namespace }}/{{ $labels.shop }} are failing
+          description: Customers are not affected, but recent data may not be recoverable from a backup.
           dashboard_url: >-
             http://localhost:3000/d/shop-backups?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRecoverable.md
@@ -558,8 +576,10 @@ groups:
         for: 20m
         labels: {severity: warning}
         annotations:
-          summary: The move of {{ $labels.database }} of {{ $labels.namespace }}/{{ $labels.shop }} does not go on
-          description: Customers notice nothing, but two sets of servers run and migrations wait.
+          summary: The move of database {{ $labels.database }} of {{ $labels.namespace }}/{{ $labels.shop }} is stuck
+          description: >-
+            Customers are not affected, but the source and target servers are both running, and schema migrations are on
+            hold.
           dashboard_url: >-
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMoveStuck.md
@@ -571,8 +591,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The event stream of {{ $labels.namespace }}/{{ $labels.shop }} is behind
-          description: Customers can buy, but subscribers and the search index wait, and outboxes may grow.
+          summary: The event stream of {{ $labels.namespace }}/{{ $labels.shop }} is lagging
+          description: >-
+            Customers can place orders, but subscribers and the search index receive events late, and outbox tables may
+            grow.
           dashboard_url: >-
             http://localhost:3000/d/shop-stream?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopStreamBehind.md
@@ -582,8 +604,9 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: A consumer of {{ $labels.namespace }}/{{ $labels.shop }} has set events aside
-          description: Customers notice nothing. The consumer goes on with the next ones.
+          summary: A stream consumer of {{ $labels.namespace }}/{{ $labels.shop }} has set events aside
+          description: >-
+            The consumer could not process some events and has continued with later ones. Customers are not affected.
           dashboard_url: >-
             http://localhost:3000/d/shop-stream?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopEventsSetAside.md
@@ -595,8 +618,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: PostgreSQL answers the searches of {{ $labels.namespace }}/{{ $labels.shop }}
-          description: Customers find products, but without synonyms and in a worse order.
+          summary: Search in {{ $labels.namespace }}/{{ $labels.shop }} has fallen back to PostgreSQL
+          description: Customers can still search, but without synonyms and with less relevant ranking.
           dashboard_url: >-
             http://localhost:3000/d/shop-search?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSearchFallsBack.md
@@ -606,7 +629,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Drill {{ $labels.drill }} of {{ $labels.namespace }}/{{ $labels.shop }} has failed
-          description: A real failure of its kind would cost customers more than is planned for.
+          description: A real failure of the same kind would affect customers more than the drill allows.
           dashboard_url: >-
             http://localhost:3000/d/shop-drills?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDrillFailed.md
@@ -616,8 +639,9 @@ groups:
         expr: time() - max by (namespace, shop, drill) (shop_drill_due_timestamp_seconds) > 45 * 60
         labels: {severity: warning}
         annotations:
-          summary: Drill {{ $labels.drill }} of {{ $labels.namespace }}/{{ $labels.shop }} has not run
-          description: Customers notice nothing, but nobody knows what a failure would cost by now.
+          summary: Drill {{ $labels.drill }} of {{ $labels.namespace }}/{{ $labels.shop }} is overdue
+          description: >-
+            The drill did not run on schedule, so its last result may be out of date. Customers are not affected.
           dashboard_url: >-
             http://localhost:3000/d/shop-drills?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDrillOverdue.md
@@ -635,8 +659,9 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Standby {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} does not hear all sentinels
-          description: Customers notice nothing yet. A failover to it may take 25 s instead of 3.
+          summary: >-
+            Standby {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} has lost contact with some sentinels
+          description: A failover to this standby may take 25 s instead of 3 s. Customers are not affected yet.
           dashboard_url: >-
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopSentinelsMissing.md
@@ -647,9 +672,10 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Standby {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.shop }} lags behind
+          summary: Standby {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.shop }} has high replication lag
           description: >-
-            It is {{ $value | humanize1024 }}B behind its primary and cannot take over. Customers notice nothing yet.
+            The standby is {{ $value | humanize1024 }}B behind its primary and cannot be promoted. Customers are not
+            affected yet.
           dashboard_url: >-
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReplicationLag.md
@@ -660,8 +686,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.part }} of {{ $labels.namespace }}/{{ $labels.shop }} has no free connection"
-          description: "{{ $value }} clients wait. Customers whose data this database holds get slow answers or errors."
+          summary: Connection pool {{ $labels.part }} of {{ $labels.namespace }}/{{ $labels.shop }} is exhausted
+          description: >-
+            {{ $value }} clients are waiting for a connection. Customers whose data this database holds get slow
+            responses or errors.
           dashboard_url: >-
             http://localhost:3000/d/shop-databases?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPoolerSaturated.md
@@ -672,9 +700,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A transaction in {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }} does not end
+          summary: Long-running transaction in {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shop }}
           description: >-
-            It has been open for {{ $value | humanizeDuration }}. Tables bloat, and customers wait for what it locks.
+            A transaction has been open for {{ $value | humanizeDuration }}. It causes table bloat, and its locks can
+            block customer requests.
           dashboard_url: >-
             http://localhost:3000/d/shop-databases?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopLongTransaction.md
@@ -685,8 +714,11 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shop }} runs out of partitions
-          description: "Months with a partition after this one: {{ $value }}. Then its customers cannot buy."
+          summary: >-
+            Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shop }} is running out of order partitions
+          description: >-
+            Monthly partitions left after the current month: {{ $value }}. When they run out, customers on this shard
+            cannot place orders.
           dashboard_url: >-
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPartitionsRunOut.md
@@ -698,10 +730,10 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations: &volume
-          summary: A volume of {{ $labels.namespace }}/{{ $labels.shop }} fills up
+          summary: A volume of {{ $labels.namespace }}/{{ $labels.shop }} is filling up
           description: >-
-            {{ $labels.persistentvolumeclaim }} has {{ $value | humanizePercentage }} free.
-            Customers cannot buy when a database or RabbitMQ runs out of space.
+            {{ $labels.persistentvolumeclaim }} has {{ $value | humanizePercentage }} free. Customers cannot place
+            orders if a database or RabbitMQ runs out of space.
           dashboard_url: >-
             http://localhost:3000/d/shop-capacity?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopVolumeFillsUp.md
@@ -730,8 +762,9 @@ groups:
         keep_firing_for: 5m
         labels: {severity: critical}
         annotations:
-          summary: RabbitMQ of {{ $labels.namespace }}/{{ $labels.shop }} refuses events
-          description: A node is short of disk space or memory. Customers can order, but no order is confirmed.
+          summary: RabbitMQ of {{ $labels.namespace }}/{{ $labels.shop }} is blocking publishers
+          description: >-
+            A RabbitMQ node is low on disk space or memory. Customers can place orders, but no order is confirmed.
           dashboard_url: >-
             http://localhost:3000/d/shop-messages?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPublishersBlocked.md
@@ -745,10 +778,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Events of {{ $labels.namespace }}/{{ $labels.shop }} are not published
+          summary: Events of {{ $labels.namespace }}/{{ $labels.shop }} are not being published
           description: >-
-            The oldest in {{ $labels.outbox }} of {{ $labels.tier }} waits for {{ $value | humanizeDuration }}.
-            Customers' orders or mails wait with it.
+            The oldest event in {{ $labels.outbox }} of {{ $labels.tier }} has been waiting for
+            {{ $value | humanizeDuration }}. Customers' orders or emails are delayed.
           dashboard_url: >-
             http://localhost:3000/d/shop-messages?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOutboxNotDraining.md
@@ -761,8 +794,9 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Messages of {{ $labels.namespace }}/{{ $labels.shop }} pile up
-          description: "{{ $value }} wait for a worker. Customers' orders, mails or recommendations are late."
+          summary: The message backlog of {{ $labels.namespace }}/{{ $labels.shop }} is growing
+          description: >-
+            {{ $value }} messages are waiting for a worker. Customers' orders, emails or recommendations are delayed.
           dashboard_url: >-
             http://localhost:3000/d/shop-messages?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopQueueBacklog.md
@@ -777,9 +811,12 @@ groups:
           ) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.shop }} gave up messages{{ with $labels.queue }} of {{ . }}{{ end }}"
+          summary: >-
+            {{ $labels.namespace }}/{{ $labels.shop }} has dead-lettered messages{{ with $labels.queue }} from
+            {{ . }}{{ end }}
           description: >-
-            About {{ $value | printf "%.0f" }} in 24 hours. Single customers may miss a confirmation or a mail.
+            Messages dead-lettered in the last 24 hours: about {{ $value | printf "%.0f" }}. Some customers may be
+            missing an order confirmation or an email.
           dashboard_url: >-
             http://localhost:3000/d/shop-messages?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopDeadLetters.md
@@ -790,9 +827,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Orders, stock and payments of {{ $labels.namespace }}/{{ $labels.shop }} disagree
+          summary: Orders, stock and payments of {{ $labels.namespace }}/{{ $labels.shop }} are inconsistent
           description: >-
-            {{ $value }} violations of {{ $labels.invariant }} were not repaired. Single customers' orders may be wrong.
+            Reconciliation has not repaired {{ $value }} violations of {{ $labels.invariant }}. Some customers' orders
+            may be incorrect.
           dashboard_url: >-
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationViolation.md
@@ -808,9 +846,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Orders, stock and payments of {{ $labels.namespace }}/{{ $labels.shop }} are not compared
+          summary: Consistency checks of {{ $labels.namespace }}/{{ $labels.shop }} have stopped
           description: >-
-            The last complete check was {{ $value | humanizeDuration }} ago. A customer's stuck order stays stuck.
+            Orders, stock and payments were last fully checked {{ $value | humanizeDuration }} ago. Stuck customer
+            orders are not being repaired.
           dashboard_url: >-
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopReconciliationStale.md
@@ -826,8 +865,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Pods of {{ $labels.namespace }}/{{ $labels.shop }} are not scraped
-          description: Customers notice nothing, but some alerts about this shop cannot fire.
+          summary: Pods of {{ $labels.namespace }}/{{ $labels.shop }} are not being scraped
+          description: Some alerts for this shop cannot fire. Customers are not affected.
           dashboard_url: >-
             http://localhost:3000/d/shop-capacity?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopMetricsMissing.md
@@ -838,8 +877,10 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: No shop-operator is at work{{ with $labels.namespace }} in {{ . }}{{ end }}
-          description: Shops run on, but nothing is repaired, and nobody is told when customers cannot buy.
+          summary: No shop-operator is active{{ with $labels.namespace }} in {{ . }}{{ end }}
+          description: >-
+            Shops keep running, but the operator does not repair them, and ShopNotReady cannot fire if customers are
+            unable to place orders.
           dashboard_url: http://localhost:3000/d/shop-operator
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorDown.md
 
@@ -850,8 +891,8 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: Task {{ $labels.task }} for {{ $labels.namespace }}/{{ $labels.shop }} keeps failing
-          description: The shop is not changed or repaired as it should be. Customers usually notice nothing.
+          summary: Operator task {{ $labels.task }} for {{ $labels.namespace }}/{{ $labels.shop }} keeps failing
+          description: The operator cannot complete a change or repair. Customers are usually not affected.
           dashboard_url: >-
             http://localhost:3000/d/shop-operator?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorTaskFails.md
@@ -862,8 +903,9 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The shop-operator in {{ $labels.namespace }} cannot keep up
-          description: "{{ $value }} shops wait for their turn. Customers notice only when a repair comes late."
+          summary: The shop-operator in {{ $labels.namespace }} is overloaded
+          description: >-
+            {{ $value }} shops are waiting to be reconciled. Customers are affected only if a repair is delayed.
           dashboard_url: http://localhost:3000/d/shop-operator
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOperatorOverloaded.md
 
@@ -877,7 +919,8 @@ groups:
         annotations:
           summary: No running shop-operator manages {{ $labels.namespace }}/{{ $labels.shop }}
           description: >-
-            It is left to an installation that reports nothing. Customers are served, but nothing is repaired.
+            The shop belongs to an operator installation that reports no metrics. The shop still serves customers, but
+            no operator repairs it.
           dashboard_url: >-
             http://localhost:3000/d/shop-operator?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopManagedElsewhere.md
