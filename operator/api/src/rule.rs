@@ -69,9 +69,9 @@ pub fn between(min: u32, max: u32) -> Rule {
 
 /// Why a detection time is too short, and too long.
 pub const DETECTION_TOO_SHORT: &str =
-    "must be at least 1s: a probe comes every 500ms, and takes a round trip and a write to the disk";
+    "must be at least 1s: probes run every 500ms, and each needs a network round trip and a disk write";
 pub const DETECTION_TOO_LONG: &str =
-    "must be at most 10s: after that PostgreSQL gives a standby up by itself, which could then not take over";
+    "must be at most 10s: after that, PostgreSQL disconnects the standby, which then cannot be promoted";
 pub const AT_MOST_AN_HOUR: &str = "must be at most 1h";
 
 pub fn detection_time() -> [Rule; 2] {
@@ -125,7 +125,7 @@ pub fn never_lowered(field: &str, way_out: &str) -> Rule {
 pub fn synchronous_needs_a_standby() -> Rule {
     let rule = rule(
         "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1",
-        "true needs replicas of at least 1: a commit waits for a standby",
+        "needs replicas of at least 1: a commit waits for a standby",
     );
     Rule {
         field_path: Some(".synchronous".into()),
@@ -138,7 +138,7 @@ pub fn no_reserved_parameters() -> Rule {
     rule(
         format!("self.all(name, !(name in [{list}]))"),
         format!(
-            "names a parameter that the operator sets itself; these are {}",
+            "must not contain a parameter that the operator manages: {}",
             RESERVED_PARAMETERS.join(", ")
         ),
     )
@@ -148,7 +148,7 @@ pub fn no_reserved_parameters() -> Rule {
 pub fn parameters_have_one_spelling() -> Rule {
     rule(
         "self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))",
-        "names of parameters are lower-case letters, digits, '_' and '.', starting with a letter or '_'",
+        "parameter names must consist of lower-case letters, digits, '_' and '.', and start with a letter or '_'",
     )
 }
 
@@ -165,7 +165,7 @@ pub fn no_reserved_labels() -> Rule {
     rule(
         format!("self.all(key, {} && !(key in [{names}]))", prefixes.join(" && ")),
         format!(
-            "names a label that the operator or Kubernetes sets itself ({}…, {})",
+            "must not contain a label reserved for the operator or Kubernetes ({}…, {})",
             RESERVED_LABEL_PREFIXES.join("…, "),
             RESERVED_LABELS.join(", ")
         ),
@@ -175,7 +175,7 @@ pub fn no_reserved_labels() -> Rule {
 pub fn no_reserved_annotations() -> Rule {
     rule(
         format!("self.all(key, !key.startsWith('{RESERVED_ANNOTATION_PREFIX}'))"),
-        format!("annotations starting with {RESERVED_ANNOTATION_PREFIX} are set by the operator"),
+        format!("annotations starting with {RESERVED_ANNOTATION_PREFIX} are reserved for the operator"),
     )
 }
 
@@ -225,7 +225,7 @@ pub fn a_password_is_not_sent_in_clear() -> Rule {
 pub fn a_receiver_has_a_channel() -> Rule {
     rule(
         "has(self.email) || has(self.webhook) || has(self.slack) || has(self.pagerDuty)",
-        "needs at least one of email, webhook, slack and pagerDuty",
+        "must set at least one of email, webhook, slack or pagerDuty",
     )
 }
 
@@ -237,7 +237,7 @@ pub fn replicas_or_autoscaling() -> Rule {
 }
 
 pub const EXTERNAL_HAS_ONLY_BOUNDS: &str =
-    "external needs maxReplicas, for the connection budget, and takes neither targetCpuUtilization nor behavior";
+    "external requires maxReplicas for the connection budget, and does not allow targetCpuUtilization or behavior";
 
 pub fn external_has_only_bounds() -> Rule {
     rule(
@@ -313,7 +313,8 @@ pub fn one_or_a_cluster() -> Rule {
     )
 }
 
-pub const SINGLE_OR_CLUSTER: &str = "cannot change between 1 (a single server) and a cluster; leave it out to go on";
+pub const SINGLE_OR_CLUSTER: &str =
+    "cannot change between 1 (a single server) and a cluster; omit it to keep the current value";
 
 pub fn stays_single_or_a_cluster() -> Rule {
     let holds = "!has(oldSelf.shards) || !has(self.shards) || (self.shards == 1) == (oldSelf.shards == 1)";
@@ -355,7 +356,7 @@ pub fn only_a_database_has_a_primary() -> Rule {
              || !(has(self.spec.target.shard) || self.spec.target.action in ['switchover', 'diskHang', 'move'])"
         ),
         format!(
-            "must be one of {} for a shard, switchover, diskHang or move",
+            "must be one of {} when shard is set or the action is switchover, diskHang or move",
             databases.join(", ")
         ),
     );
@@ -365,13 +366,13 @@ pub fn only_a_database_has_a_primary() -> Rule {
 pub fn only_dependencies_go_down() -> Rule {
     let rule = rule(
         "self.spec.target.action != 'dependencyDown' || self.spec.target.component in ['redis', 'rabbitmq', 'kafka', 'opensearch']",
-        "must be redis, rabbitmq, kafka or opensearch for dependencyDown",
+        "must be redis, rabbitmq, kafka or opensearch when the action is dependencyDown",
     );
     rule.field_path(".spec.target.component")
 }
 
 pub fn recovery_before_the_fault_ends() -> Rule {
-    let why = "a run would pass merely because the fault ends";
+    let why = "otherwise a run would pass merely because the fault ends";
     let mut rule = shorter("hypothesis.recoveryTime", "target.duration", why);
     rule.rule += " || self.spec.target.action in ['podKill', 'switchover', 'restore', 'move']";
     rule
@@ -381,7 +382,7 @@ pub fn recovery_before_the_stop() -> Rule {
     shorter(
         "hypothesis.recoveryTime",
         "stop.outage",
-        "a run that could pass would be stopped",
+        "otherwise a run that could still pass would be stopped",
     )
 }
 
@@ -389,7 +390,7 @@ pub fn fault_before_the_end() -> Rule {
     shorter(
         "target.duration",
         "stop.maxDuration",
-        "the shop would have no time to recover",
+        "otherwise the shop would have no time to recover",
     )
 }
 
@@ -402,13 +403,16 @@ fn shorter(field: &str, other: &str, otherwise: &str) -> Rule {
 }
 
 pub fn same_shop() -> Rule {
-    rule("self == oldSelf", "cannot be changed: its runs are those of that shop")
+    rule(
+        "self == oldSelf",
+        "cannot be changed: the run history belongs to this shop",
+    )
 }
 
 pub fn five_fields() -> Rule {
     rule(
         "self.matches('^[^ ]+( +[^ ]+){4}$')",
-        "must have five fields: minute, hour, day of the month, month, day of the week",
+        "must be a cron expression with five fields: minute, hour, day of month, month and day of week",
     )
 }
 

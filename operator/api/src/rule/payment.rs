@@ -6,13 +6,13 @@ use kube::core::Rule;
 pub fn a_provider_has_its_secret() -> Rule {
     rule(
         "(self.provider == 'stripe') == has(self.secretRef)",
-        "the provider stripe needs a secretRef, and test takes none",
+        "secretRef is required for the provider stripe and not allowed for the provider test",
     )
 }
 
 pub fn a_provider_stays() -> Rule {
     rule(
         "has(self.payment) || !has(oldSelf.payment) || oldSelf.payment.provider == 'test'",
-        "without spec.payment everything would be free: if that is meant, set its provider to test",
+        "spec.payment cannot be removed, because all orders would be free; if that is intended, set provider to test",
     )
 }

@@ -17,17 +17,17 @@ pub const SHORTER_THAN_TIMEOUT: &str = "must be shorter than timeout, or no time
 pub const NO_SUCH_SERVICE: &str = "a policy needs a built-in service, or one of spec.services, of its name";
 pub const NEEDS_ADDRESSES: &str = "needs the customers' addresses, or all who have not logged in would share one limit: set \
     spec.gateway.externalTrafficPolicy to Local, name your proxies in spec.gateway.clientAddress, or set shadowMode";
-pub const TARGET_BELOW_TIMEOUT: &str = "must be shorter than timeout, or requests time out before any is shed";
+pub const TARGET_BELOW_TIMEOUT: &str = "must be shorter than timeout, or requests would time out before load is shed";
 pub const BODY_NEEDS_DEFAULT: &str = "is only for the mode Default";
-pub const FAIL_IS_NEVER_STALE: &str = "contradicts the mode Fail, which serves no stale answer";
-pub const DEFAULT_NEEDS_BODY: &str = "degrade.mode Default needs degrade.body, except for recommendation";
+pub const FAIL_IS_NEVER_STALE: &str = "cannot be set with the mode Fail, which never serves stale responses";
+pub const DEFAULT_NEEDS_BODY: &str = "degrade.mode Default requires degrade.body, except for recommendation";
 pub const STALE_NEEDS_CACHE: &str = "degrade.mode StaleCache and degrade.maxStaleness need cache: true";
-pub const NOTHING_PUBLIC: &str = "cache and degrade are for product, recommendation and custom services: accounts, orders, \
-    stock and payments must be shown as they are";
+pub const NOTHING_PUBLIC: &str = "cache and degrade apply only to product, recommendation and custom services: \
+    accounts, orders, stock and payments must be served as they are, never from a cache or a fallback";
 pub const NO_DEFAULT_PRODUCT: &str =
-    "degrade.mode of product must be StaleCache or Fail: no default stands in for a product";
+    "degrade.mode of product must be StaleCache or Fail: a default response cannot replace a product";
 pub const ONLY_BUILT_IN_SHED: &str =
-    "admissionControl is for built-in services: limit a custom one with circuitBreaker";
+    "admissionControl applies only to built-in services; use circuitBreaker to limit a custom service";
 
 pub fn a_target_is_below_the_timeout() -> Rule {
     let absent = "!has(self.timeout) || !has(self.admissionControl) || !has(self.admissionControl.latencyTarget)";
