@@ -8,8 +8,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct AutoscalingPolicy {
-    /// True: they follow their load, which needs metrics-server. False: the pods for the audience's peak run all the time.
-    /// Default: true, except in the size tiny and with `overcommit`.
+    /// If true, built-in services and their workers scale with their load, which requires metrics-server. If false,
+    /// they always run enough pods for the peak load of the audience. Defaults to true, except for the size `tiny` and
+    /// with `overcommit`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub enabled: Option<bool>,
 }
@@ -19,24 +20,27 @@ pub struct AutoscalingPolicy {
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [rule::max_not_below_min(), rule::external_has_only_bounds()]))]
 pub struct Autoscaling {
-    /// Pods at least, 1 to 1000; default: those for the audience's mean load, and enough to lose a node.
+    /// The minimum number of pods, from 1 to 1000. Defaults to enough pods to serve the average load of the audience
+    /// and to tolerate the loss of a node.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 1000)]))]
     pub min_replicas: Option<u16>,
-    /// Pods at most, 1 to 1000; default: those for twice the audience's peak. The connection budget counts with this number.
+    /// The maximum number of pods, from 1 to 1000. The database connection budget is based on this number. Defaults to
+    /// enough pods for twice the peak load of the audience.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 1000)]))]
     pub max_replicas: Option<u16>,
-    /// Percent of the requested CPU, 1 to 100; default 70. With `overcommit`, of what would be requested without it; in the
-    /// size tiny, of 100m.
+    /// The target CPU usage as a percentage of the CPU request, from 1 to 100. With `overcommit`, it refers to the
+    /// unreduced request, and for the size `tiny`, to `100m`. Defaults to 70.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 100)]))]
     pub target_cpu_utilization: Option<u16>,
-    /// As in a HorizontalPodAutoscaler.
+    /// The scaling behavior in each direction, as in a HorizontalPodAutoscaler.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub behavior: Option<Behavior>,
-    /// You scale the Deployment yourself, with KEDA, an autoscaler of your own or `kubectl scale`: the operator makes no
-    /// autoscaler and leaves the number alone. Needs `maxReplicas`, the most that you will run. Default false.
+    /// If true, you scale the Deployment yourself, for example with KEDA, your own autoscaler or `kubectl scale`. The
+    /// operator then creates no autoscaler and does not change the number of pods. You must set `maxReplicas` to the
+    /// most pods that you will run. Defaults to false.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub external: bool,
 }
@@ -44,10 +48,11 @@ pub struct Autoscaling {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Behavior {
-    /// Default: at once, to twice the pods or four more in 15 s.
+    /// The rules for scaling up. By default, scaling starts immediately and can double the pods or add four every 15
+    /// seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scale_up: Option<ScalingRules>,
-    /// Default: to the most that were needed in the last 900 s.
+    /// The rules for scaling down. By default, the highest number of pods needed in the last 900 seconds is kept.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scale_down: Option<ScalingRules>,
 }
@@ -55,18 +60,19 @@ pub struct Behavior {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ScalingRules {
-    /// For how long a change has to be called for before it is made, 0 to 3600.
+    /// How long a change must be recommended before it is applied, in seconds, from 0 to 3600.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 3600)]))]
     pub stabilization_window_seconds: Option<u16>,
-    /// Which of `policies` counts: `Max` (default), `Min`, or `Disabled` for no change in this direction.
+    /// Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction. Defaults
+    /// to `Max`.
     pub select_policy: SelectPolicy,
-    /// Limits of the speed; at most 8.
+    /// Limits on the rate of scaling. At most 8 are allowed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 8))]
     pub policies: Vec<ScalingPolicy>,
-    /// How far the CPU may be from its target without a change, such as `"0.05"`; default: the cluster's, usually 0.1. Needs
-    /// Kubernetes 1.35.
+    /// The fraction by which CPU usage can deviate from its target without scaling, such as `"0.05"`. Defaults to the
+    /// cluster's setting, usually 0.1. It requires Kubernetes 1.35.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(regex(pattern = r"^(0\.[0-9]{1,3}|[0-9]{1,3}m)$"))]
     pub tolerance: Option<String>,
@@ -83,13 +89,13 @@ pub enum SelectPolicy {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ScalingPolicy {
-    /// The unit of `value`.
+    /// The unit of `value`: `Pods` or `Percent`.
     #[serde(rename = "type")]
     pub unit: ScalingUnit,
-    /// The largest change in a period, 1 to 10000.
+    /// The largest change allowed in one period, from 1 to 10000.
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 10_000)]))]
     pub value: u16,
-    /// 1 to 1800.
+    /// The length of the period in seconds, from 1 to 1800.
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 1800)]))]
     pub period_seconds: u16,
 }
@@ -105,14 +111,16 @@ pub enum ScalingUnit {
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [rule::replicas_or_autoscaling()]))]
 pub struct Worker {
-    /// A fixed number of pods, 1 to 1000; default: as `spec.policies.autoscaling` says.
+    /// A fixed number of worker pods, from 1 to 1000. If unset, `spec.policies.autoscaling` determines how the worker
+    /// is scaled.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 1000)]))]
     pub replicas: Option<u16>,
-    /// By CPU and by `targetBacklog`. Not together with `replicas`.
+    /// Scales the worker by CPU usage and by `targetBacklog`. It cannot be combined with `replicas`. Changing it does
+    /// not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub autoscaling: Option<Autoscaling>,
-    /// Waiting messages for which an autoscaled worker has one pod, 10 to 50000; default 25.
+    /// The target number of queued messages per pod of an autoscaled worker, from 10 to 50000. Defaults to 25.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(10, 50_000)]))]
     pub target_backlog: Option<u16>,

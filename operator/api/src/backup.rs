@@ -13,23 +13,28 @@ pub const CONFIRM_ANNOTATION: &str = "shop-operator.io/confirm-restore";
 pub struct Backup {
     #[serde(flatten)]
     pub repository: Repository,
-    /// Say true once the encryption key is also kept outside this cluster; until then `Recoverable` is false.
+    /// Set this to true once a copy of the encryption key is stored outside this cluster. Until then, the `Recoverable`
+    /// condition is false. Defaults to false.
     #[serde(default)]
     pub key_is_kept_elsewhere: bool,
-    /// When all data are copied, as in cron, in UTC; default `0 2 * * Sun`.
+    /// The schedule of full backups, in cron format and in UTC. Defaults to `0 2 * * Sun`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 100))]
     pub full_schedule: Option<String>,
-    /// When what has changed is copied; default `0 2 * * *`. A restore replays the WAL since then.
+    /// The schedule of incremental backups, in cron format and in UTC. A restore replays the WAL written since the
+    /// preceding backup. Defaults to `0 2 * * *`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 100))]
     pub incremental_schedule: Option<String>,
-    /// For how many days a point can be restored, 1 to 90; default 14. What is older is deleted.
+    /// The number of days for which a restore point remains available, from 1 to 90. Older backups and WAL are deleted.
+    /// Defaults to 14.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 90))]
     pub retention_days: Option<u16>,
-    /// A point that this shop is to go back to, such as `20270101T120000Z`. It is loaded beside the data while the shop sells,
-    /// and nothing more happens until somebody confirms it as the condition `Restored` says. Removing it calls that off.
+    /// Requests an in-place point-in-time recovery (PITR) of this shop to a restore point, such as `20270101T120000Z`.
+    /// The restore point is loaded alongside the live data while the shop stays available. The restore then waits until
+    /// you confirm it as described in the `Restored` condition. Removing the field cancels the restore, unless it has
+    /// reached the `Switching` phase.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 16), regex(pattern = r"^[0-9]{8}T[0-9]{6}Z$"))]
     pub restore_to: Option<String>,
@@ -38,18 +43,20 @@ pub struct Backup {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Repository {
-    /// A store with the S3 API over HTTPS; default: that of `spec.storage`, which has to name the bucket.
+    /// The S3-compatible object store that holds the backups. It must use HTTPS. Defaults to the store in
+    /// `spec.storage`, which must then list the bucket.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub store: Option<ExternalStorage>,
-    /// In `store` it has to exist.
+    /// The name of the bucket that holds the backups. If `store` is set, the bucket must already exist.
     #[schemars(length(min = 3, max = 63), regex(pattern = r"^[a-z0-9][a-z0-9.-]*[a-z0-9]$"))]
     pub bucket: String,
-    /// A folder in the bucket, for one shop alone; default `/<namespace>/<name>` of this shop.
+    /// The directory of the backups in the bucket. Only one shop may write to it. Defaults to `/<namespace>/<name>` of
+    /// this shop.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 200), regex(pattern = r"^(/[A-Za-z0-9][A-Za-z0-9._-]*)+$"))]
     pub path: Option<String>,
-    /// A Secret of the shop's namespace with a long random `encryption-key`. Nothing can be restored without that, and
-    /// another key needs another `path`.
+    /// A Secret in the shop's namespace whose `encryption-key` entry contains a long random key. The backups cannot be
+    /// restored without this key. Using a different key requires a different `path`.
     pub key_secret_ref: StorageSecretRef,
 }
 
@@ -59,12 +66,13 @@ pub struct Repository {
 pub struct RestoreFrom {
     #[serde(flatten)]
     pub repository: Repository,
-    /// Such as `20270101T120000Z`: from that shop's `status.backup`, or a name in the folder `points` of its path.
+    /// The name of the restore point, such as `20270101T120000Z`. Take it from `status.backup` of the source shop, or
+    /// from the `points` directory under its backup path.
     #[schemars(length(max = 16), regex(pattern = r"^[0-9]{8}T[0-9]{6}Z$"))]
     pub point: String,
-    /// For a copy that customers must not hear from: it forgets their webhooks, may have no `email`, `payment` or `webhooks`,
-    /// and the operator has no
-    /// metrics of its status, and so no alerts. Default false.
+    /// Marks the shop as a test copy that must not contact customers. If true, the customers' webhooks are removed from
+    /// the restored data, and `email`, `payment` and `webhooks` must not be set in the spec. The operator exports no
+    /// status metrics for the copy, so no alerts based on them fire. Defaults to false.
     #[serde(default)]
     pub rehearsal: bool,
 }
@@ -72,17 +80,20 @@ pub struct RestoreFrom {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct BackupStatus {
-    /// Endpoint, bucket and path.
+    /// The location of the backups, consisting of the endpoint, bucket and path.
     pub url: String,
-    /// For `spec.restoreFrom.point`. A point is named by its time, in UTC.
+    /// The newest restore point, which can be used in `spec.restoreFrom.point`. Restore points are named after their
+    /// time in UTC.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub newest_point: Option<String>,
+    /// The oldest restore point that is still available.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub oldest_point: Option<String>,
-    /// Every database has a backup that ended then or later; RFC 3339.
+    /// The time at or after which every database last completed a backup, in RFC 3339 format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_backup: Option<String>,
-    /// The last drill that has shown whether these backups can be restored.
+    /// The result of the most recent restore test, which is a drill that established whether these backups can be
+    /// restored.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_rehearsal: Option<Rehearsal>,
 }
@@ -90,17 +101,19 @@ pub struct BackupStatus {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Rehearsal {
-    /// As in `status.backup`.
+    /// The location of the tested backups, in the same form as `status.backup.url` of the ShopDeployment.
     pub url: String,
+    /// The restore point that was tested.
     pub point: String,
-    /// When it began; RFC 3339.
+    /// The time at which the test started, in RFC 3339 format.
     pub time: String,
-    /// The age of the point then: what the loss of the cluster would have cost (RPO).
+    /// The age of the restore point when the test started, in seconds. It is the amount of data that losing the cluster
+    /// at that time would have cost (RPO).
     pub loss_seconds: u32,
-    /// Until the copy passed a synthetic order (RTO).
+    /// The time until the restored copy completed a synthetic order, in seconds (RTO).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restore_seconds: Option<u32>,
-    /// Why the point could not be restored.
+    /// The reason why the restore point could not be restored. It is absent if the test succeeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
 }
@@ -108,15 +121,20 @@ pub struct Rehearsal {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RestoreStatus {
+    /// The restore point that is being restored.
     pub point: String,
-    /// Of the spec that has asked for it.
+    /// The `metadata.generation` of the spec that requested the restore.
     pub generation: i64,
-    /// It can be called off until it is `Switching`.
+    /// The phase of the restore. In `Loading`, the restore point is loaded alongside the live data and then awaits
+    /// confirmation. In `Stopping`, the gateway and the services are stopped. In `Switching`, the databases switch to
+    /// the restored data, and the restore can no longer be cancelled. `Done` means that all databases have switched.
     pub phase: Phase,
-    /// For the annotation `shop-operator.io/confirm-restore`, while the point is loaded and waits for that.
+    /// The value to set in the `shop-operator.io/confirm-restore` annotation to confirm the restore. It is present
+    /// while the restore point is loaded and awaits confirmation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confirmation: Option<String>,
-    /// Made when the shop had closed, if that succeeded: going back to it undoes this restore.
+    /// The restore point that was created after the shop stopped serving, if creating it succeeded. Restoring to it
+    /// undoes this restore.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_point: Option<String>,
 }

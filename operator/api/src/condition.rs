@@ -3,54 +3,70 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Customers can buy: the last synthetic order passed.
+/// The shop can take orders. It is true when the most recent synthetic order was paid and confirmed in every shard.
 pub const READY: &str = "Ready";
-/// The spec as it is now can be carried out.
+/// The current spec is valid and the operator can apply it. If false, the message lists the problems.
 pub const VALID: &str = "Valid";
-/// Some part does not serve as it should, whether or not customers notice.
+/// At least one component is not working as intended, whether or not customers are affected.
 pub const DEGRADED: &str = "Degraded";
-/// Customers go on buying, and no acknowledged order is lost, when any one node or volume is lost.
+/// The shop stays available, and loses no acknowledged order, if any single node or volume is lost.
 pub const REDUNDANT: &str = "Redundant";
-/// A restore point of the last five minutes would outlive the cluster. Absent without `spec.backup`.
+/// A restore point from the last five minutes would survive the loss of the cluster. The condition is absent unless
+/// `spec.backup` is set.
 pub const RECOVERABLE: &str = "Recoverable";
-/// All databases have the point of `spec.backup.restoreTo` or `spec.restoreFrom`. Absent without either.
+/// All databases have been restored to the point in `spec.backup.restoreTo` or `spec.restoreFrom`. The condition is
+/// absent unless one of these fields is set.
 pub const RESTORED: &str = "Restored";
-/// Its parts talk by TLS.
+/// The components of the shop communicate with each other over TLS.
 pub const ENCRYPTED: &str = "Encrypted";
-/// Every gateway has the routes and policies of the spec in force, as in the Gateway API.
+/// Every gateway pod has applied the routes and policies of the spec. The condition follows the Gateway API condition
+/// of the same name, and is also reported for each entry of `status.policies`.
 pub const PROGRAMMED: &str = "Programmed";
-/// No part is too small for its load, or will be within three months.
+/// No component is too small for its load, or is predicted to become too small within three months.
 pub const CAPACITY_SUFFICIENT: &str = "CapacitySufficient";
-/// Of one policy: nothing is wrong with it, as in the Gateway API.
+/// A traffic policy is valid. The condition is reported for each entry of `status.policies`, and follows the Gateway
+/// API condition of the same name.
 pub const ACCEPTED: &str = "Accepted";
-/// kstatus (Flux, Argo CD, Helm) waits on these two: true only while it is so.
+/// The operator is still working to bring the shop to the desired state. Tools that use kstatus, such as Flux, Argo CD
+/// and Helm, wait while this condition is true.
 pub const RECONCILING: &str = "Reconciling";
+/// The operator cannot make progress, for example because the spec was rejected or a pod cannot start. This usually
+/// requires manual action. Tools that use kstatus report a failure while this condition is true.
 pub const STALLED: &str = "Stalled";
 
-/// Reason of [`READY`] when a synthetic order fails.
+/// [`READY`] is false because the most recent synthetic order failed.
 pub const CHECKOUT_FAILS: &str = "CheckoutFails";
-/// Reason of [`READY`] while the shop is run by a spec with `suspend`.
+/// [`READY`] is false because `spec.suspend` is in effect. [`RECOVERABLE`] and [`CAPACITY_SUFFICIENT`] use the same
+/// reason when they are unknown because the shop is suspended.
 pub const SUSPENDED: &str = "Suspended";
-/// Reason of [`RESTORED`] while nothing is in the way.
+/// [`RESTORED`] is false because a restore is in progress. The message describes the current step.
 pub const RESTORING: &str = "Restoring";
-/// Reasons of [`ENCRYPTED`] while new certificates are on their way.
+/// [`ENCRYPTED`] has this reason while the certificate authority (CA) is being replaced and new certificates are rolled
+/// out.
 pub const REPLACING_AUTHORITY: &str = "ReplacingAuthority";
+/// [`ENCRYPTED`] has this reason while the operator waits for the cert-manager issuer to sign new certificates.
 pub const WAITING_FOR_ISSUER: &str = "WaitingForIssuer";
-/// The reason of [`DEGRADED`] while nothing is wrong but former pods among ready ones.
+/// [`DEGRADED`] is true only because a rollout is in progress: the pods are ready, but some are still outdated.
 pub const ROLLING_OUT: &str = "RollingOut";
-/// The reason of `Stalled` while nothing is in the way but members whose node is lost.
+/// [`STALLED`] is true only because the node of one or more datastore pods has been lost.
 pub const NODE_LOST: &str = "NodeLost";
 
+/// One aspect of the observed state, in the format of a standard Kubernetes condition.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Condition {
+    /// The type of the condition, in CamelCase.
     #[serde(rename = "type")]
     pub kind: String,
-    /// `True`, `False` or `Unknown`.
+    /// The status of the condition: `True`, `False` or `Unknown`.
     pub status: String,
+    /// A machine-readable reason for the current status, in CamelCase.
     pub reason: String,
+    /// A human-readable explanation of the current status. It can be empty.
     pub message: String,
+    /// The time at which the status last changed, in RFC 3339 format.
     pub last_transition_time: String,
+    /// The `metadata.generation` on which the condition is based.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
 }

@@ -27,11 +27,12 @@ pub const INVALID: &str = "Invalid";
 /// The message of a drill until a runner writes its own.
 pub const UNSEEN: &str = "no runner has seen it: the operator's chart must name its shop in drills.shops";
 
-/// A fault that is injected into a shop on purpose, while customers of its own measure recovery time and lost orders.
+/// The desired behavior of the drill: which fault to inject into which shop, when, and what result to expect. During a
+/// run, synthetic customers place orders to measure the recovery time and the number of lost orders.
 #[derive(CustomResource, Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[kube(group = "shop-operator.io", version = "v1alpha1", kind = "FailoverDrill", namespaced)]
 #[kube(status = "FailoverDrillStatus", shortname = "drill", derive = "PartialEq")]
-#[kube(doc = "A fault that is injected into a shop on purpose, once or on a schedule, and what it cost.")]
+#[kube(doc = "FailoverDrill injects a fault into a shop, on request or on a schedule, and measures the impact.")]
 #[kube(validation = rule::drill_name())]
 #[kube(validation = rule::only_a_database_has_a_primary(), validation = rule::only_dependencies_go_down())]
 #[kube(validation = rule::recovery_before_the_fault_ends(), validation = rule::recovery_before_the_stop())]
@@ -46,36 +47,39 @@ pub const UNSEEN: &str = "no runner has seen it: the operator's chart must name 
 #[kube(printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp"))]
 #[serde(rename_all = "camelCase")]
 pub struct FailoverDrillSpec {
-    /// The name of a ShopDeployment in the same namespace. It cannot be changed.
+    /// The name of the target ShopDeployment, which must be in the same namespace. This field is immutable.
     #[schemars(length(min = 1, max = 30), extend("x-kubernetes-validations" = [rule::same_shop()]))]
     pub shop: String,
-    /// What is done to which part.
+    /// The fault to inject and the component to inject it into.
     pub target: Target,
-    /// What a run has to show in order to pass.
+    /// The objectives that a run must meet in order to pass.
     #[serde(default)]
     pub hypothesis: Hypothesis,
-    /// When a run is refused.
+    /// The preconditions of a run, which is refused if they are not met. In addition to these guards, the shop must be
+    /// healthy, and no change or other drill may be in progress.
     #[serde(default)]
     pub guards: Guards,
-    /// When a run is cut short.
+    /// The conditions that end a run early. When one is met, the fault is reverted immediately, the drill stops placing
+    /// orders, and the run fails.
     #[serde(default)]
     pub stop: Stop,
-    /// When it runs, in the five fields of cron, such as `0 3 * * Mon-Fri`; default: only when somebody asks.
+    /// The schedule in five-field cron format, such as `0 3 * * Mon-Fri`. If unset, the drill runs only on request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 100), extend("x-kubernetes-validations" = [rule::five_fields()]))]
     pub schedule: Option<String>,
-    /// Of `schedule`: a name of the IANA time zone database, such as `Europe/Berlin`; default `UTC`.
+    /// The IANA time zone in which `schedule` is interpreted, such as `Europe/Berlin`. Defaults to `UTC`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 64))]
     pub time_zone: Option<String>,
-    /// Its schedule does not count; default false. A run under way goes on.
+    /// If true, no scheduled runs start. A run that is already in progress continues. Defaults to false.
     #[serde(default)]
     pub suspend: bool,
-    /// Orders that the drill places each second in every shard, from 1 to 50; default 2.
+    /// The number of synthetic orders that the drill places per second in each shard, from 1 to 50. Defaults to 2.
     #[serde(default = "number::<2>")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 50)]))]
     pub orders_per_second: u16,
-    /// Runs that are kept with their reports, from 1 to 50; default 10. The last one that passed or failed is kept besides.
+    /// The number of runs to retain with their reports, from 1 to 50. The most recent run that passed or failed is
+    /// retained in addition. Defaults to 10.
     #[serde(default = "number::<10>")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 50)]))]
     pub history_limit: u16,
@@ -84,24 +88,30 @@ pub struct FailoverDrillSpec {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Target {
-    /// `podKill` deletes the pod without a grace period; `switchover` has a primary hand over; `processHang` stops the pod's
-    /// processes; `diskHang` freezes a primary's volume; `slowNetwork` loses a tenth of the pod's packets; `dependencyDown`
-    /// refuses the clients of all pods of `redis`, `rabbitmq`, `kafka` or `opensearch`;
-    /// `nodeCut` takes the network from the pod's node, with all
-    /// that runs there; `nodeKill` also kills the shop's processes on it. `restore` is no fault: it rehearses a restore of
-    /// the newest point in another namespace, by `hypothesis.restoreTime` and `guards.windows` alone. `move` copies a database to new
-    /// servers, pauses it, compares both and deletes the copy. The chart's `drills.actions` must allow it.
+    /// The action to perform. It must be allowed by the `drills.actions` value of the operator's Helm chart.
+    ///
+    /// `podKill` deletes the pod without a grace period. `switchover` makes a primary hand over to a standby.
+    /// `processHang` freezes the processes of the pod. `diskHang` freezes the volume of a primary. `slowNetwork` drops
+    /// 10% of the pod's packets. `dependencyDown` makes all pods of `redis`, `rabbitmq`, `kafka` or `opensearch` refuse
+    /// client connections. `nodeCut` disconnects the pod's node from the network, which affects every workload on that
+    /// node. `nodeKill` does the same and also kills the shop's processes on the node.
+    ///
+    /// Two actions inject no fault. `restore` tests the backups by restoring the newest restore point into another
+    /// namespace; of the hypothesis and the guards, it uses only `hypothesis.restoreTime` and `guards.windows`. `move`
+    /// copies a database to new servers, pauses it, compares both sides and deletes the copy.
     pub action: Action,
-    /// A database (`orders`, `catalog`, `payments`), whose primary is hit, or any other part, such as `gateway`, `redis`,
-    /// `rabbitmq` or `order-work`, of which each run hits the next pod; default `orders`.
+    /// The component to target. For a database (`orders`, `catalog` or `payments`), the drill targets the primary. For
+    /// any other component, such as `gateway`, `redis`, `rabbitmq` or `order-work`, each run targets the next pod in
+    /// turn. Defaults to `orders`.
     #[serde(default = "orders")]
     #[schemars(length(min = 1, max = 63))]
     pub component: String,
-    /// Of a database, from 0; default: each run hits the next one.
+    /// The index of the database shard to target, starting at 0. By default, each run targets the next shard in turn.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 65535))]
     pub shard: Option<u16>,
-    /// How long the fault lasts, from `5s` to `3m`; default `20s`. After `podKill` and `switchover`: how long customers go on at least.
+    /// How long the fault lasts, from `5s` to `3m`. For `podKill` and `switchover`, it is the minimum time for which
+    /// the synthetic customers continue to order. It must be shorter than `stop.maxDuration`. Defaults to `20s`.
     #[serde(default = "twenty_seconds")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["5s", "3m"])]))]
@@ -126,16 +136,19 @@ pub enum Action {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Hypothesis {
-    /// The longest time in which a shard acknowledges no order, or the database that is hit no write (RTO); default `10s`.
-    /// No checkout that begins later after the fault may fail.
-    /// It has to be shorter than `stop.outage`, and than a fault that lasts.
+    /// The recovery time objective (RTO), from `1ms` to `3m`. It is the longest acceptable period in which a shard
+    /// acknowledges no order, or the targeted database acknowledges no write. In addition, no checkout may fail that
+    /// starts more than this time after the fault began. It must be shorter than `stop.outage` and, for a lasting
+    /// fault, shorter than `target.duration`. Defaults to `10s`.
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["1ms", "3m"])]))]
     pub recovery_time: String,
-    /// Acknowledged orders that may be missing afterwards (RPO); default 0.
+    /// The recovery point objective (RPO): the number of acknowledged orders that may be missing after the run, up
+    /// to 1000000. Defaults to 0.
     #[schemars(range(max = 1_000_000))]
     pub lost_orders: u32,
-    /// For `restore` and `move`: how long it may take until the copy sells or is verified, from `1m` to `12h`; default `30m`.
+    /// The time limit for the `restore` and `move` actions, from `1m` to `12h`. Within this time, the restored shop
+    /// must accept an order, or the copied database must be verified. Defaults to `30m`.
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["1m", "12h"])]))]
     pub restore_time: String,
@@ -145,14 +158,16 @@ pub struct Hypothesis {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Guards {
-    /// What is hit has a second pod, a primary has a synchronous standby, and the failover policy has a failover to spare;
-    /// default true. With false a run may stop the shop, and lose real customers' orders.
+    /// If true, a run requires that the target has a second pod, that a targeted primary has a synchronous standby, and
+    /// that the failover policy still allows a spare failover. If false, a run can take the shop down and lose the
+    /// orders of real customers. Defaults to true.
     pub redundancy: bool,
-    /// Percent of the checkouts' error budget that must be left; default 20, and 0 for no such guard. It holds only for a
-    /// shop that has a store of metrics (`spec.observability`).
+    /// The percentage of the checkout error budget that must remain for a run to start, from 0 to 100. A value of 0
+    /// disables this guard. It applies only to a shop that has a metrics store (see `spec.observability` of the
+    /// ShopDeployment). Defaults to 20.
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 100)]))]
     pub error_budget_left: u8,
-    /// When a run may begin, at most 16; default: at any time.
+    /// The periods in which a run may start. At most 16 are allowed. By default, a run can start at any time.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub windows: Vec<MaintenanceWindow>,
@@ -162,57 +177,75 @@ pub struct Guards {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Stop {
-    /// A shard has acknowledged no order, or the database that is hit no write, for so long; default `15s`.
+    /// Stops the run when a shard has acknowledged no order, or the targeted database no write, for this long. The
+    /// range is `2s` to `3m`. Defaults to `15s`.
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["2s", "3m"])]))]
     pub outage: String,
-    /// The shop is not whole again so long after the fault began, up to `7m`; default `5m`.
+    /// Stops the run when the shop has not fully recovered this long after the fault began. The range is `10s` to `7m`.
+    /// Defaults to `5m`.
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(["10s", "7m"])]))]
     pub max_duration: String,
 }
 
-/// Times are in RFC 3339.
+/// The most recently observed state of the drill and the results of its runs. It is read-only. Timestamps use RFC
+/// 3339 format.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct FailoverDrillStatus {
+    /// The `metadata.generation` that this status describes.
     pub observed_generation: i64,
-    /// `Invalid`, `Waiting` for a guard, `Running`, or the verdict of the last run; before the first `Idle`.
+    /// The state of the drill. It is `Idle` before the first run, `Invalid` if the drill cannot run as specified,
+    /// `Waiting` while a guard delays a scheduled run, and `Running` during a run. Otherwise it is the verdict of the
+    /// last run.
     pub state: String,
+    /// A human-readable explanation of the state.
     pub message: String,
-    /// By its schedule.
+    /// The time of the next scheduled run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next_run_at: Option<String>,
-    /// The first time of its schedule since a run last passed or failed.
+    /// The first scheduled time since a run last passed or failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub due_at: Option<String>,
-    /// The value of the annotation `shop-operator.io/run` that was taken up last.
+    /// The last value of the `shop-operator.io/run` annotation that the runner has processed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request: Option<String>,
-    /// The newest first; it has no verdict while it is under way.
+    /// The retained runs, newest first. A run that is in progress has no verdict.
     pub runs: Vec<Run>,
 }
 
+/// The record of one run of a drill.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Run {
-    /// From 1.
+    /// The sequence number of the run, starting at 1.
     pub number: u32,
+    /// The time at which the run started, in RFC 3339 format.
     pub started_at: String,
-    /// Such as `nodeCut of node2, with demo-orders-1-0`.
+    /// The action and its target, such as `nodeCut of node2, with demo-orders-1-0`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub fault: String,
+    /// The outcome of the run, which is absent while the run is in progress. `Passed` means that the hypothesis and all
+    /// consistency checks held. `Failed` means that one of them did not hold, or that a stop condition was met.
+    /// `Refused` means that the run was not allowed to start and nothing was injected. `Aborted` means that the run was
+    /// interrupted before it had a result. `Error` means that the run was inconclusive, for example because the fault
+    /// could not be injected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub verdict: Option<Verdict>,
+    /// A human-readable explanation of the outcome.
     pub message: String,
+    /// The measurements taken during the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub measured: Option<Measured>,
-    /// Of a `restore` that has shown whether the backups are good.
+    /// The result of the restore test. It is set for a `restore` run that established whether the backups can be
+    /// restored.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rehearsal: Option<Rehearsal>,
+    /// The events of the run, in chronological order.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub timeline: Vec<Moment>,
-    /// The ConfigMap that has all this, and the acknowledged orders.
+    /// The name of the ConfigMap that contains the full report of the run, including the acknowledged orders.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub report: Option<String>,
 }
@@ -231,16 +264,22 @@ pub enum Verdict {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Measured {
+    /// The measured recovery time, in milliseconds. It is the longest period in which a shard acknowledged no order, or
+    /// the targeted database no write.
     pub recovery_milliseconds: u64,
-    /// `hypothesis.recoveryTime` as it was.
+    /// The value of `hypothesis.recoveryTime` at the time of the run, in milliseconds.
     pub bound_milliseconds: u64,
+    /// The number of synthetic orders that the shop acknowledged.
     pub acknowledged_orders: u32,
-    /// Answered with an error, or not at all. Each is repeated under its key in the end.
+    /// The number of checkouts that received an error or no response. Each is retried with its original idempotency key
+    /// at the end of the run.
     pub failed_checkouts: u32,
-    /// Absent when the orders could not be read afterwards.
+    /// The result of the consistency check of orders and payments. It is absent if the orders could not be read after
+    /// the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub books: Option<Books>,
-    /// Writes that a member acknowledged although they began after its successor's first; absent unless a database was hit.
+    /// The number of split-brain writes: writes that an instance acknowledged although they began after the first write
+    /// on its successor. It is absent unless the drill targeted a database.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub writes_of_second_primary: Option<u32>,
 }
@@ -248,37 +287,40 @@ pub struct Measured {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Books {
-    /// Acknowledged, and not there.
+    /// The number of acknowledged orders that are missing from the database.
     pub lost_orders: u32,
-    /// There, beyond one for each checkout.
+    /// The number of duplicate orders, that is, orders in excess of one per checkout.
     pub doubled_orders: u32,
-    /// Not confirmed, or without exactly one captured payment of their amount.
+    /// The number of orders that are not confirmed, or that do not have exactly one captured payment for their amount.
     pub unpaid_orders: u32,
 }
 
+/// One event in the timeline of a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Moment {
-    /// Since the run began.
+    /// The time since the start of the run, in milliseconds.
     pub milliseconds: u64,
+    /// A human-readable description of the event.
     pub text: String,
 }
 
-/// What a shop's status says of one of its drills.
+/// A summary of one FailoverDrill that targets the shop.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DrillSummary {
+    /// The name of the FailoverDrill.
     pub name: String,
-    /// The first time of its schedule since a run last passed or failed.
+    /// The first scheduled time since a run last passed or failed, in RFC 3339 format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub due_at: Option<String>,
-    /// The last one that passed or failed, without its timeline.
+    /// The most recent run that passed or failed, without its timeline.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_run: Option<Run>,
-    /// When the run began that is under way.
+    /// The start time of the run in progress, in RFC 3339 format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub running_since: Option<String>,
-    /// The database whose move that run rehearses.
+    /// The name of the database that the run in progress copies, if its action is `move`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub moves: Option<String>,
 }

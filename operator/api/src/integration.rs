@@ -10,17 +10,19 @@ use shop_contract::event::NOTIFICATION_WORK;
 #[serde(rename_all = "camelCase")]
 #[schemars(extend("x-kubernetes-validations" = [rule::a_provider_has_its_secret()]))]
 pub struct Payment {
-    /// `stripe`, or `test`, where whoever sends the token `tok_ok` has paid.
+    /// The payment provider: `stripe` or `test`. The `test` provider charges no money and treats any checkout with the
+    /// token `tok_ok` as paid.
     pub provider: PaymentProvider,
-    /// With `stripe`: a Secret of the shop's namespace with the keys `stripe-key` and `stripe-webhook-secret`. New values in it are
-    /// read when pods of `payment` start.
+    /// A Secret in the shop's namespace with the keys `stripe-key` and `stripe-webhook-secret`. It is required for
+    /// `stripe` and not allowed for `test`. Updated values are read when the pods of the `payment` service start.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret_ref: Option<SecretRef>,
-    /// With `stripe` and a storefront: the public key, `pk_…`, for the card form.
+    /// The Stripe publishable key, which starts with `pk_`. The storefront needs it for the card form when the provider
+    /// is `stripe`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256), regex(pattern = "^pk_[A-Za-z0-9_]+$"))]
     pub publishable_key: Option<String>,
-    /// Of a proxy or a stand-in; default: `https://api.stripe.com`.
+    /// The base URL of the Stripe API. Set it to use a proxy or a mock server. Defaults to `https://api.stripe.com`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512), regex(pattern = BASE_URL))]
     pub url: Option<String>,
@@ -36,57 +38,64 @@ pub enum PaymentProvider {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StaffLogin {
-    /// Exactly as its tokens name it, such as `https://login.example.com/realms/staff`.
+    /// The issuer URL of the provider, exactly as it appears in the provider's tokens, such as
+    /// `https://login.example.com/realms/staff`.
     #[schemars(
         length(max = 512),
         regex(pattern = r"^https://[A-Za-z0-9.:-]+(/[A-Za-z0-9._~/-]*)?$")
     )]
     pub issuer: String,
-    /// Of a confidential client.
+    /// The client ID of a confidential client that is registered with the provider.
     #[schemars(length(min = 1, max = 256))]
     pub client_id: String,
-    /// A Secret of the shop's namespace with the key `oidc-client-secret`, and with `ca.crt` if the issuer's authority is not public.
+    /// A Secret in the shop's namespace with the key `oidc-client-secret`. It must also contain `ca.crt` if the
+    /// provider's certificate is not signed by a public CA.
     pub secret_ref: SecretRef,
-    /// The page of your back office that people come back to.
+    /// The URL of the back office page to which the provider redirects users after they log in.
     #[schemars(length(max = 512), regex(pattern = BASE_URL))]
     pub redirect_url: String,
-    /// Separated by spaces; default: `openid email profile`.
+    /// The scopes to request, separated by spaces. Defaults to `openid email profile`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub scopes: Option<String>,
-    /// The claim of the ID token that lists groups; default: `groups`.
+    /// The ID token claim that lists the user's groups. Defaults to `groups`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub groups_claim: Option<String>,
-    /// The first whose group somebody is in counts. Who is in none is refused.
+    /// Maps groups to staff roles, with 1 to 32 entries. The first entry that matches one of the user's groups applies.
+    /// A user who matches no entry cannot log in.
     #[schemars(length(min = 1, max = 32))]
     pub roles: Vec<GroupRole>,
 }
 
+/// Assigns a staff role to the members of one group.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct GroupRole {
-    /// As the claim has it.
+    /// The name of the group, exactly as it appears in the groups claim.
     #[schemars(length(min = 1, max = 256))]
     pub group: String,
-    /// `merchant`, `support` or `admin`.
+    /// The role that members of the group receive: `merchant`, `support` or `admin`.
     #[schemars(extend("enum" = ["merchant", "support", "admin"]))]
     pub role: String,
 }
 
+/// An HTTP endpoint that receives events from the shop.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct EventWebhook {
-    /// Lower-case letters, digits and `-`. What waits to be delivered is kept under it.
+    /// The unique name of the webhook, with at most 40 lowercase letters, digits and `-`. Pending deliveries are stored
+    /// under this name.
     #[schemars(length(min = 1, max = 40), regex(pattern = r"^[a-z0-9][a-z0-9-]*$"))]
     pub name: String,
-    /// It may be in the cluster.
+    /// The URL to which events are sent. It can be an address inside the cluster.
     #[schemars(length(max = 512), regex(pattern = BASE_URL))]
     pub url: String,
-    /// Default: all.
+    /// The event types to deliver. Defaults to all types.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), extend("items" = {"type": "string", "enum": NOTIFICATION_WORK.routing_keys}))]
     pub events: Vec<String>,
-    /// A Secret of the shop's namespace whose key `signing-secret` is `whsec_` and at least 24 bytes in base64.
+    /// A Secret in the shop's namespace whose `signing-secret` entry is used to sign deliveries. The value must be
+    /// `whsec_` followed by at least 24 bytes encoded in base64.
     pub secret_ref: SecretRef,
 }

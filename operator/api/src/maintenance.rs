@@ -3,27 +3,27 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A time that comes back every week or every day.
+/// A time window that recurs daily or weekly.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct MaintenanceWindow {
-    /// Days on which it opens, such as `[Sat, Sun]`; default: every day.
+    /// The days of the week on which the window opens, such as `[Sat, Sun]`. Defaults to every day.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 7))]
     pub days: Vec<Day>,
-    /// When it opens, from `00:00` to `23:59`, by the clocks of `timeZone`.
+    /// The time of day at which the window opens, from `00:00` to `23:59` in `timeZone`.
     #[schemars(length(max = 5), regex(pattern = r"^([01][0-9]|2[0-3]):[0-5][0-9]$"))]
     pub start: String,
-    /// How long it stays open, up to a day: `3h`, `90m` or `1h30m`.
+    /// How long the window stays open, such as `3h`, `90m` or `1h30m`. The maximum is one day.
     #[schemars(length(min = 2, max = 8), regex(pattern = r"^([0-9]{1,2}h)?([0-9]{1,4}m)?$"))]
     pub duration: String,
-    /// A name of the IANA time zone database, such as `Europe/Berlin`; default `UTC`.
+    /// The IANA time zone of the window, such as `Europe/Berlin`. Defaults to `UTC`.
     #[serde(default = "utc")]
     #[schemars(length(min = 1, max = 64))]
     pub time_zone: String,
 }
 
-/// In the order of the week.
+/// A day of the week.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Day {
     Mon,

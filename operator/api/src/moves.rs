@@ -19,41 +19,52 @@ pub const MAX_PAUSE: [&str; 2] = ["50ms", "3s"];
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Moves {
-    /// Copy and verify, but do not switch yet; default false.
+    /// If true, a move copies and verifies the data but does not cut over to the new servers. It does not delay undoing
+    /// a move. Defaults to false.
     pub hold: bool,
-    /// An attempt that cannot stop and drain a database in this time is given up and repeated; default `400ms`.
+    /// How long a cutover may take to pause the database and drain its open transactions, from `50ms` to `3s`. An
+    /// attempt that takes longer is aborted and retried. Clients can wait longer than this, because resuming also takes
+    /// time. Defaults to `400ms`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(MAX_PAUSE)]))]
     pub max_pause: Option<String>,
-    /// For so long after the switch the former servers follow the new ones. Then they are deleted with their volumes; default `24h`.
+    /// How long the old servers keep replicating from the new ones after the cutover, so that the move can be undone.
+    /// The range is `2m` to `720h`. Afterwards, the old servers and their volumes are deleted. Defaults to `24h`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(UNDO_WINDOW)]))]
     pub undo_window: Option<String>,
 }
 
+/// The progress of the online migration of one database to new servers.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct MoveStatus {
+    /// The name of the database.
     pub database: String,
-    /// Such as `2 → 4 shards`.
+    /// A summary of what the move changes, such as `2 → 4 shards`.
     pub change: String,
+    /// The phase of the move. The new servers start in `Preparing`, receive the data in `Copying`, and are compared
+    /// with the old servers in `Verifying`. In `Verified`, the move waits until the cutover is allowed. `Switching` is
+    /// the cutover, and `Switched` lasts for the undo window. A move ends as `Completed`, or as `Cancelled` if it was
+    /// undone. The servers that no longer serve are then deleted with their volumes.
     pub phase: Phase,
+    /// A human-readable description of the progress.
     pub message: String,
-    /// The message names a fault.
+    /// True if a problem blocks the move. `message` describes the problem.
     pub is_stuck: bool,
-    /// The new servers serve.
+    /// True if the new servers are serving traffic.
     pub is_switched: bool,
-    /// An estimate by bytes.
+    /// The percentage of the data that has been copied, estimated from its size in bytes.
     pub copied_percent: u8,
-    /// By the last comparison of both sides.
+    /// The number of rows that were checked in the last comparison of the old and new servers.
     pub verified_rows: u64,
-    /// The longest time for which it was closed.
+    /// The longest time for which the move paused the database, in milliseconds.
     pub pause_milliseconds: u64,
-    /// Each shard before and after.
+    /// The distribution of data and traffic over the shards before and after the move.
     pub shards: Vec<Share>,
-    /// No later move numbers its shards below this.
+    /// The lowest shard index that a later move can use.
     pub next_index: u16,
 }
 
@@ -71,16 +82,21 @@ pub enum Phase {
     Preparing,
 }
 
+/// The share of data and traffic of one old or new shard.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Share {
+    /// The index of the shard.
     pub index: u16,
+    /// True for a shard that the move creates, and false for a shard that it replaces.
     pub is_new: bool,
+    /// The first bucket in the range of customer buckets that the shard holds.
     pub first_bucket: u16,
+    /// The last bucket in the range of customer buckets that the shard holds, inclusive.
     pub last_bucket: u16,
-    /// When the move began; for a new shard an estimate.
+    /// The size of the shard when the move began, in MiB. For a new shard, it is an estimate.
     pub mebibytes: u64,
-    /// Of the orders of the week before.
+    /// The shard's share of the orders placed in the week before the move, in percent.
     pub traffic_percent: u8,
 }
 

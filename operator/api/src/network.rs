@@ -9,16 +9,17 @@ pub(crate) const NAMESPACE: &str = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct NetworkPolicy {
-    /// Each workload gets a NetworkPolicy that admits only the parts of the shop that need it, and the operator.
-    /// Default true. To let others in, add a NetworkPolicy of your own: what any policy allows is allowed.
+    /// If true, each workload gets a NetworkPolicy that admits only the operator and the components of the shop that
+    /// need access. Network policies are additive, so you can admit other clients by creating your own. Defaults to
+    /// true.
     pub enabled: bool,
-    /// Namespaces whose pods may call the gateway, such as that of your Ingress controller; default: anybody may, also from
-    /// outside the cluster. At most 16.
+    /// The namespaces whose pods can connect to the gateway, such as the namespace of your Ingress controller. At most
+    /// 16 are allowed. By default, any client can connect, including clients outside the cluster.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16), inner(length(max = 63), regex(pattern = NAMESPACE)))]
     pub gateway_namespaces: Vec<String>,
-    /// Namespaces whose pods may read the shop's metrics and use its stores of metrics, logs and alerts: those of your
-    /// Prometheus and Grafana. Default `[monitoring]`. At most 16.
+    /// The namespaces whose pods can scrape the shop's metrics and access its metrics, log and alert stores. List the
+    /// namespaces of your Prometheus and Grafana. At most 16 are allowed. Defaults to `[monitoring]`.
     #[schemars(length(max = 16), inner(length(max = 63), regex(pattern = NAMESPACE)))]
     pub monitoring_namespaces: Vec<String>,
 }
@@ -37,26 +38,28 @@ impl Default for NetworkPolicy {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Tls {
-    /// Datastores, services and the gateway talk by mutual TLS, with certificates that the operator issues and renews, and
-    /// the gateway serves HTTPS. Default true; false suits a service mesh that encrypts. A change takes effect the next
-    /// time the shop is suspended.
+    /// If true, the datastores, services and gateway communicate over mutual TLS with certificates that the operator
+    /// issues and renews, and the gateway serves HTTPS. Set it to false if a service mesh already encrypts the traffic.
+    /// Defaults to true. A change takes effect the next time the shop is suspended.
     pub enabled: bool,
-    /// An issuer of cert-manager that signs these certificates; default: an authority of the shop's own. Give each shop its own
-    /// issuer. It has to name its root, which ACME does not. A change takes some minutes and restarts nothing.
+    /// A cert-manager issuer that signs the internal certificates. By default, the shop has its own certificate
+    /// authority (CA). Use a separate issuer for each shop. The issuer must provide its root certificate, which ACME
+    /// issuers do not. A change takes a few minutes and does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub issuer_ref: Option<IssuerRef>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct IssuerRef {
-    /// Name of the issuer.
+    /// The name of the issuer.
     #[schemars(length(min = 1, max = 253), regex(pattern = r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"))]
     pub name: String,
-    /// `Issuer` (default), in the shop's namespace; `ClusterIssuer`; or the kind of an external issuer.
+    /// The kind of the issuer: `Issuer`, `ClusterIssuer` or the kind of an external issuer. An `Issuer` must be in the
+    /// shop's namespace. Defaults to `Issuer`.
     #[serde(default = "issuer_kind")]
     #[schemars(length(min = 1, max = 63))]
     pub kind: String,
-    /// API group of that kind; default `cert-manager.io`.
+    /// The API group of the issuer. Defaults to `cert-manager.io`.
     #[serde(default = "issuer_group")]
     #[schemars(length(min = 1, max = 253))]
     pub group: String,

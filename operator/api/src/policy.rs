@@ -15,19 +15,27 @@ pub(crate) const DURATION: &str =
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Policies {
-    /// How soon a database replaces a failed primary, or does without a failed standby.
+    /// Controls how quickly a database replaces a failed primary or stops waiting for a failed standby. A sentinel
+    /// process beside each database instance and each connection pooler probes the primary. When a majority of them
+    /// finds that it has failed, the primary is fenced and its synchronous standby is promoted. Without this fast
+    /// failover, Patroni fails over on its own after 20 to 25 seconds.
     pub failover: Failover,
-    /// How many requests one client may make; default: any number. `{}` sets the usual limits.
+    /// Limits the request rate of each client. By default, requests are not limited. Set it to `{}` to enable the
+    /// default limits. Each limit is a token bucket that allows a burst of the given number of requests and refills at
+    /// that number per minute. A request counts against one limit only. Unless `shadowMode` is true, this field
+    /// requires `spec.gateway.clientAddress` or `spec.gateway.externalTrafficPolicy: Local`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate_limit: Option<RateLimit>,
-    /// How a service is called, and what customers get while it fails: built in or custom, by its name.
+    /// Traffic policies for built-in and custom services, keyed by service name, with at most 40 entries. A policy
+    /// controls how the service is called and what customers receive while it is failing.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("maxProperties" = 40, "x-kubernetes-validations" = rule::policies_suit_their_service()))]
     pub services: Option<BTreeMap<String, ServicePolicy>>,
-    /// How long orders are accepted while RabbitMQ is down.
+    /// Limits the backlog of unpublished events, which determines how long orders are accepted while RabbitMQ is down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outbox: Option<Outbox>,
-    /// Whether built-in services and their workers follow their load.
+    /// The default autoscaling behavior of built-in services and their workers. It applies to those that set neither
+    /// `replicas` nor `autoscaling`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub autoscaling: Option<AutoscalingPolicy>,
 }
@@ -37,23 +45,25 @@ pub struct Policies {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Failover {
-    /// Default: on for each database with a synchronous standby. True is refused unless all have one; false leaves failover
-    /// to Patroni alone.
+    /// Whether fast failover is enabled. By default, it is enabled for each database that has a synchronous standby. An
+    /// explicit true is rejected unless every database has one. If false, failover is left to Patroni alone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub enabled: Option<bool>,
-    /// How long a write may take, or a standby to confirm it, before that server counts as failed: from `1s` to `10s`, such
-    /// as `2500ms`; default `2s`. It has to be longer than the disks and the network stall on an ordinary day.
+    /// How long a write on the primary, or its confirmation by a standby, can take before that server is considered
+    /// failed. The range is `1s` to `10s`, for example `2500ms`. Defaults to `2s`. Choose a value longer than the disk
+    /// and network stalls that occur in normal operation.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = rule::detection_time()))]
     pub detection_time: Option<String>,
-    /// For how long after such a failover of a shard the next is left to Patroni, up to `1h`; default `1m`. A primary that
-    /// has certainly stopped is replaced at any time.
+    /// The period after a fast failover during which further failovers of the same shard are left to Patroni, up to
+    /// `1h`. Defaults to `1m`. A primary that is known to have stopped is replaced regardless of this period.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::at_most_an_hour()]))]
     pub cool_down: Option<String>,
-    /// How many such failovers a shard has in an hour before the next is left to Patroni, from 1 to 100; default 3.
+    /// The maximum number of fast failovers per shard and hour, from 1 to 100. Further failovers are left to Patroni.
+    /// Defaults to 3.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 100)]))]
     pub max_per_hour: Option<u16>,

@@ -38,7 +38,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A whole shop: databases, cache, broker, gateway and services, made, repaired and reported by the operator.
+/// The desired state of the shop: its databases, cache, message broker, gateway and services. The operator creates and
+/// repairs these components and reports their state in `status`.
 #[derive(CustomResource, Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[kube(
     group = "shop-operator.io",
@@ -52,9 +53,7 @@ use std::collections::BTreeMap;
     category = "all",
     derive = "PartialEq"
 )]
-#[kube(
-    doc = "A whole shop: databases, cache, broker, gateway and services, made, repaired and reported by the operator."
-)]
+#[kube(doc = "ShopDeployment describes an e-commerce platform: its databases, cache, broker, gateway and services.")]
 #[kube(validation = rule::short_name())]
 #[kube(printcolumn(
     name = "Ready",
@@ -84,100 +83,136 @@ use std::collections::BTreeMap;
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [rule::policies_have_a_service(), rule::rate_limit_needs_addresses(), rule::a_provider_stays()]))]
 pub struct ShopDeploymentSpec {
-    /// Who the shop is for. It sizes everything that is not written below; whatever is written below wins.
-    /// The sizes, by daily active users (default: small):
-    /// tiny, up to 10k: one of everything, no standby, and all built-in services in one process (unless one of them is
-    /// named in `services`). From small on, customers go on buying when any one node is lost. Small, up to 100k: orders
-    /// 2 shards of 1+1, catalog and payments 1+1, Redis 3×(1+1), RabbitMQ 3, and 2 pods of the gateway and of whatever
-    /// an order needs. Medium, up to 1M: orders 4 shards of 1+2, catalog 1+3, payments 1+1. Large, up
-    /// to 10M: orders 16 shards of 1+2, Redis 6×(1+1), RabbitMQ 5. Huge, above: orders 64 shards, Redis 12×(1+2).
-    /// Pods, CPU and volumes follow from the capacity model: `kubectl shop capacity` shows each with its formula.
+    /// The expected load of the shop. The operator derives every size from it that is not set explicitly elsewhere in
+    /// the spec; an explicit value always takes precedence. Pod counts, CPU and volume sizes come from the capacity
+    /// model, and `kubectl shop capacity` shows each figure with its formula.
+    ///
+    /// The number of daily active users selects one of five sizes, by default `small`. Below, 1+2 means one primary
+    /// with two standbys or replicas.
+    ///
+    /// `tiny` (up to 10k users) runs one instance of each component, without standbys, and runs all built-in services
+    /// in one process unless one of them is listed in `services`. All larger sizes stay available when any single node
+    /// is lost.
+    ///
+    /// `small` (up to 100k) has 2 `orders` shards of 1+1, `catalog` and `payments` of 1+1, 3 Redis shards of 1+1, 3
+    /// RabbitMQ nodes, and 2 pods each of the gateway and of every component that an order needs.
+    ///
+    /// `medium` (up to 1M) has 4 `orders` shards of 1+2, `catalog` of 1+3 and `payments` of 1+1.
+    ///
+    /// `large` (up to 10M) has 16 `orders` shards of 1+2, 6 Redis shards of 1+1 and 5 RabbitMQ nodes.
+    ///
+    /// `huge` (above 10M) has 64 `orders` shards and 12 Redis shards of 1+2.
+    ///
+    /// Changing the audience triggers a rolling restart of the components whose size changes. The shards, volumes and
+    /// RabbitMQ nodes of an existing shop change only when they are set explicitly. Standbys and memory do follow the
+    /// audience: lowering it to `tiny` removes the database standbys unless `replicas` is set.
     pub audience: Audience,
-    /// For trying a shop out on a small or shared cluster: most pods request 5 % of the CPU and a quarter of the memory
-    /// they are sized for. Limits, and requests that are written below, stay as they are. Default false. A change
-    /// restarts every pod, one at a time.
+    /// Reduces resource requests so that a shop can be evaluated on a small or shared cluster. If true, most pods
+    /// request 5% of the CPU and a quarter of the memory that they are sized for. Limits and explicitly set requests
+    /// are not affected. Defaults to false. Changing it triggers a rolling restart of all pods.
     pub overcommit: bool,
-    /// Which nodes all pods of the shop run on, and labels and annotations they carry; default: any node. The sections
-    /// below have the same field: what they say of their own pods is added, and wins. A change restarts every pod, one
-    /// at a time.
+    /// Scheduling constraints, labels and annotations for all pods of the shop. By default, pods can run on any node.
+    /// Each component also has a `pods` field, which is merged with this one and takes precedence. Changing it triggers
+    /// a rolling restart of all pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// The three databases: `catalog`, `orders` (sharded by customer) and `payments`.
+    /// Configures the three PostgreSQL databases: `catalog`, `orders` (sharded by customer) and `payments`.
     pub postgres: Postgres,
-    /// The cache of the catalogue.
+    /// Configures Redis, which caches the product catalogue.
     pub redis: Redis,
-    /// The broker that carries events from the services to their workers.
+    /// Configures RabbitMQ, the message broker that delivers events from the services to their workers.
     pub rabbitmq: RabbitMq,
-    /// The event stream, from which recommendations learn and to which your systems may subscribe; `{}` for the defaults. Default: none.
-    /// Adding or removing it replaces the pods of the services gradually. Its volumes are kept.
+    /// Enables Kafka, the event stream that recommendations learn from and that your own systems can subscribe to. Set
+    /// it to `{}` to use the default settings. By default, Kafka is not deployed. Adding or removing it triggers a
+    /// rolling update of the services. Its volumes are retained when it is removed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kafka: Option<Kafka>,
-    /// The search engine, which needs `kafka`; `{}` for the defaults. Default: none, PostgreSQL searches. Adding or removing it
-    /// replaces the pods of `product` gradually.
+    /// Enables OpenSearch as the product search engine. It requires `kafka`. Set it to `{}` to use the default
+    /// settings. By default, OpenSearch is not deployed and searches run in PostgreSQL. Adding or removing it triggers
+    /// a rolling update of the `product` service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub opensearch: Option<Members>,
-    /// The public entry point.
+    /// Configures the gateway, which is the public entry point of the shop.
     pub gateway: Gateway,
-    /// The web shop and its back office, served by the gateway; `{}` for the defaults. Default: none, only the API. A change restarts nothing.
+    /// Enables the web storefront and its back office, which the gateway serves. Set it to `{}` to use the default
+    /// settings. By default, the shop serves only its API. Changing it does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub storefront: Option<Storefront>,
-    /// The mail server for mails to customers; default: none, mails are then kept and marked as not sent.
+    /// The SMTP server that sends email to customers. If unset, messages are stored and marked as not sent. Changing it
+    /// triggers a rolling update of the `user` service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<Email>,
-    /// Who takes the money; default: the test provider, where everything is free. A change replaces the pods of `payment` gradually.
+    /// The payment provider. Defaults to the test provider, which charges no money, so every order is free. Changing it
+    /// triggers a rolling update of the `payment` service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payment: Option<Payment>,
-    /// An OpenID Connect provider at which staff log in; default: none. A change replaces the pods of `user` gradually.
+    /// An OpenID Connect provider through which staff log in. By default, none is used. Changing it triggers a rolling
+    /// update of the `user` service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub staff_login: Option<StaffLogin>,
-    /// At most 8 systems of the merchant that are told of orders, returns, refunds and disputes; default: none. A change replaces the
-    /// pods of `user` gradually.
+    /// The merchant's endpoints that are notified of orders, returns, refunds and disputes. At most 8 are allowed, and
+    /// there are none by default. Changing the list triggers a rolling update of the `user` service.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 8), extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub webhooks: Vec<EventWebhook>,
-    /// Orders that reconciliation may repair in an hour, 0 to 60000; default 100. Further ones wait, and an alert fires. With 0 it only
-    /// reports. A change replaces its pods.
+    /// The maximum number of orders that the `reconciliation` service repairs per hour, from 0 to 60000. Further
+    /// repairs wait, and an alert fires. With 0, the service only reports inconsistencies. Defaults to 100. Changing it
+    /// replaces the pods of that service.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 60000)]))]
     pub repairs_per_hour: Option<u16>,
-    /// Buckets for files; default: none, and no object store.
+    /// Enables S3-compatible object storage for files. By default, the shop has no object store. Unless `external` is
+    /// set, the shop runs its own server at `https://<shop>-storage:7070` inside the cluster, with path-style
+    /// addressing and the region `us-east-1`. That server uses `http` if `spec.tls` is disabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub storage: Option<ObjectStorage>,
-    /// Backups of the databases; default: none. Adding or removing it, or naming another Secret, restarts them one at a time.
+    /// Enables encrypted backups and WAL archiving for all databases, with a restore point for the whole shop every two
+    /// minutes. By default, no backups are taken. Adding or removing this field, or changing one of its Secret
+    /// references, triggers a rolling restart of the databases.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backup: Option<Backup>,
-    /// A restore point with which a new shop begins; default: it begins empty. It needs as many shards of `orders` as the
-    /// point has. It may be removed once the shop is ready, which restarts the databases one at a time.
+    /// Initializes a new shop from a restore point in the backups of another or an earlier shop. Those backups are only
+    /// read. By default, a new shop starts empty. The shop must have as many `orders` shards as the restore point. The
+    /// field can be removed once the shop is ready, which triggers a rolling restart of the databases.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restore_from: Option<RestoreFrom>,
-    /// Metrics, logs, traces and alerts; default: nothing collects them.
+    /// Configures the collection of metrics, logs and traces, and alerting. By default, nothing is collected. Requests
+    /// never wait for these components, and changes in this section do not restart any datastore.
     pub observability: Observability,
-    /// Who may connect to the pods of the shop; default: only its own parts, each where it needs to. A change restarts nothing.
+    /// Controls which clients can connect to the pods of the shop. By default, each component accepts connections only
+    /// from the components that need it. Changing it does not restart any pods.
     pub network_policy: NetworkPolicy,
-    /// Encryption between the parts of the shop; default: on.
+    /// Configures mutual TLS (mTLS) between the components of the shop. It is enabled by default.
     pub tls: Tls,
-    /// What the shop does by itself when something fails; default: databases fail over in a few seconds.
+    /// Policies for failover, rate limiting, calls to services, graceful degradation and autoscaling. By default,
+    /// databases fail over automatically within a few seconds. Changing a policy does not restart any pods.
     pub policies: Policies,
-    /// The built-in services by name (`user`, `product`, `order`, `inventory`, `payment`, `recommendation`, `reconciliation`), and
-    /// custom services (with `image` and `port`). A built-in service runs whether or not it is named here. At most 32.
+    /// Settings for built-in services and definitions of custom services, keyed by name, with at most 32 entries. The
+    /// built-in services are `user`, `product`, `order`, `inventory`, `payment`, `recommendation` and `reconciliation`;
+    /// they run whether or not they are listed. Any other name defines a custom service, which requires `image` and
+    /// `port`.
     #[schemars(extend("maxProperties" = 32))]
     #[schemars(extend("x-kubernetes-validations" = [rule::custom_services_are_complete(), rule::built_in_services_keep_their_port()]))]
     pub services: BTreeMap<String, Service>,
-    /// When this shop may be upgraded to a new release of the operator, and pods of datastores restarted for a changed
-    /// template; default: at any time. At most 16. Outside of them an edit of the spec still takes effect at once, except
-    /// on datastores that run, and what is broken is repaired. A change restarts nothing.
+    /// The periods in which the shop may be upgraded to a new operator release, and in which datastore pods may be
+    /// restarted to apply a changed pod template. At most 16 are allowed. By default, maintenance can happen at any
+    /// time. Outside the windows, failures are still repaired and spec changes still take effect immediately, except on
+    /// running datastores. Changing the list does not restart any pods.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub maintenance_windows: Vec<MaintenanceWindow>,
-    /// Scale every workload to zero and keep all data; default false. Stops every pod; false starts them again.
+    /// If true, every workload is scaled to zero and all data is retained. Setting it back to false starts the pods
+    /// again. Defaults to false.
     pub suspend: bool,
-    /// Refuse deletion of this resource while true; default true. Restarts nothing. Volumes are kept in any case.
+    /// If true, requests to delete this ShopDeployment are rejected. Volumes are retained on deletion regardless of
+    /// this setting. Defaults to true. Changing it does not restart any pods.
     pub deletion_protection: bool,
-    /// The installation of the operator that manages this shop, by namespace and name of its Lease, such as
-    /// `shop-system/shop-operator`; default: the first one that sees the shop, which `status.managedBy` names. A change moves
-    /// the shop to another installation. Pods restart where that one has other images.
+    /// The operator installation that manages this shop, given as the namespace and name of its Lease, such as
+    /// `shop-system/shop-operator`. Defaults to the first installation that sees the shop, which is reported in
+    /// `status.managedBy`. Changing it hands the shop over to another installation, and restarts the pods for which
+    /// that installation has different images.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 3, max = 317), regex(pattern = r"^[a-z0-9-]+/[a-z0-9.-]+$"))]
     pub managed_by: Option<String>,
@@ -297,26 +332,29 @@ impl Default for ShopDeploymentSpec {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Audience {
-    /// People who visit on one day, up to 1G: `250000` or `250k`; default 100k. Chooses the size.
+    /// The number of people who visit the shop per day, such as `250000` or `250k`, up to `1G`. It selects the size of
+    /// the shop. Defaults to `100k`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::at_most(Audience::MOST_USERS)]))]
     pub daily_active_users: Option<Count>,
-    /// Requests to the API in the busiest second, up to 1M; default: 7 for 10,000 daily users. Raises the size when it is more
-    /// than a hundredth of the daily users.
+    /// The number of API requests in the busiest second, up to `1M`. Defaults to 7 per 10,000 daily active users. A
+    /// value above one hundredth of the daily active users raises the size of the shop.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::at_most(Audience::MOST_REQUESTS)]))]
     pub peak_requests_per_second: Option<Count>,
-    /// Orders placed on one day, up to 100M; default: 3 % of the daily users. Sizes most of the CPU and the volumes. Raises the
-    /// size when it is more than the daily users.
+    /// The number of orders placed per day, up to `100M`. It determines most of the CPU and volume sizes. Defaults to
+    /// 3% of the daily active users. A value above the number of daily active users raises the size of the shop.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::at_most(Audience::MOST_ORDERS)]))]
     pub orders_per_day: Option<Count>,
-    /// Products in the catalogue, up to 2G; default: a tenth of the daily users. Sizes the cache and the volume of `catalog`.
+    /// The number of products in the catalogue, up to `2G`. It determines the size of the cache and of the `catalog`
+    /// volumes. Defaults to one tenth of the daily active users.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::at_most(Audience::MOST_PRODUCTS)]))]
     pub products: Option<Count>,
-    /// By how much requests and orders will have grown a year from now, 0 to 1000; default 0. Sizes the volumes, and tells when
-    /// a part will be too small. The other figures are today's: keep them up to date.
+    /// The expected growth of requests and orders over the next year, in percent, from 0 to 1000. It is used to size
+    /// volumes and to predict when a component will become too small. Defaults to 0. The other audience fields describe
+    /// the current load and should be kept up to date.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 1000)]))]
     pub growth_percent_per_year: Option<u16>,

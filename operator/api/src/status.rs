@@ -7,73 +7,84 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// The most recently observed state of the shop. It is read-only. Fast-changing values, such as latency, are exported
+/// as metrics instead.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ShopDeploymentStatus {
-    /// The `metadata.generation` this status speaks of.
+    /// The `metadata.generation` that this status describes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
+    /// The current conditions of the shop, such as `Ready`, `Degraded`, `Reconciling` and `Stalled`.
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["type"]))]
     pub conditions: Vec<Condition>,
-    /// One line a person reads first.
+    /// A one-line, human-readable summary of the state of the shop.
     pub message: String,
-    /// The release that all of the shop runs: the operator's version and a digest of the images, such as
+    /// The release that the whole shop runs. It consists of the operator version and a digest of the images, such as
     /// `0.1.0+1a2b3c4d`.
     pub version: String,
-    /// The release it is being upgraded to; absent when `version` is all it runs.
+    /// The release to which the shop is being upgraded. It is absent when the whole shop runs `version`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub upgrading_to: Option<String>,
-    /// It had a problem when this upgrade began, so no other shop waits until it is over.
+    /// True if the shop was already unhealthy when the current upgrade began. In that case, other shops do not wait for
+    /// this upgrade to finish.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unwell_before_upgrade: bool,
-    /// `ready/wanted`, for the printer columns.
+    /// The number of `orders` shards that have a primary and the desired number, in the form `ready/desired`.
     pub shards: String,
+    /// The number of primaries across all databases and the desired number, in the form `ready/desired`.
     pub primaries: String,
+    /// The number of services that are serving and the total number, in the form `ready/desired`.
     pub services: String,
-    /// Components that are ready, of all: `7/9 ready`.
+    /// The number of ready components out of all components, such as `7/9 ready`.
     pub summary: String,
+    /// The state of each component of the shop.
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub components: Vec<ComponentStatus>,
-    /// Each policy for traffic that the spec has.
+    /// The state of each traffic policy in `spec.policies`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub policies: Vec<PolicyStatus>,
-    /// Ejected pods, open breakers and degraded answers, as the gateways have seen them in about the last minute.
+    /// The ejected pods, open circuit breakers and degraded responses that the gateway pods observed in about the last
+    /// minute.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub degradations: Vec<String>,
-    /// How much is left of the failures that the objective of 99.99 % allows in 30 days, in whole percent, for `checkouts`
-    /// and for `reads`. Absent while no store of metrics tells (`spec.observability`).
+    /// The remaining error budget of the 99.99% service level objective (SLO) over 30 days, in whole percent, under the
+    /// keys `checkouts` and `reads`. It is absent while no metrics store provides the data (see `spec.observability`).
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub error_budget_left: BTreeMap<String, String>,
-    /// What it requests of the cluster, and what that costs.
+    /// The cluster resources that the shop requests, and their estimated cost.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub capacity: Option<CapacityStatus>,
-    /// Each part whose number of pods is not fixed.
+    /// The scaling bounds of each component that does not have a fixed number of pods.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub autoscaling: Vec<AutoscalingStatus>,
-    /// What can be restored; absent without `spec.backup`. It changes with each restore point.
+    /// The restore points and backups that are available. It is updated with each new restore point, and is absent
+    /// unless `spec.backup` is set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backup: Option<BackupStatus>,
-    /// How far `spec.backup.restoreTo` has come.
+    /// The progress of the in-place restore requested by `spec.backup.restoreTo`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restore: Option<RestoreStatus>,
-    /// When it last went back to a point; RFC 3339. Earlier access tokens are refused: their accounts and roles may be gone.
+    /// The time of the last in-place restore, in RFC 3339 format. Access tokens issued before this time are rejected,
+    /// because their accounts and roles may no longer exist.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restored_at: Option<String>,
-    /// The last move of each database to other servers.
+    /// The most recent move of each database. A move is an online migration to new servers, such as resharding or a
+    /// major version upgrade.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<crate::moves::MoveStatus>,
-    /// Where the gateway answers inside the cluster.
+    /// The address of the gateway inside the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,
-    /// The generation of the published shard map.
+    /// The generation of the published shard map, which assigns customers to shards.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shard_map_generation: Option<u64>,
-    /// The installation of the operator that manages this shop.
+    /// The operator installation that manages this shop, given as the namespace and name of its Lease.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub managed_by: Option<String>,
-    /// Its FailoverDrills, each with its last result. Their runner writes this.
+    /// The FailoverDrills that target this shop, each with its latest result. The drill runner writes this field.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub drills: Vec<DrillSummary>,
 }
@@ -90,25 +101,36 @@ impl ShopDeploymentStatus {
     }
 }
 
+/// The observed state of one component.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ComponentStatus {
-    /// What it is, and which one where there are several: `gateway`, `service/order`.
+    /// The name of the component, such as `gateway`. Where there are several of a kind, it has the form
+    /// `service/order`.
     pub name: String,
+    /// The state of the component. `Ready` means that it is fully available. `Degraded` means that it is serving with
+    /// reduced redundancy or with an unfinished change. `Progressing` means that it is starting for the first time or
+    /// waiting for a dependency. `Unavailable` means that it is not serving. `Suspended` means that the shop is
+    /// suspended. `Unknown` means that the operator could not observe it.
     pub state: ComponentState,
+    /// A human-readable explanation of the state.
     pub message: String,
+    /// The number of ready pods.
     pub ready: u32,
+    /// The desired number of pods.
     pub wanted: u32,
+    /// The state of each shard, if the component is a database.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub shards: Vec<ShardStatus>,
 }
 
+/// The observed state of one traffic policy.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PolicyStatus {
-    /// Its path below `spec.policies`: `rateLimit`, `services.product`.
+    /// The path of the policy under `spec.policies`, such as `rateLimit` or `services.product`.
     pub name: String,
-    /// `Accepted` and `Programmed`.
+    /// The conditions of the policy. `Accepted` reports whether it is valid, and `Programmed` whether it is in effect.
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["type"]))]
     pub conditions: Vec<Condition>,
 }
@@ -116,27 +138,31 @@ pub struct PolicyStatus {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CapacityStatus {
-    /// `tiny`, `small`, `medium`, `large` or `huge`.
+    /// The size of the shop: `tiny`, `small`, `medium`, `large` or `huge`.
     pub size: String,
-    /// Pods, CPU, memory and volumes at the audience's mean load.
+    /// The pods, CPU, memory and storage that the shop requests at the average load of its audience.
     pub requests: String,
-    /// The connection budget of each database, with every autoscaler at its maximum.
+    /// The connection budget of each database, calculated with every autoscaler at its maximum.
     pub connections: Vec<String>,
-    /// A month of it and by which price list, or why that is unknown.
+    /// The estimated monthly cost and the price list that it is based on, or the reason why the cost is unknown.
     pub cost: String,
-    /// The same in hundredths of the `currency`.
+    /// The estimated monthly cost, in hundredths of `currency`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub monthly_cents: Option<i64>,
+    /// The currency of `monthlyCents`.
     pub currency: String,
-    /// The generation that `overridden`, `kept` and `lastEdit` speak of: the last that was accepted.
+    /// The last accepted `metadata.generation`, which `overridden`, `kept` and `lastEdit` describe.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
-    /// Sizes that the spec gives a new shop, and in brackets what its audience alone would give.
+    /// The sizes that the spec sets explicitly, as a new shop would receive them. Each is followed in brackets by the
+    /// value that the audience alone would give.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub overridden: Vec<String>,
-    /// Sizes that stay as this shop was created.
+    /// The sizes that keep the value with which the shop was created.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub kept: Vec<String>,
+    /// The effect of the last spec change on cost and pod restarts. `kubectl shop plan` previews this effect before a
+    /// change is applied.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_edit: Option<LastEdit>,
 }
@@ -145,33 +171,40 @@ pub struct CapacityStatus {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LastEdit {
-    /// When the operator accepted it (RFC 3339).
+    /// The time at which the operator accepted the change, in RFC 3339 format.
     pub time: String,
-    /// Negative for a saving; absent if a cost was unknown.
+    /// The change in monthly cost, in hundredths of `currency`. It is negative for a saving, and absent if the cost
+    /// before or after the change was unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub added_monthly_cents: Option<i64>,
+    /// The currency of `addedMonthlyCents`.
     pub currency: String,
-    /// The pods that had to restart then, also those that still waited for an earlier edit or an upgrade.
+    /// The pods that needed a restart after the change, including those that were still waiting to restart for an
+    /// earlier change or an upgrade.
     pub restarts: Vec<Restarts>,
 }
 
+/// The number of pods of one component that needed a restart.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct Restarts {
-    /// `gateway`, `order-work`, `orders`.
+    /// The name of the component, such as `gateway`, `order-work` or `orders`.
     pub part: String,
+    /// The number of pods that needed a restart.
     pub pods: u32,
 }
 
+/// The current scaling bounds of one component.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct AutoscalingStatus {
-    /// `gateway`, `order`, `order-work`.
+    /// The name of the component, such as `gateway`, `order` or `order-work`.
     pub name: String,
-    /// Raised while a worker has a backlog.
+    /// The current minimum number of pods. It is raised while a worker has a backlog.
     pub min_replicas: u16,
+    /// The maximum number of pods.
     pub max_replicas: u16,
-    /// Why its CPU alone does not decide now.
+    /// Explains why the number of pods is currently not determined by CPU usage alone.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub message: String,
 }
@@ -191,17 +224,21 @@ pub enum ComponentState {
     Unknown,
 }
 
+/// The observed state of one database shard.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ShardStatus {
+    /// The index of the shard.
     pub index: u16,
-    /// The pod that takes writes.
+    /// The name of the pod that accepts writes. It is absent if no primary is known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub primary: Option<String>,
-    /// Standbys a failover would lose nothing on.
+    /// The number of standbys that could be promoted without data loss.
     pub in_sync: u32,
+    /// The number of observed instances other than the primary.
     pub replicas: u32,
-    /// `none`, `< 16 MiB`, `≥ 16 MiB`: steps, so that an idle shop's status does not change.
+    /// The replication lag of the standby that is furthest behind: `none` (less than 1 MiB), `< 16 MiB` or `≥ 16 MiB`.
+    /// The value is coarse so that the status of an idle shop does not change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lag: Option<String>,
 }

@@ -10,31 +10,36 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RateLimit {
-    /// Of each customer, or of each address without a token: 1 to 60000; default 100.
+    /// The number of requests allowed per minute for each customer, or for each IP address if the request has no access
+    /// token. The range is 1 to 60000. Defaults to 100.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub requests_per_minute: Option<u16>,
-    /// Of each address, with resets and changes of credentials: 1 to 60000; default 10.
+    /// The number of logins allowed per minute for each IP address, from 1 to 60000. Resets and changes of credentials
+    /// also count. Defaults to 10.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub logins_per_minute: Option<u16>,
-    /// Of each address: 1 to 60000; default 5.
+    /// The number of registrations allowed per minute for each IP address, from 1 to 60000. Defaults to 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub registrations_per_minute: Option<u16>,
-    /// Of each customer: 1 to 60000; default 10.
+    /// The number of checkouts allowed per minute for each customer, from 1 to 60000. Defaults to 10.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub checkouts_per_minute: Option<u16>,
-    /// A customer with so many unpaid orders in the last 15 minutes gets 429 at the checkout: 1 to 60000; default 5.
+    /// The number of unpaid orders in the last 15 minutes at which a customer's further checkouts are rejected with
+    /// HTTP 429. The range is 1 to 60000. Defaults to 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub max_unpaid_orders: Option<u16>,
-    /// `Global` (default): the gateway's pods count together. `Local`: each allows its share, which is cheaper and less exact.
+    /// How requests are counted. With `Global`, the gateway pods share their counts. With `Local`, each pod enforces
+    /// its own share of the limit, which is cheaper but less accurate. Defaults to `Global`.
     pub scope: RateLimitScope,
-    /// Requests beyond a limit are counted in the metrics, and served; default false.
+    /// If true, requests that exceed a limit are counted in the metrics but still served. Defaults to false.
     pub shadow_mode: bool,
-    /// Networks whose requests are not limited, such as `10.1.0.0/24`.
+    /// The networks whose requests are not rate limited, in CIDR notation, such as `10.1.0.0/24`. At most 256 are
+    /// allowed.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub exempt: Option<Vec<Cidr>>,
@@ -47,30 +52,38 @@ pub enum RateLimitScope {
     Local,
 }
 
+/// The traffic policy of one service.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [rule::a_try_ends_before_the_request(), rule::a_target_is_below_the_timeout()]))]
 pub struct ServicePolicy {
-    /// An answer that is not whole after this, with all retries, becomes a 504: from `10ms` to `5m`; default `15s`,
-    /// and `3s` for `recommendation` and, without `retry.perTryTimeout`, with `degrade.mode` `Default` or `Omit`.
+    /// The time limit for a complete response, including all retries, from `10ms` to `5m`. When it expires, the client
+    /// receives HTTP 504. Defaults to `15s`. The default is `3s` for `recommendation`, and for a service that has
+    /// `degrade.mode` `Default` or `Omit` and no `retry.perTryTimeout`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::TIMEOUT)]))]
     pub timeout: Option<String>,
-    /// Only what is safe to repeat: a GET, a checkout with an `Idempotency-Key`, and what has not reached the service.
+    /// Configures retries. Only requests that are safe to repeat are retried: GET requests, checkouts with an
+    /// `Idempotency-Key` header, and requests that did not reach the service.
     pub retry: Retry,
-    /// Beyond these a request gets 503 at once. Each gateway pod counts for itself, and checkouts apart from the rest.
+    /// Limits concurrent connections and requests to the service. A request that exceeds a limit is rejected
+    /// immediately with HTTP 503. Each gateway pod applies the limits independently, and counts checkouts separately
+    /// from other requests.
     pub circuit_breaker: CircuitBreaker,
-    /// A pod that fails gets no requests for a while.
+    /// Configures the temporary ejection of failing pods from load balancing.
     pub outlier_detection: OutlierDetection,
-    /// Of a built-in service: while it is overloaded it refuses requests at once, checkouts last.
+    /// Configures load shedding. While the service is overloaded, it rejects requests immediately, and sheds checkouts
+    /// last. It is available only for built-in services.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub admission_control: Option<AdmissionControl>,
-    /// Whether the edge cache keeps its public answers. Default: true for `product` and `recommendation`, false for a custom
-    /// service; the others have none.
+    /// Whether the edge cache stores the public responses of the service. Defaults to true for `product` and
+    /// `recommendation`, and to false for custom services. The other built-in services have no public responses and
+    /// cannot be cached.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cache: Option<bool>,
-    /// What a GET is answered with instead of a 5xx: for `product`, `recommendation` and custom services.
+    /// Configures graceful degradation: the response that a GET request receives instead of a 5xx error. It is
+    /// available for `product`, `recommendation` and custom services.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub degrade: Option<Degrade>,
 }
@@ -78,11 +91,12 @@ pub struct ServicePolicy {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct AdmissionControl {
-    /// Default true.
+    /// Whether the service sheds load when it is overloaded. Defaults to true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub enabled: Option<bool>,
-    /// A pod is overloaded when most of its answers keep taking longer: from `50ms` to `5s`, and below `timeout`; default
-    /// `500ms`, and at most half of `timeout`.
+    /// The latency threshold for overload. A pod is considered overloaded when most of its responses consistently take
+    /// longer than this. The range is `50ms` to `5s`, and the value must be shorter than `timeout`. Defaults to `500ms`
+    /// or half of `timeout`, whichever is shorter.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::LATENCY_TARGET)]))]
@@ -93,16 +107,19 @@ pub struct AdmissionControl {
 #[serde(rename_all = "camelCase")]
 #[schemars(extend("x-kubernetes-validations" = rule::degrade_fits_its_mode()))]
 pub struct Degrade {
-    /// `StaleCache`: the last answer in the edge cache, or else the error. `Default`: that answer, or else `body`. `Omit`: that
-    /// answer, or else 204. `Fail`: the error. Without `degrade` it is `StaleCache` where there is a cache, and for
-    /// `recommendation` `Default`.
+    /// Selects the fallback response. `StaleCache`, `Default` and `Omit` all serve the last response from the edge
+    /// cache if there is one. Otherwise, `StaleCache` returns the error, `Default` returns `body`, and `Omit` returns
+    /// HTTP 204. `Fail` always returns the error. If `degrade` is unset, the mode is `Default` for `recommendation` and
+    /// `StaleCache` for other cached services.
     pub mode: DegradeMode,
-    /// For how long after it has expired a cached answer may stand in: from `0s` to `24h`; default `1h`.
+    /// How long after its expiry a cached response can still be served as a fallback, from `0s` to `24h`. Defaults to
+    /// `1h`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::STALENESS)]))]
     pub max_staleness: Option<String>,
-    /// Of the mode `Default`: JSON, as a text. Without it `recommendation` has the best sellers, or else an empty list.
+    /// The fallback response for the mode `Default`, as a string of JSON with at most 2048 characters. If it is unset,
+    /// `recommendation` returns the best sellers, or an empty list if those are unavailable.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 2048))]
     pub body: Option<String>,
@@ -119,7 +136,8 @@ pub enum DegradeMode {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Outbox {
-    /// A shard in which so many events wait refuses checkouts; an order is one event: 100 to 1000000; default 250000.
+    /// The number of unpublished events at which a shard starts to reject checkouts, from 100 to 1000000. Each order is
+    /// one event. Defaults to 250000.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(rule::OUTBOX.0, rule::OUTBOX.1)]))]
     pub max_events: Option<u32>,
@@ -128,25 +146,29 @@ pub struct Outbox {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Retry {
-    /// After the first, each at another pod if there is one: 0 to 10; default 5.
+    /// The maximum number of retries after the first attempt, from 0 to 10. Each retry goes to a different pod if one
+    /// is available. Defaults to 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 10)]))]
     pub attempts: Option<u16>,
-    /// A GET whose answer has not begun after this is tried again: from `10ms` to below `timeout`; default: none.
+    /// How long to wait for the start of the response to a GET request before retrying it. It must be at least `10ms`
+    /// and shorter than `timeout`. By default, there is no per-try timeout.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::TIMEOUT)]))]
     pub per_try_timeout: Option<String>,
-    /// The first retry waits for up to this, later ones for up to twice as long: from `1ms` to `10s`; default `50ms`.
+    /// The maximum delay before the first retry, from `1ms` to `10s`. Later retries wait up to twice this long.
+    /// Defaults to `50ms`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::BACKOFF)]))]
     pub backoff: Option<String>,
-    /// Retries under way, in percent of the requests under way: 0 to 100; default 20.
+    /// The maximum number of concurrent retries, as a percentage of the active requests, from 0 to 100. Defaults to 20.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 100)]))]
     pub budget_percent: Option<u16>,
-    /// So many may be under way whatever the budget: 0 to 1000; default 16.
+    /// The number of concurrent retries that are always allowed, regardless of `budgetPercent`. The range is 0 to 1000.
+    /// Defaults to 16.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 1000)]))]
     pub min_concurrent: Option<u16>,
@@ -155,15 +177,15 @@ pub struct Retry {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CircuitBreaker {
-    /// To all its pods: 1 to 60000; default 512.
+    /// The maximum number of connections to all pods of the service combined, from 1 to 60000. Defaults to 512.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub max_connections: Option<u16>,
-    /// Requests that wait for a connection: 1 to 60000; default 256.
+    /// The maximum number of requests that can wait for a connection, from 1 to 60000. Defaults to 256.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub max_pending_requests: Option<u16>,
-    /// Requests under way: 1 to 60000; default 1024.
+    /// The maximum number of concurrent requests, from 1 to 60000. Defaults to 1024.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 60000)]))]
     pub max_parallel_requests: Option<u16>,
@@ -172,18 +194,20 @@ pub struct CircuitBreaker {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct OutlierDetection {
-    /// A pod is ejected after so many timeouts, lost connections or server errors in a row: 1 to 1000; default 5.
+    /// The number of consecutive timeouts, lost connections or server errors after which a pod is ejected, from 1
+    /// to 1000. Defaults to 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 1000)]))]
     pub consecutive_errors: Option<u16>,
-    /// For so long, and as much longer each time that it fails again: from `1s` to `5m`; default `30s`.
+    /// How long a pod is ejected the first time, from `1s` to `5m`. Each repeated ejection lasts longer by the same
+    /// amount. Defaults to `30s`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::EJECTION)]))]
     pub base_ejection_time: Option<String>,
-    /// While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50, and 0
-    /// for `recommendation` and with `degrade.mode` `Default` or `Omit`. With 0 a service whose pods all fail gets no
-    /// requests, and its callers are answered at once.
+    /// The percentage of remaining pods below which ejected pods receive requests again, from 0 to 100. With 0, a
+    /// service whose pods are all failing receives no requests, and its callers get an immediate response. Defaults
+    /// to 50. The default is 0 for `recommendation`, and for a service that has `degrade.mode` `Default` or `Omit`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 100)]))]
     pub panic_threshold: Option<u16>,

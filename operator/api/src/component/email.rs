@@ -10,31 +10,34 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "camelCase")]
 #[schemars(extend("x-kubernetes-validations" = [rule::a_password_is_not_sent_in_clear()]))]
 pub struct Email {
-    /// Its name or address, such as `smtp.example.com`.
+    /// The host name or IP address of the SMTP server, such as `smtp.example.com`.
     #[schemars(
         length(min = 1, max = 253),
         regex(pattern = r"^[A-Za-z0-9]([A-Za-z0-9.:-]*[A-Za-z0-9])?$")
     )]
     pub host: String,
-    /// 1 to 65535; default: 587 with `starttls`, 465 with `tls`, 25 with `none`.
+    /// The port of the SMTP server, from 1 to 65535. The default depends on `tls`: 587 for `starttls`, 465 for `tls`
+    /// and 25 for `none`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 65535)]))]
     pub port: Option<u16>,
-    /// `starttls` (default): begins in clear text and must become encrypted before anything is said; `tls`: encrypted from
-    /// the first byte; `none`: in clear text, for a server inside the cluster.
+    /// How the connection is encrypted. `starttls` connects in clear text and requires an upgrade to TLS before any
+    /// mail or credentials are sent. `tls` uses TLS from the start. `none` uses no encryption and is intended for a
+    /// server inside the cluster. Defaults to `starttls`.
     #[serde(default)]
     pub tls: EmailTls,
-    /// The sender of every mail, such as `Shop <orders@example.com>`. Mails call the shop by this name.
+    /// The sender of all email, such as `Shop <orders@example.com>`. Messages use its display name as the name of the
+    /// shop.
     #[schemars(length(min = 3, max = 320), regex(pattern = r"^[^@\r\n]*[^@\s<]@[^@\s]+$"))]
     pub from: String,
-    /// Where links in mails lead, such as `https://shop.example.com`; default: none, and a mail shows a token to be copied,
-    /// which the storefront asks for.
+    /// The base URL for links in email, such as `https://shop.example.com`. If unset, messages contain a token instead,
+    /// which the customer copies into the storefront.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512), regex(pattern = BASE_URL))]
     pub storefront_url: Option<String>,
-    /// A Secret of the shop's namespace with the keys `user` and `password`; default: the server asks for none. Its key
-    /// `ca.crt`, if there, names the authorities (PEM) the server's certificate may be from, besides the public ones. New
-    /// values in it are read when pods of `user` start.
+    /// A Secret in the shop's namespace with the keys `user` and `password`. If unset, the shop does not authenticate
+    /// to the server. The optional key `ca.crt` contains PEM-encoded CA certificates to trust in addition to the public
+    /// CAs. Updated values are read when the pods of the `user` service start.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret_ref: Option<EmailSecretRef>,
 }
@@ -51,7 +54,7 @@ pub enum EmailTls {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct EmailSecretRef {
-    /// Name of the Secret.
+    /// The name of the Secret.
     #[schemars(length(min = 1, max = 253), regex(pattern = r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"))]
     pub name: String,
 }

@@ -22,77 +22,92 @@ const HEADER: &str = r"^[A-Za-z0-9-]+$";
     rule::replicas_or_autoscaling(),
 ]))]
 pub struct Gateway {
-    /// Image with Envoy 1.40 or newer (`/usr/bin/envoy`), `shop-gateway-agent` and a shell; default: the one the operator was
-    /// installed with. A change replaces the gateway's pods gradually.
+    /// The container image of the gateway. It must contain Envoy 1.40 or later at `/usr/bin/envoy`,
+    /// `shop-gateway-agent` and a shell. Defaults to the image that the operator was installed with. Changing it
+    /// triggers a rolling update of the gateway.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
-    /// Pods, 1 to 100; sized by the audience. A change starts or stops pods.
+    /// The number of gateway pods, from 1 to 100. The default is derived from `spec.audience`. Changing it adds or
+    /// removes pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 100)]))]
     pub replicas: Option<u16>,
-    /// Let a HorizontalPodAutoscaler choose the number of pods, up to 100; default: a fixed number. A pod's share of a rate limit
-    /// is then that of `minReplicas`. Not together with `replicas`.
+    /// Scales the gateway with a HorizontalPodAutoscaler, up to 100 pods. Each pod's share of a rate limit is then
+    /// calculated from `minReplicas`. It cannot be combined with `replicas`. By default, the number of pods is fixed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub autoscaling: Option<crate::autoscaling::Autoscaling>,
-    /// Of each pod.
+    /// The compute resources of each gateway pod. Unset values are derived from `spec.audience`. Changing them triggers
+    /// a rolling restart.
     pub resources: Resources,
-    /// Beside what `spec.pods` says of all. A change replaces the gateway's pods gradually.
+    /// Scheduling constraints, labels and annotations for the gateway pods, merged with `spec.pods`. Changing them
+    /// triggers a rolling update of the gateway.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing.
+    /// The type of the gateway's Service: `ClusterIP`, `NodePort` or `LoadBalancer`. Defaults to `ClusterIP`. Changing
+    /// it does not restart any pods.
     pub service_type: GatewayServiceType,
-    /// Port on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing.
+    /// The node port for HTTP, from 30000 to 32767. It requires the `serviceType` `NodePort` or `LoadBalancer`. By
+    /// default, the cluster allocates a port. Changing it does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(30000, 32767)]))]
     pub node_port: Option<u16>,
-    /// `Cluster` (default): every node passes customers on, and the gateway sees that node's address. `Local`: only nodes with
-    /// a gateway do, and it sees the customer's. A change replaces the gateway's pods gradually.
+    /// The external traffic policy of the gateway's Service. With `Cluster`, every node forwards traffic, and the
+    /// gateway sees the node's IP address. With `Local`, only nodes that run a gateway pod accept traffic, and the
+    /// gateway sees the client's IP address. It requires the `serviceType` `NodePort` or `LoadBalancer`. Defaults to
+    /// `Cluster`. Changing it triggers a rolling update of the gateway.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub external_traffic_policy: Option<ExternalTrafficPolicy>,
-    /// `SingleStack` (default): customers come by the cluster's first address family. `PreferDualStack` and
-    /// `RequireDualStack`: by IPv4 and IPv6, if the cluster has both. A change restarts nothing.
+    /// The IP family policy of the gateway's Service. `SingleStack` uses the cluster's primary IP family.
+    /// `PreferDualStack` and `RequireDualStack` use both IPv4 and IPv6 if the cluster supports both. Defaults to
+    /// `SingleStack`. Changing it does not restart any pods.
     pub ip_family_policy: IpFamilyPolicy,
-    /// The name customers call the shop by, such as `shop.example.com`; default: any name is answered. A change restarts
-    /// nothing.
+    /// The public host name of the shop, such as `shop.example.com`. By default, the gateway accepts requests for any
+    /// host name. Changing it does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253), regex(pattern = HOSTNAME))]
     pub hostname: Option<String>,
-    /// Further names beside `hostname`, such as `www.example.com`. The certificate has to be for all of them. A change
-    /// restarts nothing.
+    /// Up to 32 host names in addition to `hostname`, such as `www.example.com`. The certificate must be valid for all
+    /// of them. Changing them does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 32), inner(length(min = 1, max = 253), regex(pattern = HOSTNAME)))]
     pub aliases: Option<Vec<String>>,
-    /// Which web pages of other origins may call the shop from a browser; default: none. A change restarts nothing.
+    /// The cross-origin resource sharing (CORS) policy, which lets web pages from other origins call the shop. By
+    /// default, no other origin is allowed. Changing it does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cors: Option<Cors>,
-    /// Who may tell the gateway a customer's address; default: nobody. A change restarts nothing.
+    /// Specifies which proxies are trusted to report the client's IP address. By default, none is trusted. Changing it
+    /// does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_address: Option<ClientAddress>,
-    /// What one client may take. A change restarts nothing.
+    /// Limits on the size and duration of client requests and connections. Changing them does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limits: Option<GatewayLimits>,
-    /// Paths that need an access token, beside those of the built-in services. A request has to meet every rule that it
-    /// matches. A change restarts nothing.
+    /// Up to 64 rules that require an access token for certain paths, in addition to the rules of the built-in
+    /// services. A request must satisfy every rule that it matches. Changing them does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub authorization: Option<Vec<AuthorizationRule>>,
-    /// HTTPS for customers, at port 443 of its Service. Ignored while the shop speaks clear text (`spec.tls`).
+    /// Configures HTTPS for customers on port 443 of the gateway's Service. It is ignored while TLS is disabled for the
+    /// shop (see `spec.tls`).
     pub tls: GatewayTls,
 }
 
+/// A rule that requires an access token for matching requests.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct AuthorizationRule {
-    /// This path and all below it, in any spelling, such as `/api/v1/products` or `/reviews/moderation`. No wildcards.
+    /// The path to protect, such as `/api/v1/products` or `/reviews/moderation`. The rule matches this path and every
+    /// path below it, in any spelling. Wildcards are not supported.
     #[schemars(length(min = 2, max = 128), regex(pattern = r"^(/[A-Za-z0-9_.-]*[A-Za-z0-9_-])+$"))]
     pub path: String,
-    /// Default: all. `GET` includes `HEAD`.
+    /// The HTTP methods that the rule matches. `GET` includes `HEAD`. Defaults to all methods.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 5))]
     pub methods: Option<Vec<HttpMethod>>,
-    /// The token has to have one of these, or `admin`; default: any.
+    /// The roles that are allowed. The access token must have one of these roles or the role `admin`. By default, any
+    /// role is allowed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 4))]
     pub roles: Option<Vec<Role>>,
@@ -121,19 +136,21 @@ pub enum Role {
 #[serde(rename_all = "camelCase")]
 #[schemars(extend("x-kubernetes-validations" = [rule::credentials_need_named_origins()]))]
 pub struct Cors {
-    /// Scheme, host and port, without a path: `https://www.example.com`, `http://localhost:5173`, `https://*.example.com` for
-    /// every name below one, or `*` for all.
+    /// The 1 to 64 origins that are allowed. Each consists of a scheme, a host and an optional port, without a path,
+    /// such as `https://www.example.com` or `http://localhost:5173`. Use `https://*.example.com` to allow all
+    /// subdomains, or `*` to allow all origins.
     #[schemars(length(min = 1, max = 64), inner(length(min = 1, max = 253), regex(pattern = ORIGIN)))]
     pub allow_origins: Vec<String>,
-    /// Headers that pages may send, beside those of the built-in services.
+    /// Up to 64 request headers that pages can send, in addition to those that the built-in services use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64), inner(length(min = 1, max = 128), regex(pattern = HEADER)))]
     pub allow_headers: Option<Vec<String>>,
-    /// Headers that pages may read, beside those of the built-in services.
+    /// Up to 64 response headers that pages can read, in addition to those that the built-in services use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64), inner(length(min = 1, max = 128), regex(pattern = HEADER)))]
     pub expose_headers: Option<Vec<String>>,
-    /// Whether pages may send cookies; default false. The built-in services use none.
+    /// Whether pages can send cookies. The built-in services do not use cookies. It cannot be true if `allowOrigins`
+    /// contains `*`. Defaults to false.
     #[serde(default)]
     pub allow_credentials: bool,
 }
@@ -141,12 +158,13 @@ pub struct Cors {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ClientAddress {
-    /// Networks of your load balancers, Ingress and CDN, such as `10.1.0.0/24`: their `X-Forwarded-For` is believed.
+    /// The networks of your load balancers, Ingress controller and CDN, in CIDR notation, such as `10.1.0.0/24`. The
+    /// gateway trusts the `X-Forwarded-For` header from these networks. At most 256 are allowed.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub trusted_proxies: Option<Vec<Cidr>>,
-    /// Whether a connection may begin with the PROXY protocol, version 1 or 2; default false. It is believed from anybody, so
-    /// customers must come only through a load balancer that sends it.
+    /// Whether connections can start with a PROXY protocol header of version 1 or 2. The header is trusted from any
+    /// client, so the gateway must be reachable only through a load balancer that sends it. Defaults to false.
     pub proxy_protocol: bool,
 }
 
@@ -157,18 +175,20 @@ pub struct Cidr(#[schemars(length(max = 49))] pub String);
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GatewayLimits {
-    /// A larger body gets 413: from `64Ki` to `16Mi`; default `1Mi`. The gateway holds each in its memory. The built-in
-    /// services take `64Ki`, but for a file of products.
+    /// The maximum size of a request body, from `64Ki` to `16Mi`. Larger requests are rejected with HTTP 413. The
+    /// gateway buffers each body in memory. The built-in services accept at most `64Ki`, except for product import
+    /// files. Defaults to `1Mi`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::body_size()]))]
     pub max_request_body: Option<Quantity>,
-    /// A request that has not arrived whole after this gets 408: from `1s` to `1h`; default `1m`.
+    /// The time limit for receiving a complete request, from `1s` to `1h`. Slower requests are rejected with HTTP 408.
+    /// Defaults to `1m`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::A_SECOND_TO_AN_HOUR)]))]
     pub request_received_timeout: Option<String>,
-    /// A connection without requests is closed after this: from `1s` to `1h`; default `2m`. It has to be longer than your load
-    /// balancer keeps one, or a request is lost now and then.
+    /// How long a connection without requests stays open, from `1s` to `1h`. It must be longer than the idle timeout of
+    /// your load balancer, or requests will occasionally be lost. Defaults to `2m`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::A_SECOND_TO_AN_HOUR)]))]
@@ -184,19 +204,22 @@ pub enum ExternalTrafficPolicy {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GatewayTls {
-    /// A Secret in the shop's namespace with `tls.crt` and `tls.key`, such as cert-manager writes; default: a certificate of
-    /// the shop's own authority. New content is in force within two minutes. A change restarts nothing.
+    /// A Secret in the shop's namespace with the keys `tls.crt` and `tls.key`, such as one written by cert-manager.
+    /// Updated contents take effect within two minutes. By default, the gateway uses a certificate from the shop's own
+    /// CA. Changing it does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret_ref: Option<GatewaySecretRef>,
-    /// Instead of `secretRef`: an issuer of cert-manager, which is asked for a certificate for `hostname` and `aliases`.
-    /// A change restarts nothing.
+    /// A cert-manager issuer from which a certificate for `hostname` and `aliases` is requested. It is an alternative
+    /// to `secretRef`. Changing it does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub issuer_ref: Option<IssuerRef>,
-    /// What customers get at port 80: `Redirect` to HTTPS (default with a LoadBalancer), or `Serve` (default otherwise), for
-    /// an Ingress or a load balancer that has ended TLS. A change restarts nothing.
+    /// How the gateway handles plain HTTP on port 80. `Redirect` redirects clients to HTTPS. `Serve` serves the
+    /// request, which suits an Ingress or load balancer that terminates TLS. Defaults to `Redirect` if `serviceType` is
+    /// `LoadBalancer`, and to `Serve` otherwise. Changing it does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub http: Option<GatewayHttp>,
-    /// Port for HTTPS on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing.
+    /// The node port for HTTPS, from 30000 to 32767. By default, the cluster allocates a port. Changing it does not
+    /// restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(30000, 32767)]))]
     pub node_port: Option<u16>,
@@ -204,7 +227,7 @@ pub struct GatewayTls {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct GatewaySecretRef {
-    /// Name of the Secret.
+    /// The name of the Secret.
     #[schemars(length(min = 1, max = 253), regex(pattern = HOSTNAME))]
     pub name: String,
 }

@@ -12,26 +12,29 @@ use shop_contract::stream::TOPICS;
 pub struct Kafka {
     #[serde(flatten)]
     pub members: Members,
-    /// Days after which events are deleted, 1 to 3650; default 30. They go sooner when their topic has filled its share of the
-    /// volume. A change restarts nothing.
+    /// The number of days for which events are retained, from 1 to 3650. Events are deleted earlier if their topic
+    /// fills its share of the volume. Defaults to 30. Changing it does not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 3650)]))]
     pub retention_days: Option<u16>,
-    /// At most 16 systems of the merchant that read the stream at `<shop>-kafka:9095`; default: none. A change restarts nothing.
+    /// The merchant's systems that consume the event stream at `<shop>-kafka:9095`. At most 16 are allowed, and there
+    /// are none by default. Changing the list does not restart any pods.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16), extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub subscribers: Vec<Subscriber>,
 }
 
+/// An external consumer of the event stream.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Subscriber {
-    /// Its login (SASL/PLAIN), with the key `<name>.password` of the Secret `<shop>-kafka`. Its consumer groups begin with `<name>.`.
+    /// The SASL/PLAIN user name of the subscriber. Its password is the `<name>.password` entry of the Secret
+    /// `<shop>-kafka`. The names of its consumer groups must start with `<name>.`.
     #[schemars(length(min = 1, max = 40), regex(pattern = NAMESPACE))]
     pub name: String,
-    /// Those that it may read.
+    /// The topics that the subscriber can read.
     #[schemars(length(min = 1, max = 6), extend("items" = {"type": "string", "enum": TOPICS.map(|topic| topic.name)}))]
     pub topics: Vec<String>,
-    /// Whose pods may connect; default: only the shop's custom services may.
+    /// The namespace whose pods can connect to Kafka. By default, only the shop's custom services can connect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 63), regex(pattern = NAMESPACE))]
     pub namespace: Option<String>,

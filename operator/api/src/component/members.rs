@@ -9,19 +9,24 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Members {
-    /// Built on the operator's own; default: the one the operator was installed with. A change restarts every node, one at a time.
+    /// The container image, which must be built on the default image. Defaults to the image that the operator was
+    /// installed with. Changing it triggers a rolling restart of the nodes.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
-    /// 1 or 3; default at creation: 3 from medium on. Raising it restarts nothing. Cannot be lowered.
+    /// The number of nodes: 1 or 3. The default is chosen at creation: 3 for the size `medium` and above, and 1
+    /// otherwise. Increasing it does not restart any pods. It cannot be decreased.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::one_of(&[1, 3])]))]
     pub nodes: Option<u16>,
-    /// The volume of each node, which holds all data.
+    /// The persistent volume of each node. Every node holds a full copy of the data. The volume is retained when the
+    /// shop is deleted.
     pub storage: Storage,
-    /// Of each node. Two fifths of the memory limit are Java's heap.
+    /// The compute resources of each node. The Java heap is 40% of the memory limit. Unset values are derived from
+    /// `spec.audience`. Changing them triggers a rolling restart.
     pub resources: Resources,
-    /// Beside what `spec.pods` says of all. A change restarts every node, one at a time.
+    /// Scheduling constraints, labels and annotations for the pods of this component, merged with `spec.pods`. Changing
+    /// them triggers a rolling restart of these pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
     #[serde(flatten)]

@@ -10,32 +10,32 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Pods {
-    /// Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-    /// cannot leave it: see to it that this node matches.
+    /// Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+    /// another node, so make sure that its node matches.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(extend("maxProperties" = 32))]
     pub node_selector: BTreeMap<String, String>,
-    /// Taints of nodes that the pods tolerate.
+    /// Up to 32 tolerations for node taints, as in a Pod spec.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     pub tolerations: Vec<Toleration>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub affinity: Option<Affinity>,
-    /// An existing PriorityClass.
+    /// The name of an existing PriorityClass for the pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253), regex(pattern = r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"))]
     pub priority_class_name: Option<String>,
-    /// At most 32. Those by which the operator finds its pods are refused.
+    /// Up to 32 additional pod labels. Labels that the operator uses to select its pods are rejected.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(extend("maxProperties" = 32, "x-kubernetes-validations" = [rule::no_reserved_labels()]))]
     pub labels: BTreeMap<String, String>,
-    /// At most 32.
+    /// Up to 32 additional pod annotations.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(extend("maxProperties" = 32, "x-kubernetes-validations" = [rule::no_reserved_annotations()]))]
     pub annotations: BTreeMap<String, String>,
 }
 
-/// Rules for nodes that `nodeSelector` cannot express. How pods are spread over the nodes is up to the operator.
+/// Node scheduling rules that `nodeSelector` cannot express. The operator controls how pods are spread across nodes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Affinity {
@@ -46,11 +46,14 @@ pub struct Affinity {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ServiceMetadata {
-    /// Labels of its Kubernetes Services, at most 32. A section's are added to the shop's, and win. A change restarts nothing.
+    /// Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+    /// and take precedence. Changes do not restart pods.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(extend("maxProperties" = 32, "x-kubernetes-validations" = [rule::no_reserved_labels()]))]
     pub service_labels: BTreeMap<String, String>,
-    /// The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway.
+    /// Up to 32 additional annotations for Kubernetes Services, such as
+    /// `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+    /// `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(extend("maxProperties" = 32, "x-kubernetes-validations" = [rule::no_reserved_annotations()]))]
     pub service_annotations: BTreeMap<String, String>,

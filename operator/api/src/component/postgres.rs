@@ -12,25 +12,29 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Postgres {
-    /// Image with each `version` of Postgres, Patroni, PgBouncer and flock of util-linux; default: the one the operator was installed with.
-    /// A change restarts every instance: replicas first, then a switchover per shard (writes pause about a second each).
+    /// The container image of the databases. It must contain each PostgreSQL `version` in use, Patroni, PgBouncer, and
+    /// `flock` from util-linux. Defaults to the image that the operator was installed with. Changing it restarts every
+    /// instance: first the standbys, and then each primary after a switchover, which pauses writes to its shard for
+    /// about a second.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
-    /// Of the databases and their poolers, beside what `spec.pods` says of all. A change restarts every instance, as a
-    /// new image does.
+    /// Scheduling constraints, labels and annotations for all databases and their connection poolers, merged with
+    /// `spec.pods`. Changing them restarts every instance in the same way as changing `image`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// Products and stock: read much, written little.
+    /// Configures the `catalog` database, which stores products and stock and has a read-heavy workload.
     pub catalog: Database,
-    /// Customers and their orders, spread over shards by the customer's id.
+    /// Configures the `orders` database, which stores customers and their orders and is sharded by customer ID.
     pub orders: ShardedDatabase,
-    /// Payments.
+    /// Configures the `payments` database, which stores payments.
     pub payments: Database,
-    /// How databases move when their shards, version, revision or volumes change. Taking that edit back, or the field out,
-    /// undoes a move that has not ended. A change here restarts nothing.
+    /// Configures moves. A move is an online migration of a database to new servers. It starts when the database's
+    /// `shards`, `version`, `revision` or `storage.className` changes, or when its `storage.size` is reduced. Reverting
+    /// that change, or removing the changed field, undoes a move that has not completed. Changing these settings does
+    /// not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub moves: Option<Moves>,
 }
@@ -39,36 +43,42 @@ pub struct Postgres {
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [rule::synchronous_needs_a_standby()]))]
 pub struct Database {
-    /// Standbys beside the primary, 0 to 8; sized by the audience. A change starts or stops standbys, restarts nothing; a
-    /// primary that would be stopped is switched over first.
+    /// The number of standbys for each primary, from 0 to 8. The default is derived from `spec.audience`. Changing it
+    /// adds or removes standbys without restarting other pods. If the pod to be removed is the primary, a switchover
+    /// happens first.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 8)]))]
     pub replicas: Option<u16>,
-    /// The volume of each instance.
+    /// The persistent volume of each instance. The volume is retained when the shop is deleted.
     #[schemars(with = "MovableStorage")]
     pub storage: Storage,
-    /// Of PostgreSQL, 17 or 18; default: the one it has, at first 17. A change moves the database.
+    /// The major version of PostgreSQL: 17 or 18. Defaults to 17 for a new database, and to the current version for an
+    /// existing one. Changing it starts an online migration to new servers (see `spec.postgres.moves`).
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::one_of(&VERSIONS.map(u32::from))]))]
     pub version: Option<u16>,
-    /// At first 0. Another number moves the database, which evens its shards out and leaves bloat behind.
+    /// An arbitrary number, initially 0. Changing it starts an online migration to new servers, which rebalances the
+    /// shards and removes bloat.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub revision: Option<u16>,
-    /// Of each instance. `shared_buffers` is a quarter of the memory.
+    /// The compute resources of each instance. `shared_buffers` is set to a quarter of the memory. Unset values are
+    /// derived from `spec.audience`. Changing them triggers a rolling restart.
     pub resources: Resources,
-    /// Of this database and its poolers, beside what `spec.postgres.pods` says of all three: nodes of their own for
-    /// `payments`, for example. A change restarts every instance.
+    /// Scheduling constraints, labels and annotations for this database and its connection poolers, merged with
+    /// `spec.postgres.pods`. Use them, for example, to run `payments` on dedicated nodes. Changing them restarts every
+    /// instance of the database.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
-    /// Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-    /// names and values Postgres does not take, buffers that do not fit into its memory, and texts such as `timezone`
-    /// that only a start could check. One that is taken out goes
-    /// back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
-    /// the condition `Degraded` names any other that needs a restart.
+    /// Up to 64 `postgresql.conf` parameters, such as `work_mem: 16MB`. The operator rejects parameters that it manages
+    /// itself, names and values that PostgreSQL does not accept, buffers that do not fit in memory, and string
+    /// parameters such as `timezone` that can only be validated by starting the server. A parameter that is removed
+    /// returns to its default. Most changes take effect immediately. Changing `shared_buffers` triggers a rolling
+    /// restart of the instances, and the `Degraded` condition lists any other parameter that requires a restart.
     #[schemars(extend("maxProperties" = 64, "x-kubernetes-validations" = [rule::no_reserved_parameters(), rule::parameters_have_one_spelling()]))]
     pub parameters: BTreeMap<String, String>,
-    /// A commit waits until a standby has it, so that a failover loses nothing; default: true when there is a standby.
-    /// A change restarts nothing.
+    /// Whether synchronous replication is used. If true, a commit waits until a standby has received it, so that a
+    /// failover loses no committed data. Defaults to true if the database has a standby. Changing it does not restart
+    /// any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synchronous: Option<bool>,
 }
@@ -77,7 +87,9 @@ pub struct Database {
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [rule::synchronous_needs_a_standby()]))]
 pub struct ShardedDatabase {
-    /// Primaries, 1 to 256; sized by the audience. A change, by a factor of 4 at most, moves the database.
+    /// The number of shards, each with its own primary, from 1 to 256. The default is derived from `spec.audience` when
+    /// the shop is created. Changing it starts online resharding (see `spec.postgres.moves`). One change can increase
+    /// or decrease the number by a factor of at most 4.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 256)]))]
     pub shards: Option<u16>,
@@ -90,10 +102,12 @@ pub struct ShardedDatabase {
 #[schemars(rename_all = "camelCase")]
 #[expect(dead_code)]
 struct MovableStorage {
-    /// Bytes, such as `20Gi`; sized by the audience at creation. More restarts nothing, if the StorageClass allows expansion.
-    /// Less moves the database.
+    /// The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` when the shop is created.
+    /// Increasing it expands the volumes without a restart if the StorageClass allows expansion. Decreasing it starts
+    /// an online migration to new servers.
     size: Option<Quantity>,
-    /// A StorageClass; default: the one it has, at first the cluster's default. A change moves the database.
+    /// The name of the StorageClass. Defaults to the cluster's default class for a new database, and to the current
+    /// class for an existing one. Changing it starts an online migration to new servers.
     #[schemars(length(min = 1, max = 253))]
     class_name: Option<String>,
 }

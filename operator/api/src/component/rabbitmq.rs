@@ -9,24 +9,28 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RabbitMq {
-    /// Image with RabbitMQ 4 (`/usr/sbin/rabbitmq-server`), flock of util-linux and the Erlang modules
-    /// `shop_membership`, `shop_replicas` and `shop_resize`: best built on the operator's own; default: the one the
-    /// operator was installed with. A change restarts every node, one at a time.
+    /// The container image of RabbitMQ. It must contain RabbitMQ 4 at `/usr/sbin/rabbitmq-server`, `flock` from
+    /// util-linux, and the Erlang modules `shop_membership`, `shop_replicas` and `shop_resize`, so it is best built on
+    /// the default image. Defaults to the image that the operator was installed with. Changing it triggers a rolling
+    /// restart of RabbitMQ.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
-    /// Beside what `spec.pods` says of all. A change restarts every node, one at a time.
+    /// Scheduling constraints, labels and annotations for the RabbitMQ pods, merged with `spec.pods`. Changing them
+    /// triggers a rolling restart of RabbitMQ.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// Nodes: 1, 3, 5 or 7; sized by the audience at creation. Odd, because queues need a majority. A change adds or
-    /// removes nodes while the shop runs, and restarts nothing.
+    /// The number of RabbitMQ nodes: 1, 3, 5 or 7. The number is odd because queues need a majority. The default is
+    /// derived from `spec.audience` when the shop is created. Changing it adds or removes nodes online, without
+    /// restarting the others.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::one_of(&[1, 3, 5, 7])]))]
     pub nodes: Option<u16>,
-    /// The volume of each node.
+    /// The persistent volume of each RabbitMQ node. The volume is retained when the shop is deleted.
     pub storage: Storage,
-    /// Of each node.
+    /// The compute resources of each RabbitMQ node. Unset values are derived from `spec.audience`. Changing them
+    /// triggers a rolling restart.
     pub resources: Resources,
 }

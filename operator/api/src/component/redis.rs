@@ -14,31 +14,37 @@ use serde::{Deserialize, Serialize};
     rule::stays_single_or_a_cluster()
 ]))]
 pub struct Redis {
-    /// Image with Valkey (`/usr/bin/valkey-server` and `valkey-cli`); default: the one the operator was installed with.
-    /// A change restarts every server, one at a time, replicas first.
+    /// The container image of the Redis servers. It must contain Valkey, with `/usr/bin/valkey-server` and
+    /// `valkey-cli`. Defaults to the image that the operator was installed with. Changing it triggers a rolling restart
+    /// of the servers, replicas first.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
-    /// Beside what `spec.pods` says of all. A change restarts every server, one at a time, replicas first.
+    /// Scheduling constraints, labels and annotations for the Redis pods, merged with `spec.pods`. Changing them
+    /// triggers a rolling restart of the servers, replicas first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// Primaries: 1 for a single server, 3 to 100 for a cluster; sized by the audience at creation. A change moves
-    /// slots while the shop runs. A single server cannot become a cluster, nor a cluster a single server.
+    /// The number of Redis primaries: 1 for a single server, or 3 to 100 for a cluster. The default is derived from
+    /// `spec.audience` when the shop is created. Changing it migrates hash slots online. A single server cannot be
+    /// converted to a cluster, nor a cluster to a single server.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::one_or_a_cluster()]))]
     pub shards: Option<u16>,
-    /// Replicas of each primary, 0 to 4; sized by the audience. A change starts or stops replicas, restarts nothing.
+    /// The number of replicas of each primary, from 0 to 4. It must be 0 for a single server. The default is derived
+    /// from `spec.audience`. Changing it adds or removes replicas without restarting other pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(0, 4)]))]
     pub replicas: Option<u16>,
-    /// The volume of each server.
+    /// The persistent volume of each Redis server. The volume is retained when the shop is deleted.
     pub storage: Storage,
-    /// Of each server.
+    /// The compute resources of each Redis server. Unset values are derived from `spec.audience`. Changing them
+    /// triggers a rolling restart.
     pub resources: Resources,
-    /// Memory for data of each server, in bytes such as `256Mi`; default: two thirds of the memory limit. When it is
-    /// full, the keys that were not used for longest go first. A change restarts every server, one at a time.
+    /// The memory that each server can use for data, in bytes, such as `256Mi`. When it is full, the least recently
+    /// used keys are evicted. Defaults to two thirds of the memory limit. Changing it triggers a rolling restart of the
+    /// servers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_memory: Option<Quantity>,
 }

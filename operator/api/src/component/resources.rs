@@ -9,19 +9,20 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Resources {
-    /// What the scheduler reserves.
+    /// The resources that the scheduler reserves.
     pub requests: ResourceList,
-    /// What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores.
+    /// The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+    /// memory limit defaults to the request.
     pub limits: ResourceList,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ResourceList {
-    /// Cores: `2` or `500m`.
+    /// The CPU in cores, such as `2` or `500m`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cpu: Option<Quantity>,
-    /// Bytes: `1Gi`, `512Mi`.
+    /// The memory in bytes, such as `1Gi` or `512Mi`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub memory: Option<Quantity>,
 }
@@ -30,15 +31,16 @@ pub struct ResourceList {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [
-    rule::never_lowered("size", "a volume does not shrink; leave it out to go on with the size there is"),
-    rule::immutable("className", "create a new shop with the other class")
+    rule::never_lowered("size", "volumes cannot shrink; omit the field to keep the current size"),
+    rule::immutable("className", "to use another StorageClass, create a new shop")
 ]))]
 pub struct Storage {
-    /// Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-    /// raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+    /// The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` at creation and does not
+    /// follow later changes to it. If the StorageClass allows expansion, the size can be increased at any time without
+    /// a restart. It cannot be decreased.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub size: Option<Quantity>,
-    /// A StorageClass; default: the cluster's default class. Cannot be changed after creation.
+    /// The name of the StorageClass. Defaults to the cluster's default class. It cannot be changed after creation.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub class_name: Option<String>,

@@ -10,36 +10,42 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ObjectStorage {
-    /// Names of 1 to 32 buckets, one for each use, such as `images`: 3 to 63 lower-case letters, digits and `-`. Each has
-    /// an access key of its own: the bucket's name, with the secret key `<bucket>.secret-key` of the Secret
-    /// `<shop>-storage`. A bucket that is taken out of the list is kept with its objects. A change restarts nothing.
+    /// The names of 1 to 32 buckets, one for each purpose, such as `images`. A name consists of 3 to 63 lowercase
+    /// letters, digits and `-`. Each bucket has its own credentials: the access key is the bucket name, and the secret
+    /// key is the `<bucket>.secret-key` entry of the Secret `<shop>-storage`. A bucket that is removed from the list is
+    /// retained with its objects. Changing the list does not restart any pods.
     #[schemars(length(min = 1, max = 32))]
     #[schemars(inner(length(min = 3, max = 63), regex(pattern = r"^[a-z0-9][a-z0-9-]*[a-z0-9]$")))]
     #[schemars(extend("x-kubernetes-list-type" = "set"))]
     pub buckets: Vec<String>,
-    /// Which of them holds the pictures of products; default: none, and none can be uploaded. No other shop may use it. A change
-    /// replaces the pods of `product` gradually, and moves no picture.
+    /// The entry of `buckets` that stores product pictures. The bucket must not be shared with another shop. If unset,
+    /// pictures cannot be uploaded. Changing it triggers a rolling update of the `product` service and does not move
+    /// existing pictures.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 3, max = 63))]
     pub picture_bucket: Option<String>,
-    /// Image with `/usr/bin/versitygw`; default: the one the operator was installed with. A change restarts the server.
+    /// The container image of the storage server. It must contain `/usr/bin/versitygw`. Defaults to the image that the
+    /// operator was installed with. Changing it restarts the server.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
-    /// The volume of the server. Its file system needs extended attributes, which most have. Objects are written without
-    /// waiting for the disk: a node that loses its power may lose those of the last half minute.
+    /// The persistent volume of the storage server. Its file system must support extended attributes, as most do.
+    /// Writes are acknowledged before they reach the disk, so a power failure on the node can lose the objects written
+    /// in the last 30 seconds. The volume is retained when the shop is deleted.
     #[serde(default)]
     pub volume: Storage,
-    /// Of the server.
+    /// The compute resources of the storage server. Unset values are derived from `spec.audience`. Changing them
+    /// restarts the pod.
     #[serde(default)]
     pub resources: Resources,
-    /// Of the server, beside what `spec.pods` says of all. A change restarts it.
+    /// Scheduling constraints, labels and annotations for the storage server, merged with `spec.pods`. Changing them
+    /// restarts the server.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// A store that exists; default: none, the shop runs a server of its own. With it nothing runs: the buckets are
-    /// looked for, and created where they are missing.
+    /// An existing S3-compatible object store to use. If set, the shop runs no storage server, and the operator creates
+    /// any missing buckets in that store. By default, the shop runs its own server.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub external: Option<ExternalStorage>,
 }
@@ -47,23 +53,23 @@ pub struct ObjectStorage {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ExternalStorage {
-    /// Its address without a bucket, such as `https://s3.eu-central-1.amazonaws.com`.
+    /// The URL of the object store without a bucket name, such as `https://s3.eu-central-1.amazonaws.com`.
     #[schemars(length(min = 8, max = 253), regex(pattern = r"^https?://[A-Za-z0-9.:\[\]-]+$"))]
     pub endpoint: String,
-    /// Default: us-east-1, which most stores other than Amazon's accept.
+    /// The region of the object store. Defaults to `us-east-1`, which most stores other than Amazon S3 accept.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 63), regex(pattern = r"^[a-z0-9-]+$"))]
     pub region: Option<String>,
-    /// A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
-    /// `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones; for
-    /// backups, instead of them.
+    /// A Secret in the shop's namespace with the keys `access-key` and `secret-key`, which must be valid for all
+    /// buckets. The optional key `ca.crt` contains PEM-encoded CA certificates for verifying the endpoint. They are
+    /// trusted in addition to the public CAs, except for backups, where they replace the public CAs.
     pub secret_ref: StorageSecretRef,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StorageSecretRef {
-    /// Name of the Secret.
+    /// The name of the Secret.
     #[schemars(length(min = 1, max = 253), regex(pattern = r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"))]
     pub name: String,
 }
