@@ -69,7 +69,8 @@ pub fn url(base: &str, path: &str, query: &[(&str, &str)]) -> String {
 /// It does not retry: 503 is how the API server says that a store or the metrics API is down.
 pub async fn kubernetes() -> anyhow::Result<kube::Client> {
     let config = kube::Config::infer().await;
-    let mut config = config.context("no cluster: neither in a pod nor a readable KUBECONFIG")?;
+    let mut config =
+        config.context("cannot connect to a cluster: not running in a pod, and KUBECONFIG is not readable")?;
     config.default_retry = false;
     Ok(config.try_into()?)
 }

@@ -66,7 +66,7 @@ pub async fn watch(context: Arc<Context>) {
             Err(error) => {
                 tracing::warn!(%error, "watch of pods interrupted");
                 if matches!(error, watcher::Error::InitialListFailed(_)) {
-                    let problem = "the collector cannot list the shop's pods: let it reach the API server";
+                    let problem = "the collector cannot list the shop's pods: allow it to reach the API server";
                     context.board.report("pods", Grace::OWN, Some(problem.into()));
                 }
             }

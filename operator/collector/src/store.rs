@@ -22,5 +22,5 @@ pub async fn insert(client: &Client, base: &str, stream: &[&str], lines: Bytes) 
 pub async fn query(client: &Client, base: &str, query: &str) -> Result<Vec<Record>, Failure> {
     let request = Request::get(url(base, QUERY, &[("query", query)]));
     let lines = client.send(request, Bytes::new(), DEADLINE).await?;
-    Record::from_lines(&lines).map_err(|_| Failure::Other("an unreadable answer".into()))
+    Record::from_lines(&lines).map_err(|_| Failure::Other("an unreadable response".into()))
 }

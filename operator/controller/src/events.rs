@@ -63,6 +63,6 @@ pub async fn publish(context: &Context, shop: &ShopDeployment, text: EventText<'
     // A recorder that has told the reason before would only count, and go on showing the old note.
     let recorder = Recorder::new(context.client.clone(), context.reporter.clone());
     if let Err(error) = recorder.publish(&event, &shop.object_ref(&())).await {
-        tracing::warn!(reason = text.reason, %error, "event not written");
+        tracing::warn!(reason = text.reason, %error, "cannot write the event");
     }
 }

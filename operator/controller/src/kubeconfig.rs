@@ -9,16 +9,16 @@ use std::path::PathBuf;
 #[derive(clap::Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Cluster")]
 pub struct Kubeconfig {
-    /// [default: that of the context]
+    /// Namespace of the shop [default: the context's namespace]
     #[arg(short, long, global = true)]
     pub namespace: Option<String>,
-    /// Of the kubeconfig [default: its current one]
+    /// Kubeconfig context to use [default: the current context]
     #[arg(long, global = true)]
     context: Option<String>,
-    /// [default: $KUBECONFIG, or ~/.kube/config]
+    /// Path of the kubeconfig file [default: $KUBECONFIG, or ~/.kube/config]
     #[arg(long, global = true, value_name = "FILE")]
     kubeconfig: Option<PathBuf>,
-    /// Act as this user
+    /// User to impersonate
     #[arg(long = "as", global = true, value_name = "USER")]
     user: Option<String>,
 }

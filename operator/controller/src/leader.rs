@@ -80,11 +80,11 @@ impl Leadership {
             match self.attempt(&mut observed).await {
                 Ok(true) => return true,
                 Ok(false) if !told => {
-                    tracing::info!(lease = self.name, "another process leads, waiting");
+                    tracing::info!(lease = self.name, "another process is the leader; waiting");
                     told = true;
                 }
                 Ok(false) => {}
-                Err(error) => tracing::warn!(lease = self.name, error = format!("{error:#}"), "lease not read"),
+                Err(error) => tracing::warn!(lease = self.name, error = format!("{error:#}"), "cannot read the lease"),
             }
             tokio::select! {
                 () = tokio::time::sleep(LOOK_EVERY) => {}
@@ -194,7 +194,7 @@ impl Leadership {
             tracing::warn!(
                 lease = self.name,
                 error = format!("{error:#}"),
-                "lease not released, it will run out"
+                "cannot release the lease; it will expire"
             );
         }
     }

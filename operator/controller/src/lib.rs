@@ -39,7 +39,7 @@ use std::process::ExitCode;
 
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// Runs whole e-commerce shops on Kubernetes.
+/// Kubernetes operator that runs an e-commerce platform for each ShopDeployment.
 #[derive(Parser)]
 #[command(name = "shop-operator", version, arg_required_else_help = true)]
 struct Arguments {
@@ -49,18 +49,18 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Run the operator: watch ShopDeployments and make them so.
+    /// Run the operator, which watches and reconciles ShopDeployments.
     Run(RunArguments),
     /// Print the CustomResourceDefinitions as YAML.
     Crd,
-    /// Say what a spec would create or change, without touching anything.
+    /// Preview what a ShopDeployment would create or change, without applying it.
     Plan {
         #[command(flatten)]
         arguments: offline::PlanArguments,
         #[command(flatten)]
         kubeconfig: Kubeconfig,
     },
-    /// Collect the statistics, logs and spans of one shop; the operator runs this in a pod.
+    /// Collect the metrics, logs and spans of one shop; the operator runs this command in a pod.
     Collect(collector::CollectArguments),
     /// Print a completion script, for example `shop-operator completion bash`.
     Completion { shell: clap_complete::Shell },
@@ -68,25 +68,25 @@ enum Command {
 
 #[derive(clap::Args)]
 struct RunArguments {
-    /// The operator's own namespace, where its Lease lies.
+    /// The operator's own namespace, which contains its Lease.
     #[arg(long, env = "SHOP_OPERATOR_NAMESPACE", default_value = "shop-system")]
     namespace: String,
     /// Default images as JSON: one for each datastore by its name, for `gateway` and for `server`.
     #[arg(long, env = "SHOP_OPERATOR_IMAGES", value_parser = images)]
     images: Images,
-    /// Name of that Lease: one for each installation of a namespace.
+    /// Name of the leader election Lease; each installation in a namespace needs its own.
     #[arg(long, env = "SHOP_OPERATOR_LEASE", default_value = "shop-operator")]
     lease: String,
-    /// Secrets with which a shop's pods pull their images, separated by commas; each must exist in the shop's namespace.
+    /// Comma-separated image pull Secrets for a shop's pods; each must exist in the shop's namespace.
     #[arg(long, env = "SHOP_OPERATOR_IMAGE_PULL_SECRETS", value_delimiter = ',')]
     image_pull_secrets: Vec<String>,
     /// Watch one namespace only; empty for all.
     #[arg(long, env = "SHOP_OPERATOR_WATCH_NAMESPACE", default_value = "")]
     watch_namespace: String,
-    /// What to log, such as `info` or `info,shop_operator=debug`.
+    /// Log filter, such as `info` or `info,shop_operator=debug`.
     #[arg(long, env = "SHOP_OPERATOR_LOG", default_value = "info")]
     log: String,
-    /// Who holds the Lease: the pod's name.
+    /// Identity for leader election, normally the pod's name.
     #[arg(long, env = "POD_NAME", default_value = "shop-operator")]
     identity: String,
     /// YAML file with the price list; default: the chart's.
@@ -98,7 +98,7 @@ struct RunArguments {
 }
 
 fn images(text: &str) -> Result<Images, String> {
-    serde_json::from_str(text).map_err(|error| format!("not the JSON of all images: {error}"))
+    serde_json::from_str(text).map_err(|error| format!("expected a JSON object with all images: {error}"))
 }
 
 pub fn main() -> ExitCode {

@@ -55,7 +55,7 @@ impl Metrics {
     pub fn new() -> prometheus::Result<Self> {
         let registry = Registry::new();
         let step_seconds = HistogramVec::new(
-            HistogramOpts::new("shop_operator_step_seconds", "Time a step of a reconciliation took.")
+            HistogramOpts::new("shop_operator_step_seconds", "Duration of a reconciliation step.")
                 .buckets(STEP_BUCKETS.to_vec()),
             &["step"],
         )?;
@@ -72,10 +72,10 @@ impl Metrics {
         };
         Ok(Self {
             step_seconds,
-            queue_depth: gauge("shop_operator_queue_depth", "Shops that wait for a worker.")?,
-            queue_busy: gauge("shop_operator_queue_busy", "Shops being worked on.")?,
+            queue_depth: gauge("shop_operator_queue_depth", "Number of shops waiting to be reconciled.")?,
+            queue_busy: gauge("shop_operator_queue_busy", "Number of shops being reconciled.")?,
             leader: gauge("shop_operator_leader", "1 when this process holds the lease.")?,
-            resident: gauge("process_resident_memory_bytes", "Memory of this process.")?,
+            resident: gauge("process_resident_memory_bytes", "Resident memory of this process.")?,
             conditions: ByShop::new(
                 "shop_condition",
                 "1 when the shop's condition is True, 0 when it is False; absent while it is Unknown.",
@@ -83,7 +83,7 @@ impl Metrics {
             )?,
             ready_since: ByShop::new(
                 "shop_ready_transition_timestamp_seconds",
-                "When the condition Ready last changed its status.",
+                "Time when the Ready condition last changed its status.",
                 &[],
             )?,
             failing_tier: ByShop::new(
@@ -93,12 +93,12 @@ impl Metrics {
             )?,
             component_states: ByShop::new(
                 "shop_component_state",
-                "The state a component is in, always 1.",
+                "Always 1; a label holds the state of the component.",
                 &["component", "part", "state"],
             )?,
             primary_changes: ByShop::new(
                 "shop_primary_changes_total",
-                "How often another server became the primary of a database, planned or not.",
+                "Number of times a database changed its primary, by switchover or failover.",
                 &["database"],
             )?,
             drift: ByShop::new(
@@ -123,7 +123,7 @@ impl Metrics {
             )?,
             tasks: ByShop::new(
                 "shop_operator_tasks_total",
-                "Tasks that ended, by outcome.",
+                "Finished tasks, by outcome.",
                 &["task", "outcome"],
             )?,
             synthetic_orders: ByShop::new(
@@ -133,7 +133,7 @@ impl Metrics {
             )?,
             synthetic_order_seconds: ByShop::new(
                 "shop_synthetic_order_seconds",
-                "How long the last synthetic order took.",
+                "Duration of the last synthetic order.",
                 &[],
             )?,
             replication_lag_bytes: ByShop::new(
@@ -155,42 +155,44 @@ impl Metrics {
                 .collect::<Result<_, _>>()?,
             backup_state: ByShop::new(
                 "shop_backup_state",
-                "The reason of the condition Recoverable, always 1.",
+                "Always 1; a label holds the reason of the Recoverable condition.",
                 &["reason"],
             )?,
             autoscaler_pods: ByShop::new(
                 "shop_autoscaler_pods",
-                "The bounds of a part whose number of pods is not fixed.",
+                "Minimum and maximum number of pods of an autoscaled component.",
                 &["part", "bound"],
             )?,
             capacity_needed: ByShop::new(
                 "shop_capacity_needed_ratio",
-                "What the audience needs of a part by the capacity model, over what it has.",
+                "Capacity that a component needs according to the capacity model, divided by the capacity it has.",
                 &["part", "resource"],
             )?,
             connection_budget: ByShop::new(
                 "shop_connection_budget_ratio",
-                "Connections that services may open to a shard with all their pods, over those that its poolers accept.",
+                "Connections that all service pods may open to a shard, divided by the connections that its poolers \
+                 accept.",
                 &["database"],
             )?,
             cost: ByShop::new(
                 "shop_monthly_cost",
-                "A month at the audience's mean load, by the price list.",
+                "Estimated monthly cost at the audience's mean load, according to the price list.",
                 &["item", "currency"],
             )?,
             overridden: ByShop::new(
                 "shop_size_overridden",
-                "How many sizes of a part are written, or kept from its creation, otherwise than the audience gives them.",
+                "Number of a component's sizes that differ from those derived from the audience, because they are \
+                 set in the spec or kept from its creation.",
                 &["part", "difference"],
             )?,
             edit_cost: ByShop::new(
                 "shop_last_edit_monthly_cost",
-                "What the last edit of the spec has added to a month.",
+                "Change in monthly cost caused by the last edit of the spec.",
                 &["currency"],
             )?,
             edit_restarts: ByShop::new(
                 "shop_last_edit_restarts",
-                "Pods that had to restart after it.",
+                "Pods that had to restart after the last edit of the spec.",
                 &["part"],
             )?,
             registry,

@@ -38,7 +38,7 @@ pub async fn sweep(context: &Context, key: &ShopKey) -> Option<Duration> {
             let mut memory = memory.lock();
             memory.backoff.succeed();
             if !removed.is_empty() {
-                tracing::info!(shop = %key, removed = removed.join(", "), "left by a Patroni that was being ended");
+                tracing::info!(shop = %key, removed = removed.join(", "), "removed objects left behind by a terminating Patroni");
                 context
                     .metrics
                     .writes
@@ -51,7 +51,7 @@ pub async fn sweep(context: &Context, key: &ShopKey) -> Option<Duration> {
             rest(&context.memory, key, since)
         }
         Err(error) => {
-            tracing::warn!(shop = %key, %error, "what a deleted shop left was not removed, trying again");
+            tracing::warn!(shop = %key, %error, "cannot remove the leftovers of a deleted shop; retrying");
             Some(memory.lock().backoff.fail(rand::random()))
         }
     }

@@ -54,10 +54,10 @@ fn step(in_use: &Values) -> Step {
 fn refusal(in_use: &Values, key: &str, value: &str) -> Option<&'static str> {
     // A vault that does not know of a rotation would bring it back.
     if in_use.get(&format!("{key}{RETIRED}")) == Some(&digest_of(&value)) {
-        return Some("has the value that was replaced last");
+        return Some("has the value that the last rotation replaced");
     }
     if key == TOKEN_SEED {
-        return public_key(value).is_none().then_some("must be base64 of 32 bytes");
+        return public_key(value).is_none().then_some("must be 32 bytes in base64");
     }
     let is_plain = value
         .bytes()

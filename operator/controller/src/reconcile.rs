@@ -47,7 +47,7 @@ pub async fn reconcile(context: &Shared, key: &ShopKey) -> Option<Duration> {
 async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &memory::Shared) -> Option<Duration> {
     let step = |name| context.metrics.timer(name);
     if let Err(error) = secrets::refresh_all(context, key, memory).await {
-        tracing::warn!(%error, "Secrets not read");
+        tracing::warn!(%error, "cannot read Secrets");
     }
     certificates::refresh_given(context, key, shop, memory).await;
     let seen = step("observe").of(|| Observed {

@@ -33,7 +33,7 @@ pub async fn write(
     seen: &Observed,
 ) -> Option<Duration> {
     if let Some(Refused::Blocked(why)) = outcome.refused {
-        tracing::warn!(why, "the spec cannot be carried out");
+        tracing::warn!(why, "the spec cannot be applied");
     }
     let inputs = context.settings.inputs(jiff::Timestamp::now());
     let mut status = report(shop, outcome, seen, inputs.now);
@@ -114,7 +114,7 @@ pub async fn patch_status(context: &Context, shop: &ShopDeployment, patch: &Valu
         }
         Err(kube::Error::Api(answer)) if answer.is_not_found() || answer.is_conflict() => Err(AGAIN),
         Err(error) => {
-            tracing::warn!(%error, "status not written");
+            tracing::warn!(%error, "cannot write the status");
             Err(AGAIN)
         }
     }
@@ -179,7 +179,7 @@ async fn tell_switchovers(
             let policy = databases.iter().find(|it| database.starts_with(&it.name))?.failover?;
             policy.exhaustion(&records::failovers(lock), jiff::Timestamp::now())
         });
-        let change = format!("{now} is the primary of {database} now; before it was {before}{how}");
+        let change = format!("{now} is now the primary of {database}, replacing {before}{how}");
         let text = EventText {
             warning: failure.is_some() || exhaustion.is_some(),
             action: "Reconcile",

@@ -61,7 +61,7 @@ pub async fn run(settings: Settings, listen: Option<SocketAddr>) -> anyhow::Resu
     if tokio::time::timeout(GRACE, context.tasks.wait()).await.is_err() {
         tracing::warn!(
             seconds = GRACE.as_secs(),
-            "some work did not end in time, the lease will run out"
+            "some work did not finish in time; the lease will expire"
         );
         return Ok(());
     }
@@ -76,7 +76,7 @@ pub async fn run(settings: Settings, listen: Option<SocketAddr>) -> anyhow::Resu
 async fn client(metrics: &Metrics) -> anyhow::Result<Client> {
     let config = Config::infer()
         .await
-        .context("no cluster: neither in a pod nor a readable KUBECONFIG")?;
+        .context("cannot connect to a cluster: not running in a pod, and KUBECONFIG is not readable")?;
     let requests = metrics.api_requests.clone();
     let count = MapRequestLayer::new(move |request: axum::http::Request<kube::client::Body>| {
         requests.with_label_values(&[request.method().as_str()]).inc();
@@ -146,7 +146,7 @@ async fn reconcile_catching_panic(context: &Shared, key: &ShopKey) -> Option<Dur
         .catch_unwind()
         .await
         .unwrap_or_else(|_| {
-            tracing::error!(shop = %key, "a pass failed unexpectedly (bug): please report the message above");
+            tracing::error!(shop = %key, "a reconciliation failed unexpectedly (bug): please report the message above");
             Some(AFTER_PANIC)
         })
 }

@@ -22,34 +22,34 @@ use tokio_util::sync::CancellationToken;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Injects faults into shops on purpose, and measures what they cost.
+/// Runs failover drills: injects faults into shops and measures their recovery.
 #[derive(Parser)]
 #[command(name = "shop-drill", version)]
 enum Command {
     /// Watch FailoverDrills and run them.
     Run(Settings),
-    /// Keep one fault up on this node for as long as the runner says so; the runner starts this in a pod.
+    /// Inject one fault on this node until the runner ends it; the runner starts this command in a pod.
     Inject { order: String },
 }
 
 #[derive(clap::Args)]
 struct Settings {
-    /// Those that may be drilled, as NAMESPACE/NAME.
+    /// Shops on which drills may run, as NAMESPACE/NAME.
     #[arg(long, value_delimiter = ',', value_parser = shop, required = true)]
     shops: Vec<(String, String)>,
-    /// Those that are allowed.
+    /// Drill actions that are allowed.
     #[arg(long, value_delimiter = ',', value_parser = action)]
     actions: Vec<Action>,
-    /// Of this installation: its Lease has it, and its injectors.
+    /// Name of this installation, used for its Lease and its injector pods.
     #[arg(long)]
     name: String,
-    /// For injectors: this program's own.
+    /// Image of the injector pods, normally the runner's own image.
     #[arg(long)]
     image: String,
-    /// Where restores are rehearsed.
+    /// Namespace in which restore tests run.
     #[arg(long)]
     rehearsal_namespace: Option<String>,
-    /// On which this process runs.
+    /// Name of the node on which this process runs.
     #[arg(long, env = "NODE_NAME")]
     node: String,
 }
@@ -60,7 +60,7 @@ fn shop(text: &str) -> Result<(String, String), &'static str> {
 }
 
 fn action(text: &str) -> Result<Action, &'static str> {
-    Action::named(text).ok_or("there is no such action")
+    Action::named(text).ok_or("unknown action")
 }
 
 /// What all parts of the runner share.

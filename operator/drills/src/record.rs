@@ -62,7 +62,7 @@ pub async fn run(context: &Context, drill: &FailoverDrill, mut status: FailoverD
         let _ = ask(reports.delete(&report, &DeleteParams::default())).await;
     }
     if is_news && let Err(error) = tell(context, drill, run).await {
-        tracing::warn!(drill = id(drill), "no event was written: {error:#}");
+        tracing::warn!(drill = id(drill), "cannot write the event: {error:#}");
     }
     Ok(())
 }

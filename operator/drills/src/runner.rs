@@ -68,11 +68,11 @@ pub async fn serve(context: Arc<Context>) {
     while !context.stop.is_cancelled() {
         for namespace in &namespaces {
             if let Err(error) = runner.look(namespace).await {
-                tracing::warn!(namespace, "its drills were not looked at: {error:#}");
+                tracing::warn!(namespace, "cannot check the drills in this namespace: {error:#}");
             }
         }
         if let Err(error) = runner.sweep().await {
-            tracing::warn!("what a rehearsal has left was not removed: {error:#}");
+            tracing::warn!("cannot clean up after a restore test: {error:#}");
         }
         sleep(REST).await;
         context
@@ -106,7 +106,7 @@ impl Runner {
             for drill in own.iter().filter(|drill| drill.metadata.deletion_timestamp.is_none()) {
                 // Mostly because another process was first.
                 if let Err(error) = self.look_at(drill, &own).await {
-                    tracing::info!(drill = record::id(drill), "left for the next look: {error:#}");
+                    tracing::info!(drill = record::id(drill), "retrying at the next poll: {error:#}");
                 }
             }
             record::in_shop(&context, namespace, shop, &own).await?;
@@ -146,7 +146,7 @@ impl Runner {
         };
         let admitted = match (&due.refusal, holder) {
             (Some(why), _) => Err(why.clone()),
-            (None, Some(other)) => Err(format!("drill {other} is under way")),
+            (None, Some(other)) => Err(format!("drill {other} is in progress")),
             (None, None) => self.admit(drill, &run, &due).await.map_err(|why| format!("{why:#}")),
         };
         match admitted {
@@ -188,7 +188,10 @@ impl Runner {
         }
         let as_written = (drill.uid(), drill.metadata.generation);
         self.targets_sought.retain(|_, at| at.elapsed() < SEEK_TARGET_EVERY);
-        ensure!(!self.targets_sought.contains_key(&as_written), "it was just sought");
+        ensure!(
+            !self.targets_sought.contains_key(&as_written),
+            "the target was looked up recently"
+        );
         self.targets_sought.insert(as_written, Instant::now());
         let world = World::read(&self.context, record::namespace(drill), &drill.spec.shop).await?;
         if drill.spec.target.action == Action::Restore {
@@ -205,7 +208,7 @@ impl Runner {
         let action = drill.spec.target.action;
         ensure!(
             self.context.settings.actions.contains(&action),
-            "{action} is not among drills.actions of the operator's chart"
+            "{action} is not listed in drills.actions of the operator's chart"
         );
         Ok(())
     }
@@ -244,7 +247,7 @@ impl Runner {
                 if since.or_insert_with(Instant::now).elapsed() < OTHERS_GET {
                     return Ok(None);
                 }
-                bail!("no runner on another node than {name} has taken it");
+                bail!("no runner on a node other than {name} has picked up the run");
             }
         }
         Ok(Some((world, Work::Fault(victim))))

@@ -34,7 +34,7 @@ fn crontab(spec: &FailoverDrillSpec) -> Result<Option<Crontab>, String> {
     maintenance::check("spec.guards.windows", &spec.guards.windows, &mut problems);
     let mut zone = spec.time_zone.as_deref().unwrap_or("UTC");
     if jiff::tz::TimeZone::get(zone).is_err() {
-        problems.add("spec.timeZone", zone, "must be a name of the IANA time zone database");
+        problems.add("spec.timeZone", zone, "must be an IANA time zone name");
         zone = "UTC";
     }
     let crontab = spec.schedule.as_ref().and_then(|fields| {
@@ -44,7 +44,7 @@ fn crontab(spec: &FailoverDrillSpec) -> Result<Option<Crontab>, String> {
             problems.add(
                 "spec.schedule",
                 fields,
-                "must be a time that comes, as in 30 3 * * Mon-Fri",
+                "must be a cron schedule that matches a future time, such as 30 3 * * Mon-Fri",
             );
         }
         parsed
@@ -131,17 +131,18 @@ pub fn due(drill: &FailoverDrill, status: &FailoverDrillStatus, now: Timestamp) 
     };
     let late = match since {
         None => Some(format!(
-            "the annotation {RUN_ANNOTATION} must be the present time, such as {now:.0}"
+            "the annotation {RUN_ANNOTATION} must be the current time, such as {now:.0}"
         )),
         Some(since) if !is_scheduled && is_copied(drill, since) => Some(format!(
-            "it was asked for at {since:.0}, before the drill was created: is this a copy of one?"
+            "the run was requested at {since:.0}, before the drill was created: was the annotation copied from \
+             another drill?"
         )),
         Some(since) if !is_scheduled && is_superseded(status, since, now) => Some(format!(
-            "it was asked for at {since:.0}, before the last request: has a manifest put that back?"
+            "the run was requested at {since:.0}, before the last request: did a manifest restore an old annotation?"
         )),
         Some(since) if now.duration_since(since).abs() <= STARTING_DEADLINE => None,
         Some(_) if status.state == WAITING && is_scheduled => Some(status.message.clone()),
-        Some(since) => Some(format!("it was to begin at {since:.0}, and it is {now:.0}")),
+        Some(since) => Some(format!("the run was due at {since:.0}, but it is now {now:.0}")),
     };
     let is_aborted = drill.annotations().get(ABORT_ANNOTATION) == Some(&new_run(status, now).number.to_string());
     Some(Due {
@@ -149,7 +150,7 @@ pub fn due(drill: &FailoverDrill, status: &FailoverDrillStatus, now: Timestamp) 
         refusal: crontab(spec)
             .err()
             .or(late)
-            .or(is_aborted.then(|| "somebody has aborted it".into())),
+            .or(is_aborted.then(|| "somebody aborted the run".into())),
     })
 }
 

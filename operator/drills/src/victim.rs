@@ -62,7 +62,7 @@ impl Victim {
             parts.dedup();
             parts.extend(world.ready_by_part().into_keys().filter(|part| !is_database(part)));
             format!(
-                "{component} is no component of {}, which has {}",
+                "{component} is not a component of {}, which has {}",
                 world.name,
                 parts.join(", ")
             )
@@ -123,7 +123,7 @@ pub fn guards(spec: &FailoverDrillSpec, victim: &Victim, world: &World, now: Tim
         shards * usize::from(spec.orders_per_second) <= MOST_ORDERS_PER_SECOND,
         "spec.ordersPerSecond times {shards} shards must be at most {MOST_ORDERS_PER_SECOND}"
     );
-    let mut passed = vec!["the shop is well".to_owned()];
+    let mut passed = vec!["the shop is healthy".to_owned()];
     if spec.guards.redundancy {
         is_redundant(victim, world, now).map_err(|why| anyhow::anyhow!("{why} (spec.guards.redundancy)"))?;
         passed.push("redundant".into());
@@ -136,19 +136,19 @@ pub fn guards(spec: &FailoverDrillSpec, victim: &Victim, world: &World, now: Tim
         Some(left) => {
             ensure!(
                 left >= least,
-                "{left} % of the error budget are left, and spec.guards.errorBudgetLeft is {least}"
+                "{left} % of the error budget is left, and spec.guards.errorBudgetLeft is {least}"
             );
             passed.push(format!("error budget {left} %"));
         }
         None if is_watched => ensure!(least == 0, "the error budget of checkouts is not known"),
-        None => passed.push("no error budget is kept".into()),
+        None => passed.push("no error budget is tracked".into()),
     }
     Ok(passed.join(", ") + ", no other drill")
 }
 
 pub fn is_in_window(spec: &FailoverDrillSpec, now: Timestamp) -> Result<()> {
     if let Some(next) = maintenance::next_opening(&spec.guards.windows, now) {
-        anyhow::bail!("it is outside of spec.guards.windows; the next opens {next}");
+        anyhow::bail!("the current time is outside spec.guards.windows; the next window opens {next}");
     }
     Ok(())
 }
@@ -161,7 +161,7 @@ pub fn is_calm(world: &World, now: Timestamp) -> Result<()> {
     let since = conditions.filter_map(|it| it.last_transition_time.parse().ok()).max();
     ensure!(
         since.is_some_and(|since| now.duration_since(since) >= CALM_FOR),
-        "{} has been well for less than {CALM_FOR:#}",
+        "{} has been healthy for less than {CALM_FOR:#}",
         world.name
     );
     Ok(())
@@ -175,7 +175,7 @@ pub fn is_well(world: &World) -> Result<()> {
     );
     if let Some(it) = status.moves.iter().find(|it| !it.phase.has_ended()) {
         anyhow::bail!(
-            "{} of {name} is moving, and would be copied anew after a failover",
+            "{} of {name} is moving, and would have to be copied again after a failover",
             it.database
         );
     }
@@ -190,7 +190,7 @@ pub fn is_well(world: &World) -> Result<()> {
             .with_context(|| format!("{name} has no condition {kind} yet"))?;
         ensure!(
             found.status == wanted,
-            "{name} is not well: {kind} is {}: {}",
+            "{name} is not healthy: {kind} is {}: {}",
             found.status,
             found.message
         );
@@ -200,7 +200,7 @@ pub fn is_well(world: &World) -> Result<()> {
         .iter()
         .filter(|pod| !pod::is_terminating(pod) || !pod::is_of_deployment(pod));
     if let Some(pod) = pods.find(|pod| !pod::is_ready(pod)) {
-        anyhow::bail!("{name} is not well: pod {} is not ready", pod::name(pod));
+        anyhow::bail!("{name} is not healthy: pod {} is not ready", pod::name(pod));
     }
     Ok(())
 }
@@ -232,7 +232,7 @@ fn is_redundant(victim: &Victim, world: &World, now: Timestamp) -> Result<()> {
         );
         ensure!(
             within(3600) + 1 < policy.max_per_hour.into(),
-            "{name} would have no failover left for a real failure, by the shop's spec.policies.failover.maxPerHour"
+            "{name} would have no failover left for a real failure under the shop's spec.policies.failover.maxPerHour"
         );
     }
     let redundant = world

@@ -149,7 +149,7 @@ impl World {
                 .iter()
                 .any(|now| pod::uid(now) == pod::uid(old) && restarts(now) == restarts(old))
             {
-                return Some(format!("{} has not started anew", pod::name(old)));
+                return Some(format!("{} has not restarted", pod::name(old)));
             }
         }
         let ready = self.ready_by_part();

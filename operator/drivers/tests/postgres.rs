@@ -91,20 +91,20 @@ async fn repairs_just_what_somebody_changed() {
     for (change, repair) in [
         (
             format!("alter role {role} createdb connection limit 99"),
-            "corrected the role's rights",
+            "corrected the role's privileges",
         ),
-        (format!("alter role {role} nologin"), "corrected the role's rights"),
+        (format!("alter role {role} nologin"), "corrected the role's privileges"),
         (
             format!("alter role {role} password 'another'"),
             "set the role's password",
         ),
         (
             r#"alter database "repair ""d'b" owner to postgres"#.to_owned(),
-            "gave the database to its role",
+            "changed the database's owner to its role",
         ),
         (
             r#"grant connect on database "repair ""d'b" to public"#.to_owned(),
-            "closed the database to everybody else",
+            "revoked public access to the database",
         ),
     ] {
         run(&login, change.clone()).await;

@@ -46,7 +46,7 @@ fn between(before: &Statistics, now: &Statistics) -> BTreeSet<String> {
             }
             ["http", .., "failure_mode_allowed"] if has_grown => (
                 "gateway",
-                "pods do not answer each other in time, and each allows its share of the rate limit",
+                "pods do not answer each other in time, so each enforces its share of the rate limit",
             ),
             _ => return None,
         };

@@ -22,7 +22,7 @@ pub async fn keep_current() {
             // A pod that stops ends its stream, and the next is asked at once.
             let pause = sleep(PAUSE);
             if let Err(error) = purge_changes(&client, &current).await {
-                tracing::debug!("changes of products: {error:#}");
+                tracing::debug!("cannot follow product changes: {error:#}");
             }
             pause.await;
         }
@@ -43,7 +43,7 @@ async fn expire_after_gaps(client: &Client, current: &Notify) {
             }
         }
         if was_current {
-            tracing::warn!("changes of products are unknown: the edge cache expires every {LONGEST_GAP:?}");
+            tracing::warn!("product changes are unavailable: the edge cache expires every {LONGEST_GAP:?}");
         }
     }
 }

@@ -69,7 +69,7 @@ pub async fn run(client: Client, discovery: &Discovery, report: &watch::Sender<R
             match refusal {
                 None => good = source.clone(),
                 Some(why) => {
-                    tracing::error!(version = source.version, "the configuration is not in force: {why}");
+                    tracing::error!(version = source.version, "the configuration was not applied: {why}");
                     let _ = programmer.program(&good, local).await;
                 }
             }
@@ -87,7 +87,7 @@ impl Programmer<'_> {
         let resources = resources::complete(&source.resources, local)?;
         let whole = resources::whole(&self.bootstrap, &resources);
         let validated = timeout(PATIENCE, envoy::validate(&whole)).await;
-        validated.context("its validation does not end")??;
+        validated.context("its validation timed out")??;
 
         self.in_force = None;
         let publish = async {
@@ -97,10 +97,10 @@ impl Programmer<'_> {
             }
         };
         let published = timeout(PATIENCE, publish).await;
-        published.map_err(|_| anyhow!("it is valid, but Envoy has not taken it: see the pod's log"))?;
+        published.map_err(|_| anyhow!("it is valid, but Envoy has not loaded it: see the pod's log"))?;
         self.in_force = next;
         std::fs::write(last_good(), serde_json::to_vec(source)?)?;
-        tracing::info!(version = source.version, "the configuration is in force");
+        tracing::info!(version = source.version, "the configuration was applied");
         self.report.send_modify(|report| {
             report.version.clone_from(&source.version);
             report.token_keys = local.token_public_keys.split(',').count();

@@ -10,8 +10,8 @@ use shop_contract::gate::MIGRATION;
 use shop_contract::shard_map::even_range;
 use uuid::Uuid;
 
-pub const UNLIKE: &str =
-    "its shards have different tables: a migration is under way, or a month is detached in only some";
+pub const UNLIKE: &str = "its shards have different tables: a migration is under way, or a monthly partition is \
+                          detached in only some shards";
 /// Orders that are read in each shard, about.
 const SAMPLE: f64 = 100_000.0;
 /// A former border stays if the even one is within this part of a shard's weight. For a sliver, a whole shard would be read.
@@ -99,12 +99,13 @@ impl Work<'_> {
             let fits = !is_new || mebibytes << 21 <= order.volume_bytes;
             ensure!(
                 fits,
-                "{name} would get {mebibytes} MiB, and needs a volume of twice that: raise its storage.size"
+                "{name} would get {mebibytes} MiB, and needs a volume of twice that size: raise its storage.size"
             );
             let peers = state.peers(*index).count();
             ensure!(
                 peers <= most_peers,
-                "{name} would exchange customers with {peers} shards, and can with {most_peers}: take a smaller step"
+                "{name} would exchange customers with {peers} shards, but the limit is {most_peers}: reshard in \
+                 smaller steps"
             );
         }
         self.record(|it| *it = state).await

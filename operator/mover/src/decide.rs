@@ -135,7 +135,7 @@ pub fn next(order: &Order, world: &World, now: Timestamp) -> Step {
     };
     // A switch is decided among those who serve. While one of them is silent or has lost its data, there may have been one.
     let empty = world.those(|index, it| state.serves(index) && it.structure.is_none());
-    let doubt = away(true).or(empty.map(|it| wait(it[0], "has no tables; the other side is left as it is")));
+    let doubt = away(true).or(empty.map(|it| wait(it[0], "has no tables; the other side is not modified")));
     let unsettled = world.those(|index, it| {
         let is_open = it.is_open;
         let own = it.state.as_ref().filter(|it| it.id == state.id);
@@ -149,7 +149,7 @@ pub fn next(order: &Order, world: &World, now: Timestamp) -> Step {
     }
     if known.is_none() {
         let used = world.those(|index, it| !state.serves(index) && it.structure.is_some());
-        let used = used.map(|it| wait(it[0], "has tables that this move has not made"));
+        let used = used.map(|it| wait(it[0], "has tables that this move did not create"));
         // Cancelling deletes the other side's volumes, so adopted ones are read first.
         return used
             .or(away(false).filter(|_| order.is_adopted))

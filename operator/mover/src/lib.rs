@@ -142,7 +142,7 @@ impl Mover {
                         self.servers.insert(index, server);
                     }
                     Ok(None) if world.facts.is_empty() => return None,
-                    Ok(None) => drop(world.missing.insert(index, "another mover is at work there".into())),
+                    Ok(None) => drop(world.missing.insert(index, "another mover is connected to it".into())),
                     Err(error) => drop(world.missing.insert(index, error.root_cause().to_string())),
                 }
             }
@@ -208,19 +208,22 @@ impl Mover {
             _ => before.copied_percent,
         };
         let (phase, message) = match step {
-            Step::Ended if state.is_switched() => (Phase::Completed, "the new servers serve".into()),
-            Step::Ended => (Phase::Cancelled, "the former servers serve".into()),
+            Step::Ended if state.is_switched() => (Phase::Completed, "traffic has switched to the target".into()),
+            Step::Ended => (Phase::Cancelled, "traffic stays on the source".into()),
             Step::Wait(why) => (before.phase, why.clone()),
-            Step::Copy(_) | Step::AwaitCopy => (Phase::Copying, format!("{copied_percent} % are copied")),
-            Step::Verify => (Phase::Verifying, "both sides are being compared".into()),
-            Step::Switch => (Phase::Switching, "it is about to switch".into()),
+            Step::Copy(_) | Step::AwaitCopy => (Phase::Copying, format!("{copied_percent} % copied")),
+            Step::Verify => (Phase::Verifying, "comparing the source and the target".into()),
+            Step::Switch => (Phase::Switching, "the cutover is about to start".into()),
             Step::Follow if state.is_switched() == order.undo => (
                 Phase::Verified,
-                format!("the switch waits for {}", order.hold.as_deref().unwrap_or_default()),
+                format!("the cutover waits for {}", order.hold.as_deref().unwrap_or_default()),
             ),
             Step::Follow => (
                 Phase::Switched,
-                format!("the other servers follow until {:.0}", state.ends_at(order)),
+                format!(
+                    "replicating back to the previous servers until {:.0}",
+                    state.ends_at(order)
+                ),
             ),
             _ if state.has_ended || *step == Step::End => (before.phase, "the replication is being removed".into()),
             Step::Settle(_) if !before.is_stuck && !before.message.is_empty() => (before.phase, before.message),
@@ -269,6 +272,6 @@ impl Work<'_> {
     }
 
     fn first(&self) -> Result<&Server> {
-        self.serving.first().copied().context("nobody serves")
+        self.serving.first().copied().context("no server is serving traffic")
     }
 }

@@ -89,7 +89,11 @@ async fn exchange(
 ) -> Result<()> {
     let found = api.get(name).await?;
     let files = found.data.unwrap_or_default();
-    let order: Order = serde_json::from_str(files.get(ORDER_FILE).context("it has no order")?)?;
+    let order: Order = serde_json::from_str(
+        files
+            .get(ORDER_FILE)
+            .context("the ConfigMap contains no move request")?,
+    )?;
     let report = report.filter(|it| it.id == order.to.first);
     orders.send_replace(Some(order));
     let before = files

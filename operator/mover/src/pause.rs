@@ -62,7 +62,7 @@ impl Work<'_> {
         };
         on_each(&self.serving, close)
             .await
-            .context("a transaction has not ended")?;
+            .context("a transaction did not finish in time")?;
         on_each(&self.serving, |_| {
             format!("call shop_move.await_statements({})", milliseconds_until(deadline))
         })
@@ -96,12 +96,12 @@ impl Work<'_> {
             self.release(true).await?;
             self.note_pause(begun).await?;
         }
-        done.with_context(|| format!("the pause would have been longer than {limit:?}, and is tried again"))
+        done.with_context(|| format!("the pause would have been longer than {limit:?}; retrying later"))
     }
 
     async fn note_pause(&mut self, begun: Instant) -> Result<()> {
         let milliseconds = begun.elapsed().as_millis() as u64;
-        tracing::info!(milliseconds, "it was closed");
+        tracing::info!(milliseconds, "the database was paused");
         self.record(|it| (it.is_switching, it.pause_milliseconds) = (false, it.pause_milliseconds.max(milliseconds)))
             .await
     }
@@ -149,7 +149,7 @@ impl Work<'_> {
         let warm: Vec<_> = futures::stream::iter(warm).buffered(8).collect().await;
         warm.into_iter()
             .collect::<Result<()>>()
-            .context("a pooler of those who are to serve does not let services in")?;
+            .context("a pooler on the target side does not accept connections from the services")?;
         self.record(|it| it.is_switching = true).await?;
         self.come_close().await?;
 

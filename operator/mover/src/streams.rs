@@ -163,7 +163,7 @@ impl Work<'_> {
         for it in &self.following {
             ensure!(
                 !it.is_failing,
-                "{} cannot copy: the log of its primary tells why",
+                "{} cannot copy: see the log of its primary for the cause",
                 it.name
             );
         }

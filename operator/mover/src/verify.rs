@@ -73,7 +73,7 @@ impl Work<'_> {
             }
             if follows.misplaced > serves.misplaced && self.state.switches == 0 {
                 outcome = Err(anyhow!(
-                    "{} rows of {} would lie in another customer's shard",
+                    "{} rows of {} would be in another customer's shard",
                     follows.misplaced,
                     table.name
                 ));
@@ -147,7 +147,7 @@ impl Work<'_> {
             );
         }
         Ok(format!(
-            "the row with {} has no equal on the other side",
+            "the row with {} has no matching row on the other side",
             found.join(" or ")
         ))
     }

@@ -104,7 +104,7 @@ fn healths(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: &Obser
         let mut health = component.health(shop, seen);
         if shop.suspend {
             // What still runs is counted: it is on its way out.
-            health = Health::new(State::Suspended, "suspended; data are kept", health.ready, 0);
+            health = Health::new(State::Suspended, "suspended; the data is kept", health.ready, 0);
         }
         (component.id(), health)
     };
@@ -121,7 +121,7 @@ fn first_unserved(
             Some(health) if health.serves() => {}
             Some(_) => return Ok(Some(need)),
             None => {
-                let reason = format!("needs {need}, which is no component of this shop");
+                let reason = format!("needs {need}, which is not a component of this shop");
                 return Err(PlanError {
                     component: component.id(),
                     reason,

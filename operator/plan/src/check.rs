@@ -45,7 +45,7 @@ fn check_name(object: &Object, findings: &mut Vec<Finding>) {
     let name = object.name();
     let fits = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     if name.is_empty() || name.len() > 63 || !name.bytes().all(fits) {
-        findings.push(finding(object, "its name is no DNS label of at most 63 characters"));
+        findings.push(finding(object, "its name is not a DNS label of at most 63 characters"));
     }
 }
 

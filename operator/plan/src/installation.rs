@@ -31,8 +31,8 @@ pub fn managed_elsewhere(shop: &ShopDeployment, other: &str, installation: &str)
     let namespace = shop.metadata.namespace.as_deref().unwrap_or_default();
     let patch = json!({"spec": {"managedBy": installation}});
     format!(
-        "{other} manages this shop, so {installation} leaves it alone. If {other} is gone or should give it up: kubectl \
-         patch shop {name} -n {namespace} --type merge -p '{patch}'"
+        "{other} manages this shop, so {installation} ignores it. If {other} no longer exists or should hand the \
+         shop over: kubectl patch shop {name} -n {namespace} --type merge -p '{patch}'"
     )
 }
 
@@ -78,8 +78,8 @@ mod tests {
     fn the_way_to_take_a_shop_over_is_told() {
         assert_eq!(
             managed_elsewhere(&shop(None, Some(BLUE)), BLUE, GREEN),
-            "blue/shop-operator manages this shop, so green/shop-operator leaves it alone. If blue/shop-operator is gone or \
-             should give it up: kubectl patch shop demo -n default --type merge -p \
+            "blue/shop-operator manages this shop, so green/shop-operator ignores it. If blue/shop-operator no longer \
+             exists or should hand the shop over: kubectl patch shop demo -n default --type merge -p \
              '{\"spec\":{\"managedBy\":\"green/shop-operator\"}}'"
         );
     }

@@ -168,14 +168,14 @@ pub fn lost_node(pod: &Pod) -> Option<String> {
     if is_stranded(pod) && !is_of_deployment(pod) {
         let node = node(pod)?;
         return Some(format!(
-            "node {node} is lost; if it is gone for good: kubectl delete node {node}"
+            "node {node} is lost; if it is permanently gone: kubectl delete node {node}"
         ));
     }
     let (_, why) = condition(pod, "PodScheduled").filter(|(status, _)| *status == "False")?;
     let says = |words: &[&str]| words.iter().any(|words| why.contains(words));
     (says(&VOLUME_ELSEWHERE) && !says(&AWAY) && !says(&NO_ROOM) && ordinal(name(pod)).is_some()).then(|| {
-        "no node has its volume; where that was deleted, a new one is made a minute after there is a node to spare; if \
-         this lasts: add a node, or see runbooks/ShopStalled.md"
+        "no node has its volume; if its node was deleted, a new volume is created a minute after a spare node is \
+         available; if this persists, add a node or see runbooks/ShopStalled.md"
             .into()
     })
 }
@@ -216,7 +216,7 @@ pub fn problem_of(pod: &Pod) -> Option<String> {
     }
     if is_fenced(pod) {
         return Some(format!(
-            "pod {name} is fenced; kubectl shop fence --lift {name} starts it"
+            "pod {name} is fenced; to start it, run kubectl shop fence --lift {name}"
         ));
     }
     let problem = containers(status).find_map(container_problem)?;
@@ -241,7 +241,8 @@ fn container_problem(container: &ContainerStatus) -> Option<String> {
             let end = container.last_state.as_ref().and_then(|last| last.terminated.as_ref());
             let code = end.map_or(String::new(), |end| format!(" with exit code {}", end.exit_code));
             let words = end.and_then(|end| end.message.as_deref()).and_then(last_line);
-            let words = words.unwrap_or_else(|| format!("kubectl logs -c {} --previous tells why", container.name));
+            let words =
+                words.unwrap_or_else(|| format!("see kubectl logs -c {} --previous for the cause", container.name));
             Some(format!(
                 "container {} keeps crashing{code} ({}{RESTARTS}{words}",
                 container.name, container.restart_count
@@ -296,7 +297,7 @@ mod tests {
             let last = json!({"exitCode": 1, "message": log});
             assert_eq!(told(&last), format!("{begin} 1 (4 restarts): {words}"));
         }
-        let silent = format!("{begin} 0 (4 restarts): kubectl logs -c order --previous tells why");
+        let silent = format!("{begin} 0 (4 restarts): see kubectl logs -c order --previous for the cause");
         assert_eq!(told(&json!({"exitCode": 0})), silent);
         let long = told(&json!({"exitCode": 1, "message": "x".repeat(500)}));
         assert!(long.ends_with(&"x".repeat(160)) && !long.ends_with(&"x".repeat(161)));

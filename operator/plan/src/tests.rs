@@ -510,10 +510,7 @@ fn a_shop_made_again_waits_for_the_pods_of_the_deleted_one() {
     let waits = plan_with((0..2).map(|ordinal| former(ordinal, Some("StatefulSet"))).collect());
     assert!(!has(&waits, "demo-orders-0") && has(&waits, "demo-orders-1"));
     let orders = &waits.health[&"postgres/orders".into()];
-    assert_eq!(
-        orders.message,
-        "waits until the former pod demo-orders-0-0 has terminated"
-    );
+    assert_eq!(orders.message, "waits until the old pod demo-orders-0-0 has terminated");
     assert!(waits.keep.contains(&"postgres/orders".into()));
     // The other one may be on a lost node.
     assert!(has(&plan_with(vec![former(1, Some("StatefulSet"))]), "demo-orders-0"));

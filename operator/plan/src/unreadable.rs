@@ -39,7 +39,7 @@ pub fn problem(shop: &ShopDeployment) -> Option<Problem> {
     Some(Problem {
         field: "spec".into(),
         value: "unreadable".into(),
-        rule: format!("{error}; take the value out, or install the version of the operator that knows it"),
+        rule: format!("{error}; remove the value, or install an operator version that supports it"),
     })
 }
 

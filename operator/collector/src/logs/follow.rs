@@ -55,7 +55,7 @@ impl Follower {
             let began = Instant::now();
             let result = self.round(&run).await;
             if let (Err(error), false) = (&result, is_failing) {
-                tracing::info!(%error, "the log of {} is interrupted", self.source.0);
+                tracing::info!(%error, "the log stream of {} was interrupted", self.source.0);
             }
             is_failing = result.is_err();
             if run.has_ended && !is_failing {

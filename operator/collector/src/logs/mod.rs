@@ -44,7 +44,7 @@ pub async fn collect(context: Arc<Context>, url: String) {
         sleep(RETRY_DELAY).await;
         let Err(failure) = copy(&context, &url, &mut flushed).await;
         let problem = format!(
-            "the log store at {url} takes no logs and traces ({failure}): look at its pod, and raise \
+            "the log store at {url} does not accept logs and traces ({failure}): check its pod, and raise \
              spec.observability.logs.storage.size if its volume is full"
         );
         context.board.report("logs", Grace::OWN, Some(problem));

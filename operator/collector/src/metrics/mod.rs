@@ -110,7 +110,7 @@ impl Target {
         };
         let statistics = shop_drivers::read_statistics(&pod.instance, &mut self.session, &secrets).await;
         if let (Some(error), false) = (&statistics.failure, self.is_failing) {
-            tracing::warn!(error, "no statistics of {}", pod.instance.pod);
+            tracing::warn!(error, "cannot read the statistics of {}", pod.instance.pod);
         }
         self.is_failing = statistics.failure.is_some();
         (self, statistics)

@@ -63,18 +63,18 @@ impl Forwarder {
     pub fn problem(&self, failure: &Failure) -> String {
         if self.is_secret_unusable {
             return format!(
-                "the Secret of {FIELD}.secretRef cannot be used ({failure}): give it the key {HEADERS} (name=value \
-                 pairs, separated by commas), {AUTHORITY} (PEM) or both"
+                "the Secret in {FIELD}.secretRef cannot be used ({failure}): it needs the key {HEADERS} \
+                 (comma-separated name=value pairs), {AUTHORITY} (PEM) or both"
             );
         }
-        let check = |key| format!("check the key {key} of the Secret of {FIELD}.secretRef");
+        let check = |key| format!("check the key {key} of the Secret in {FIELD}.secretRef");
         let way_out = match failure {
             Failure::Status(status) if matches!(status.as_u16(), 401 | 403) => check(HEADERS),
             Failure::Other(why) if why.contains("certificate") => check(AUTHORITY),
-            _ => "it must be the base URL of a running receiver of OTLP over HTTP, not gRPC".to_owned(),
+            _ => "it must be the base URL of a running OTLP receiver that uses HTTP, not gRPC".to_owned(),
         };
         format!(
-            "{FIELD}.endpoint {} takes no traces ({failure}): {way_out}",
+            "{FIELD}.endpoint {} does not accept traces ({failure}): {way_out}",
             self.otlp.endpoint
         )
     }

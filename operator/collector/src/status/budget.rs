@@ -21,17 +21,17 @@ pub async fn watch(context: Arc<Context>, base: String) {
     let url = url(&base, "/api/v1/query", &[("query", &query)]);
     // The shop's own stores come together.
     let (grace, what, way_out) = match context.config.logs_url {
-        Some(_) => (Grace::OWN, "the metrics store at", "look at its pod"),
+        Some(_) => (Grace::OWN, "the metrics store at", "check its pod"),
         None => (
             Grace::EXTERNAL,
             "spec.observability.prometheusUrl",
-            "it must be the base URL of a running Prometheus that needs no login",
+            "it must be the base URL of a running Prometheus that requires no authentication",
         ),
     };
     loop {
         let result = context.http.get(&url).await.and_then(|answer| percentages(&answer));
         let problem = result.as_ref().err();
-        let problem = problem.map(|failure| format!("{what} {base} answers no query ({failure}): {way_out}"));
+        let problem = problem.map(|failure| format!("{what} {base} cannot be queried ({failure}): {way_out}"));
         if let (Ok(budgets), None) = (&result, &context.config.logs_url) {
             context
                 .board
@@ -49,8 +49,8 @@ pub async fn watch(context: Arc<Context>, base: String) {
 fn missing_rules(budgets: &BTreeMap<String, u8>, base: &str) -> Option<String> {
     budgets.is_empty().then(|| {
         format!(
-            "{base} records no error budget of this shop, so it probably has no alerts either: set the chart's values \
-             podMonitor.enabled and alerts.enabled, with the labels that your Prometheus selects"
+            "{base} records no error budget for this shop, so its alerts are probably missing too: set the chart's \
+             values podMonitor.enabled and alerts.enabled, with the labels that your Prometheus selects"
         )
     })
 }
@@ -58,7 +58,7 @@ fn missing_rules(budgets: &BTreeMap<String, u8>, base: &str) -> Option<String> {
 pub fn percentages(answer: &str) -> Result<BTreeMap<String, u8>, Failure> {
     let answer: Value = serde_json::from_str(answer).unwrap_or_default();
     let series = answer["data"]["result"].as_array();
-    let series = series.ok_or_else(|| Failure::Other("the answer is not that of Prometheus".into()))?;
+    let series = series.ok_or_else(|| Failure::Other("the response is not a Prometheus query result".into()))?;
     let percentage = |series: &Value| {
         let ratio: f64 = series["value"][1].as_str()?.parse().ok()?;
         let objective = series["metric"]["slo"].as_str()?.to_owned();

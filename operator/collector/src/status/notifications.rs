@@ -42,8 +42,9 @@ pub async fn watch(context: Arc<Context>, base: String) {
             let problem = (!failing.is_empty()).then(|| {
                 format!(
                     "Alertmanager cannot deliver notifications by {failing}: check spec.observability.alerts and its \
-                     Secrets (the log of pod {shop}-alertmanager-0 tells why), then send a test alert: kubectl exec -n \
-                     {namespace} {shop}-alertmanager-0 -- amtool alert add alertname=Test severity=critical"
+                     Secrets (see the log of pod {shop}-alertmanager-0 for the cause), then send a test alert: \
+                     kubectl exec -n {namespace} {shop}-alertmanager-0 -- amtool alert add alertname=Test \
+                     severity=critical"
                 )
             });
             context.board.report("notifications", GRACE, problem);

@@ -44,10 +44,10 @@ pub async fn ensure(applier: &Applier<'_>, wanted: &Wanted) -> Vec<Written> {
 
 fn words(round: Round) -> &'static str {
     match round {
-        Round::Create => "a new authority signs the shop's certificates",
-        Round::TrustNext => "round 1 of 3: the next authority is trusted, too",
-        Round::SignWithNext => "round 2 of 3: the next authority signs",
-        Round::DropFormer => "round 3 of 3: the former authority is no longer trusted",
+        Round::Create => "a new CA signs the shop's certificates",
+        Round::TrustNext => "round 1 of 3: both the old and the new CA are trusted",
+        Round::SignWithNext => "round 2 of 3: the new CA signs the certificates",
+        Round::DropFormer => "round 3 of 3: the old CA is no longer trusted",
     }
 }
 

@@ -60,8 +60,8 @@ pub fn refusal<'a>(
     let first = locked.first()?;
     let parts: BTreeSet<&str> = locked.iter().map(|data_object| data_object.part.as_str()).collect();
     Some(format!(
-        "{} missing, and only the old passwords open the data of {} {}{}: write them back from a backup, or give these \
-         data up for good: kubectl delete statefulset,pvc -n {} -l '{},{} in ({})'",
+        "{} missing, and only the old passwords can access the data of {} {}{}: restore them from a backup, or \
+         delete the data permanently: kubectl delete statefulset,pvc -n {} -l '{},{} in ({})'",
         said(&lost),
         first.kind,
         first.name,

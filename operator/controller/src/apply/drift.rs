@@ -22,11 +22,11 @@ pub async fn undo(api: &Api<DynamicObject>, name: &str, live: DynamicObject, wan
         .await
     {
         Ok(cleaned) => {
-            tracing::info!(name, "removed what was added by hand");
+            tracing::info!(name, "removed manually added fields");
             cleaned
         }
         Err(error) => {
-            tracing::warn!(name, %error, "what was added by hand stays for now");
+            tracing::warn!(name, %error, "cannot remove manually added fields yet");
             live
         }
     }

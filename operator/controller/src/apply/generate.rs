@@ -14,7 +14,7 @@ const SEED_BYTES: usize = 32;
 
 #[derive(Debug, thiserror::Error, PartialEq, Eq)]
 pub enum GenerateError {
-    #[error("key {key} is made from key {from}, which is not there or not base64 of 32 bytes")]
+    #[error("key {key} is derived from key {from}, which is missing or is not 32 bytes in base64")]
     Seed { key: String, from: String },
 }
 

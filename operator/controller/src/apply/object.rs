@@ -114,8 +114,8 @@ async fn try_to_apply(
     let uid = applier.shop.metadata.uid.as_deref().unwrap_or_default();
     if let Some(owner) = existing.and_then(|meta| ownership::other_owner(&meta, &applier.key.name, uid)) {
         return Err(error(&format!(
-            "exists already and belongs to {owner}; it is left alone: remove it, or rename the service of shop {} that \
-             takes its name",
+            "already exists and belongs to {owner}, so it is not modified: delete it, or rename the conflicting \
+             service of shop {}",
             applier.key.name
         )));
     }
@@ -192,7 +192,7 @@ pub async fn tell_reverted(applier: &Applier<'_>, kind: &str, name: &str, field:
         warning: false,
         action: "Reconcile",
         reason: "EditReverted",
-        note: &format!("{kind} {name}: {field} was edited and is as before again; {way_out}"),
+        note: &format!("{kind} {name}: an edit of {field} was reverted; {way_out}"),
     };
     events::tell(applier.context, applier.shop, applier.memory, text).await;
 }
@@ -226,7 +226,7 @@ fn change(applier: &Applier<'_>, kind: KindIndex, name: &str, body: &Value, fing
             kind = kind_at(kind).kind,
             name,
             field = first.path,
-            "differs from what is wanted"
+            "differs from the desired state"
         );
         let edited = is_same.then(|| first.path.clone());
         return Some(Change { wanted, edited });

@@ -36,7 +36,7 @@ async fn follow(applier: &Applier<'_>, plan: &Wanted, wanted: &SecretValues) -> 
         plan,
         jiff::Timestamp::now(),
     );
-    let next = next.ok_or_else(|| failure(&plan.secret, Class::Transient, "waits for its passwords".into()))?;
+    let next = next.ok_or_else(|| failure(&plan.secret, Class::Transient, "is waiting for its passwords".into()))?;
     let written = values::write(applier, &plan.secret, &next, true).await?;
     *applier.memory.lock().passwords = next;
     if written.is_some() && plan.step.round() == Round::AcceptNext && !plan.changed.is_empty() {
@@ -45,7 +45,7 @@ async fn follow(applier: &Applier<'_>, plan: &Wanted, wanted: &SecretValues) -> 
             warning: false,
             action: "Reconcile",
             reason: "ChangingPasswords",
-            note: &format!("new values come into use: {keys}"),
+            note: &format!("rolling out new values for {keys}"),
         };
         events::publish(applier.context, applier.shop, text).await;
     }

@@ -33,7 +33,7 @@ pub async fn delete_if_claims_differ(api: &Api<DynamicObject>, live: &Value, wan
         ..DeleteParams::orphan()
     };
     api.delete(name, &params).await.map(drop)?;
-    tracing::info!(name, "StatefulSet is replaced, its pods run on");
+    tracing::info!(name, "recreating the StatefulSet; its pods keep running");
     let begun = Instant::now();
     while begun.elapsed() < DELETION_TIMEOUT {
         let found = api.get_metadata_opt(name).await?;

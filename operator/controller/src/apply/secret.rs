@@ -121,13 +121,17 @@ fn classify(live: &DynamicObject, shop: &str, keys: &[GeneratedKey]) -> Result<F
     let managed = label(names::MANAGED_BY) == Some(names::OPERATOR);
     match label(names::INSTANCE) {
         Some(instance) if managed && instance == shop => return Ok(Found::Ours),
-        Some(instance) if managed => return Err(format!("is labelled as that of shop {instance}: correct its labels")),
+        Some(instance) if managed => {
+            return Err(format!(
+                "is labelled as belonging to shop {instance}: correct its labels"
+            ));
+        }
         _ => {}
     }
     if keys.iter().any(|wanted| live.data["data"].get(&wanted.key).is_some()) {
         return Ok(Found::Unlabelled);
     }
-    Err("exists, but holds no key of a shop: delete it or give it another name".to_owned())
+    Err("exists, but contains none of the shop's keys: delete or rename it".to_owned())
 }
 
 /// A new password would fit no data that are there already.
@@ -140,7 +144,7 @@ fn refuse_while_in_use(
         return Ok(());
     }
     let data = credentials_in_use::data_objects(&applier.context.cache, applier.key).map_err(|why| {
-        let why = format!("keys are missing, and whether data need them is not known yet: {why}");
+        let why = format!("keys are missing, and it is not yet known whether existing data needs them: {why}");
         wanted.error(Class::Transient, why)
     })?;
     match credentials_in_use::refusal(applier.key, made.keys(), &data) {

@@ -90,7 +90,7 @@ async fn adopt(applier: &Applier<'_>, name: &str, metadata: Value) -> ApplyError
         let is_ours =
             live.data["data"].get("rotate").is_some() && instance.is_none_or(|shop| *shop == applier.key.name);
         if !is_ours {
-            let why = "exists, but is not the operator's: delete it or give it another name";
+            let why = "exists, but was not created by the operator: delete or rename it";
             return Ok(failure(name, Class::Invalid, why.to_owned()));
         }
         patch(applier, name, &json!({"metadata": metadata})).await?;

@@ -43,7 +43,7 @@ pub fn offer(values: &Values) -> Result<Offer, String> {
     let signer = signer(values, [AUTHORITIES, KEY, ISSUER]);
     Ok(Offer {
         certificate: pair(values, CERTIFICATE, KEY)?,
-        signer: signer.ok_or("it does not name its root in status.ca")?,
+        signer: signer.ok_or("it does not provide its root certificate in status.ca")?,
     })
 }
 
@@ -90,15 +90,15 @@ fn pair(values: &Values, certificate: &str, key: &str) -> Result<Certificate, St
     if let Some(missing) = [certificate, key].into_iter().find(|name| !values.contains_key(*name)) {
         return Err(format!("it has no key {missing}"));
     }
-    let unreadable = || format!("{certificate} is not a chain of certificates in PEM");
+    let unreadable = || format!("{certificate} is not a PEM certificate chain");
     let chain = chain(get(values, certificate)).ok_or_else(unreadable)?;
     let first = chain[0].parse_x509().map_err(|_| unreadable())?;
     let fits = shop_kit_tls::signing_key(get(values, certificate), get(values, key)).is_ok();
     // Envoy would refuse other kinds.
     if !fits || !matches!(first.public_key().parsed(), Ok(PublicKey::RSA(_) | PublicKey::EC(_))) {
         return Err(format!(
-            "{key} is not the key of the first certificate in {certificate}, or not an unencrypted one of RSA (2,048 to 4,096 \
-             bits), P-256 or P-384"
+            "{key} is not the key of the first certificate in {certificate}, or is not an unencrypted RSA (2,048 to \
+             4,096 bits), P-256 or P-384 key"
         ));
     }
     described(get(values, certificate)).ok_or_else(unreadable)

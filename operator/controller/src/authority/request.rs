@@ -92,7 +92,11 @@ impl Request {
         let [roots, chain] = [AUTHORITIES, CERTIFICATE].map(|key| read::chain(&values[key]).unwrap_or_default());
         let is_root = |one: x509_parser::certificate::X509Certificate<'_>| one.is_ca() && one.subject() == one.issuer();
         if roots.len() != 1 || !roots[0].parse_x509().is_ok_and(is_root) {
-            return Err("status.ca is not one root, and OpenSSL accepts no chain that ends elsewhere".into());
+            return Err(
+                "status.ca must contain exactly one root certificate, because OpenSSL rejects a chain that does \
+                 not end at a root"
+                    .into(),
+            );
         }
         for (what, end) in [
             ("root", signer.root.not_after),
@@ -115,7 +119,7 @@ impl Request {
             .and_then(|one| one.subject().iter_common_name().next()?.as_str().ok());
         let der = |pem: &x509_parser::pem::Pem| CertificateDer::from(pem.contents.clone());
         if certificate.hosts != self.hosts || name != Some(&self.holder) {
-            return Err("its certificate has other names than were asked for".into());
+            return Err("its certificate has other names than were requested".into());
         }
         let chain = Vec::from_iter(chain.iter().map(der));
         self.verify(der(&roots[0]), &chain, now.max(certificate.not_before))
@@ -172,7 +176,9 @@ pub fn not_ready(status: &Value) -> Option<String> {
     let told = conditions(status).filter(|one| one["type"] != "Approved");
     let words = BTreeSet::from_iter(told.filter_map(|one| one["message"].as_str()));
     Some(match words.is_empty() {
-        true => "nobody has answered: see whether cert-manager runs, and whether its requests need approval".into(),
+        true => "the request has no response yet: check that cert-manager is running, and whether its requests need \
+             approval"
+            .into(),
         false => Vec::from_iter(words).join(", "),
     })
 }

@@ -253,7 +253,7 @@ fn the_gateway_keeps_its_certificate_while_the_given_one_is_bad() {
     let with = |key: &str, value: &str| Values::from_iter(good.clone().into_iter().chain([(key.into(), value.into())]));
     for (bad, words) in [
         (with("tls.key", &made("a", 90)["tls.key"]), "is not the key of"),
-        (with("tls.crt", "nonsense"), "not a chain"),
+        (with("tls.crt", "nonsense"), "not a PEM certificate chain"),
         (Values::new(), "no key tls.crt"),
         (made("example.com", 90), "not for shop.example.com"),
         (made("shop.example.com", -1), "expired at"),

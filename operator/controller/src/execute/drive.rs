@@ -33,7 +33,7 @@ pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task,
             if let DatastoreTask::Postgres(postgres::Task::EnsureConfig { scope, .. }) = task
                 && !done.is_empty()
             {
-                let note = format!("the operator has set, in Patroni's configuration of {scope}: {done}");
+                let note = format!("updated the Patroni configuration of {scope}: {done}");
                 tell(context, key, false, "DatabaseConfigured", &note).await;
             }
             Ok(done)
@@ -81,8 +81,8 @@ async fn grow(context: &Context, key: &ShopKey, claim: &str, from: &str, to: &st
         .await
     {
         Ok(_) => {
-            tracing::info!(shop = %key, claim, from, to, "volume grows");
-            Ok(format!("asked for {to}"))
+            tracing::info!(shop = %key, claim, from, to, "expanding volume");
+            Ok(format!("requested {to}"))
         }
         Err(kube::Error::Api(status)) => Err(status.message),
         Err(error) => Err(error.to_string()),
@@ -92,10 +92,13 @@ async fn grow(context: &Context, key: &ShopKey, claim: &str, from: &str, to: &st
 /// Its StatefulSet makes another.
 async fn replace(context: &Context, key: &ShopKey, claim: &str, uid: &str, node: &str) -> Outcome {
     if !delete_claim(&context.client, &key.namespace, claim, uid, node).await? {
-        return Ok("its node is back, or it is gone already".into());
+        return Ok("the node is back, or the volume claim is already deleted".into());
     }
-    let note = format!("volume {claim} went with node {node}; its member gets a new one and the data of the others");
-    tracing::warn!(shop = %key, claim, node, "volume is replaced");
+    let note = format!(
+        "volume {claim} was lost with node {node}; its member gets a new volume and copies the data from the \
+         other members"
+    );
+    tracing::warn!(shop = %key, claim, node, "replacing volume");
     tell(context, key, true, "VolumeReplaced", &note).await;
     Ok(note)
 }
@@ -124,7 +127,7 @@ async fn restart(context: &Context, key: &ShopKey, pod: &str, uid: &str, reason:
     if !was_there(api.delete(pod, &only(uid)).await)? {
         return Ok("already gone".into());
     }
-    tracing::info!(shop = %key, pod, reason, "pod restarts");
+    tracing::info!(shop = %key, pod, reason, "restarting pod");
     Ok(format!("restarted: {reason}"))
 }
 

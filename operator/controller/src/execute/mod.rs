@@ -102,7 +102,7 @@ fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, 
         let outcome = match tokio::time::timeout(DEADLINE, running).await {
             Ok(Ok(outcome)) => outcome,
             Ok(Err(_)) => Err("failed unexpectedly (bug): please report".to_owned()),
-            Err(_) => Err(format!("not done within {} s", DEADLINE.as_secs())),
+            Err(_) => Err(format!("timed out after {} s", DEADLINE.as_secs())),
         };
         drop(permit);
         let word = if outcome.is_ok() { "succeeded" } else { "failed" };

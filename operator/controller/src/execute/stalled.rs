@@ -15,9 +15,9 @@ pub fn why_stalled(order: &Order, payment: Option<PaymentStatus>, waited: Durati
     if order.status == OrderStatus::Cancelled {
         let (tier, why) = match order.cancel_reason {
             Some(CancelReason::PaymentDeclined) => ("service/payment", "its payment was declined"),
-            Some(CancelReason::OutOfStock) => ("service/inventory", "its stock was refused"),
+            Some(CancelReason::OutOfStock) => ("service/inventory", "its stock reservation was refused"),
             Some(CancelReason::Customer | CancelReason::Support | CancelReason::Refunded) | None => {
-                ("service/order", "nobody asked for that")
+                ("service/order", "the cancellation was unexpected")
             }
         };
         return failure(tier, format!("was cancelled: {why}"));
@@ -25,7 +25,7 @@ pub fn why_stalled(order: &Order, payment: Option<PaymentStatus>, waited: Durati
     let (tier, next) = match payment {
         None => ("rabbitmq", NOT_BEGUN),
         Some(PaymentStatus::Authorized) => ("service/inventory", NOT_CLAIMED),
-        Some(PaymentStatus::Captured) => ("service/order", "it is paid, order's worker has not confirmed it"),
+        Some(PaymentStatus::Captured) => ("service/order", "it is paid, but the order worker has not confirmed it"),
         Some(
             PaymentStatus::Authorizing
             | PaymentStatus::Declined
@@ -34,14 +34,15 @@ pub fn why_stalled(order: &Order, payment: Option<PaymentStatus>, waited: Durati
             | PaymentStatus::Voided
             | PaymentStatus::Refunding
             | PaymentStatus::Refunded,
-        ) => ("service/payment", "payment's worker has not settled its payment"),
+        ) => ("service/payment", "the payment worker has not settled its payment"),
     };
     failure(tier, format!("was not confirmed within {} s: {next}", waited.as_secs()))
 }
 
-const NOT_BEGUN: &str =
-    "its payment has not begun: order's worker does not send, RabbitMQ does not deliver, or payment's does not take";
-const NOT_CLAIMED: &str = "inventory's worker has not claimed its stock, or payment's has not captured";
+const NOT_BEGUN: &str = "its payment has not started: the order worker is not publishing, RabbitMQ is not \
+                         delivering, or the payment worker is not consuming";
+const NOT_CLAIMED: &str =
+    "the inventory worker has not claimed its stock, or the payment worker has not captured its payment";
 
 #[cfg(test)]
 mod tests {

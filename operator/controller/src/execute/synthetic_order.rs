@@ -99,13 +99,13 @@ async fn order_in(shop: &Client, map: &ShardMap, key: &str, shard: u16) -> Resul
         message,
     };
     let customer = customer_of(map, shard, key);
-    let customer = customer.ok_or_else(|| in_shard("the shard map gives it no bucket".to_owned()))?;
+    let customer = customer.ok_or_else(|| in_shard("the shard map assigns no bucket to this shard".to_owned()))?;
     let shop = shop.as_synthetic(&customer).await?;
     let started = Instant::now();
     let order = shop.buy(SYNTHETIC_PRODUCT, PAYS).await?;
     // Services hear of a move first.
     if order.shard != shard && map.shards.iter().any(|it| it.index == order.shard) {
-        let message = format!("order {} lies in shard {}, expected {shard}", order.id, order.shard);
+        let message = format!("order {} is in shard {}, expected {shard}", order.id, order.shard);
         return Err(in_shard(message));
     }
     let placed = started.elapsed().as_millis();
@@ -137,7 +137,7 @@ impl From<Error> for Failure {
             tier: error.tier().map_or(asked, str::to_owned),
             message: match error.status {
                 Some(_) => error.reason(),
-                None => format!("{}, asked for {}", error.reason(), error.path),
+                None => format!("{}, while requesting {}", error.reason(), error.path),
             },
         }
     }

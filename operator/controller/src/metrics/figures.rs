@@ -9,33 +9,39 @@ type Figure<Of> = (&'static str, &'static str, fn(&Of) -> Option<f64>);
 pub const BACKUP_FIGURES: [Figure<BackupStatus>; 7] = [
     (
         "shop_backup_newest_point_timestamp_seconds",
-        "The newest restore point.",
+        "Time of the newest restore point.",
         |it| seconds(it.newest_point.as_ref()?),
     ),
-    ("shop_backup_oldest_point_timestamp_seconds", "The oldest one.", |it| {
-        seconds(it.oldest_point.as_ref()?)
-    }),
+    (
+        "shop_backup_oldest_point_timestamp_seconds",
+        "Time of the oldest restore point.",
+        |it| seconds(it.oldest_point.as_ref()?),
+    ),
     (
         "shop_backup_timestamp_seconds",
-        "Every database has a backup that ended then or later.",
+        "Every database has a backup that finished at this time or later.",
         |it| seconds(it.last_backup.as_ref()?),
     ),
     (
         "shop_backup_rehearsal_passed",
-        "1 when the last rehearsal has restored its point, 0 when that could not be restored.",
+        "1 when the last restore test restored its restore point, 0 when it could not.",
         |it| Some(it.last_rehearsal.as_ref()?.failure.is_none().into()),
     ),
-    ("shop_backup_rehearsal_timestamp_seconds", "When it began.", |it| {
-        seconds(&it.last_rehearsal.as_ref()?.time)
-    }),
+    (
+        "shop_backup_rehearsal_timestamp_seconds",
+        "Start time of the last restore test.",
+        |it| seconds(&it.last_rehearsal.as_ref()?.time),
+    ),
     (
         "shop_backup_rehearsal_restore_seconds",
-        "How long it took until its copy sold.",
+        "Time until the shop restored by the last restore test accepted orders.",
         |it| Some(it.last_rehearsal.as_ref()?.restore_seconds?.into()),
     ),
-    ("shop_backup_rehearsal_loss_seconds", "How old its point was.", |it| {
-        Some(it.last_rehearsal.as_ref()?.loss_seconds.into())
-    }),
+    (
+        "shop_backup_rehearsal_loss_seconds",
+        "Age of the restore point used by the last restore test.",
+        |it| Some(it.last_rehearsal.as_ref()?.loss_seconds.into()),
+    ),
 ];
 
 /// The operator exports them, so that a drill is overdue also when its runner is gone.
@@ -47,25 +53,27 @@ pub const DRILL_FIGURES: [Figure<DrillSummary>; 6] = [
     ),
     (
         "shop_drill_recovery_seconds",
-        "The recovery time of that run.",
+        "Recovery time measured by the last run of a drill.",
         |drill| Some(measured(drill)?.recovery_milliseconds as f64 / 1000.0),
     ),
     (
         "shop_drill_recovery_bound_seconds",
-        "What its hypothesis allowed.",
+        "Maximum recovery time that the drill's hypothesis allowed in its last run.",
         |drill| Some(measured(drill)?.bound_milliseconds as f64 / 1000.0),
     ),
     (
         "shop_drill_lost_orders",
-        "Acknowledged orders that were missing after it.",
+        "Acknowledged orders that were missing after the last run of a drill.",
         |drill| Some(measured(drill)?.books?.lost_orders.into()),
     ),
-    ("shop_drill_timestamp_seconds", "When it began.", |drill| {
-        seconds(&drill.last_run.as_ref()?.started_at)
-    }),
+    (
+        "shop_drill_timestamp_seconds",
+        "Start time of the last run of a drill.",
+        |drill| seconds(&drill.last_run.as_ref()?.started_at),
+    ),
     (
         "shop_drill_due_timestamp_seconds",
-        "The first time of a drill's schedule since its last result.",
+        "First scheduled time of a drill after its last result.",
         |drill| seconds(drill.due_at.as_ref()?),
     ),
 ];
@@ -73,22 +81,22 @@ pub const DRILL_FIGURES: [Figure<DrillSummary>; 6] = [
 pub const MOVE_FIGURES: [Figure<MoveStatus>; 4] = [
     (
         "shop_move_copied_ratio",
-        "How much of a database is copied, by bytes; absent when its move has ended.",
+        "Fraction of a database's bytes that its move has copied; absent once the move has ended.",
         |it| (!it.phase.has_ended()).then(|| f64::from(it.copied_percent) / 100.0),
     ),
     (
         "shop_move_switched",
-        "1 when the new servers of its last move serve.",
+        "1 when the target servers of a database's last move serve traffic.",
         |it| Some(it.is_switched.into()),
     ),
     (
         "shop_move_stuck",
-        "1 while a fault keeps its move from going on.",
+        "1 while a fault blocks the move of a database.",
         |it| Some(it.is_stuck.into()),
     ),
     (
         "shop_move_pause_seconds",
-        "The longest time for which its last move has closed it.",
+        "Longest pause of a database during its last move.",
         |it| Some(it.pause_milliseconds as f64 / 1000.0),
     ),
 ];

@@ -115,7 +115,7 @@ pub async fn refresh_given(context: &Context, key: &ShopKey, shop: &ShopDeployme
     let api: Api<Secret> = Api::namespaced(context.client.clone(), &key.namespace);
     let found = match api.get_opt(name).await {
         Ok(found) => found,
-        Err(error) => return tracing::warn!(%error, "Secret {name} not read"),
+        Err(error) => return tracing::warn!(%error, "cannot read Secret {name}"),
     };
     let known = &mut memory.lock().certificates;
     let given = match found {

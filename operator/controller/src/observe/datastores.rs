@@ -62,7 +62,7 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
     let tracker = context.tasks.clone();
     tracker.spawn(async move {
         let asking = AssertUnwindSafe(ask(&targets, &memory)).catch_unwind();
-        let bug = |_| Seen::Unknown("asking failed unexpectedly (bug): please report".to_owned());
+        let bug = |_| Seen::Unknown("the status query failed unexpectedly (bug): please report".to_owned());
         let now = asking.await.map_or_else(bug, Seen::Known);
         context.metrics.replication_lag(&key.namespace, &key.name, &lag(&now));
         let changed = {

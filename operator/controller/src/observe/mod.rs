@@ -124,7 +124,7 @@ fn shard_map_of(map: Seen<ConfigMap>, name: &str) -> Seen<ShardMap> {
         Ok(map) => Seen::Known(map),
         Err(error) if is_newer(text) => Seen::Unknown(format!("ConfigMap {name}: {error}")),
         Err(error) => {
-            tracing::warn!(config_map = name, %error, "written again: somebody spoilt it");
+            tracing::warn!(config_map = name, %error, "invalid ConfigMap; rewriting it");
             Seen::Absent
         }
     }

@@ -59,7 +59,7 @@ pub fn refresh(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: 
                 *memory.refusals.events = events.items;
                 memory.pack();
             }
-            Err(error) => tracing::warn!(shop = %key, %error, "events not read"),
+            Err(error) => tracing::warn!(shop = %key, %error, "cannot read events"),
         }
         context.queue.wake_now(key);
     });

@@ -118,7 +118,10 @@ pub fn installed(kubeconfig: &Kubeconfig, namespace: &str) -> anyhow::Result<(Im
         .block_on(read_environment(kubeconfig, namespace))
         .and_then(|environment| settings(&environment));
     found.with_context(|| {
-        format!("the operator's images are not known: --operator-namespace is {namespace}, or pass --images")
+        format!(
+            "cannot determine the operator's images: check --operator-namespace (now {namespace}), or pass \
+             --images"
+        )
     })
 }
 

@@ -31,23 +31,24 @@ pub struct PlanArguments {
     /// Compare with the plan of this older file.
     #[arg(long, conflicts_with = "against")]
     from: Option<PathBuf>,
-    /// Compare with what runs in the cluster (reads only).
+    /// Compare with the objects in the cluster (read-only).
     #[arg(long, value_enum)]
     against: Option<Against>,
+    /// Output format.
     #[arg(short, long, value_enum, default_value = "text")]
     output: Output,
-    /// Also show each figure of the sizing with its formula, and each item of the cost.
+    /// Also show the formula of each sizing figure, and the itemized cost.
     #[arg(long)]
     explain: bool,
-    /// YAML file with a price list [default: with --against cluster that of the shop's installation, else the chart's].
+    /// YAML file with a price list [default: the installed operator's with --against cluster, otherwise the chart's].
     #[arg(long)]
     prices: Option<PathBuf>,
-    /// Images the operator was installed with, as JSON [default: with --against cluster those of the installation, else
-    /// stand-ins].
+    /// Images the operator was installed with, as JSON [default: the installed operator's with --against cluster,
+    /// otherwise placeholders].
     #[arg(long, env = "SHOP_OPERATOR_IMAGES", value_parser = crate::images)]
     images: Option<Images>,
-    /// Secrets with which the shop's pods pull their images, separated by commas [default: with --against cluster and
-    /// without --images those of the installation, else none].
+    /// Comma-separated image pull Secrets for the shop's pods [default: the installed operator's with --against cluster
+    /// and without --images, otherwise none].
     #[arg(
         long,
         env = "SHOP_OPERATOR_IMAGE_PULL_SECRETS",
@@ -55,7 +56,7 @@ pub struct PlanArguments {
         requires = "images"
     )]
     image_pull_secrets: Vec<String>,
-    /// Where the operator is installed.
+    /// Namespace in which the operator is installed.
     #[arg(long, env = "SHOP_OPERATOR_NAMESPACE", default_value = "shop-system")]
     operator_namespace: String,
 }
@@ -151,7 +152,7 @@ fn explained(
         let written = written.as_deref().unwrap_or_default();
         anyhow::ensure!(
             given.is_none_or(|given| given == written),
-            "{flag} is not {written}, as in the file"
+            "{flag} must be {written}, as in the file"
         );
     }
     let (before, seen) = match (&arguments.from, arguments.against) {
@@ -209,7 +210,7 @@ pub async fn sizing(client: kube::Client, shop: &ShopDeployment) -> anyhow::Resu
     let mut sizing = Sizing::of(&running, &inputs, &planned);
     sizing
         .doubts
-        .push(format!("this is the shop as it goes on running, since {refusal}"));
+        .push(format!("this shows the shop as it currently runs, because {refusal}"));
     Ok(sizing)
 }
 
@@ -267,10 +268,13 @@ fn read(file: &Path, namespace: &str) -> anyhow::Result<Checked<ShopDeployment>>
 fn parse(text: &str, namespace: &str) -> anyhow::Result<Checked<ShopDeployment>> {
     let mut documents: Vec<Value> = serde_saphyr::from_multiple(text).context("not YAML")?;
     let kind = documents.first().and_then(|first| first["kind"].as_str());
-    let lack = format!("holds {} where a ShopDeployment is expected", kind.unwrap_or("nothing"));
+    let lack = format!(
+        "contains {} where a ShopDeployment is expected",
+        kind.unwrap_or("nothing")
+    );
     documents.retain(|document| document["kind"] == "ShopDeployment");
     let value = documents.pop().context(lack)?;
-    anyhow::ensure!(documents.is_empty(), "holds more than one ShopDeployment");
+    anyhow::ensure!(documents.is_empty(), "contains more than one ShopDeployment");
     let problems = unknown_fields::unknown_fields(&value);
     if !problems.is_empty() {
         return Ok(Err(problems));
@@ -332,13 +336,13 @@ mod tests {
         let found = shop(&format!("{other}---\n{tiny}---\n{other}"), "default");
         assert_eq!(found.spec, shop(tiny, "default").spec);
         let error = parse(&format!("{tiny}---\n{tiny}"), "default").expect_err("two shops");
-        assert_eq!(error.to_string(), "holds more than one ShopDeployment");
+        assert_eq!(error.to_string(), "contains more than one ShopDeployment");
     }
 
     #[test]
     fn a_file_with_something_else_is_named_as_such() {
         let error = parse("apiVersion: v1\nkind: Pod\n", "default").expect_err("no shop");
-        assert_eq!(error.to_string(), "holds Pod where a ShopDeployment is expected");
+        assert_eq!(error.to_string(), "contains Pod where a ShopDeployment is expected");
     }
 
     #[test]

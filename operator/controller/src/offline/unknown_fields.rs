@@ -44,7 +44,7 @@ fn look(value: &Value, schema: &Value, path: &str, found: &mut Vec<Problem>) {
             (properties, _) => found.push(Problem {
                 field: path,
                 value: "unknown".into(),
-                rule: format!("is no field here; there are {}", names(properties)),
+                rule: format!("is not a known field; valid fields are {}", names(properties)),
             }),
         }
     }

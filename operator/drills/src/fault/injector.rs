@@ -54,7 +54,7 @@ impl std::error::Error for Refusal {}
 
 impl std::fmt::Display for Refusal {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "the injector says: {}", self.0)
+        write!(out, "the injector reports: {}", self.0)
     }
 }
 
@@ -127,7 +127,7 @@ impl Line {
 pub async fn serve(order: &Order, stop: &CancellationToken) -> Result<()> {
     let begun = Path::new(STATE).join("begun");
     if begun.exists() {
-        tracing::warn!("it has been killed before: taking the fault back");
+        tracing::warn!("the injector was killed earlier: reverting the fault");
         return NodeFault::left_behind(order).restore();
     }
     let listener = TcpListener::bind((order.address, PORT)).await?;
@@ -165,7 +165,7 @@ async fn accept(listener: &TcpListener, token: Uuid) -> Result<Line> {
             return Ok(line);
         }
     }
-    bail!("too many strangers have called")
+    bail!("too many unauthenticated connections")
 }
 
 #[cfg(test)]

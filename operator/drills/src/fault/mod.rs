@@ -113,7 +113,11 @@ async fn switch_over(primary: &Pod, access: &Access) -> Result<()> {
         .post(url);
     let request = request.basic_auth(PATRONI_USER, Some(&access.patroni_password));
     let answer = request.json(&json!({"leader": pod::name(primary)})).send().await?;
-    ensure!(answer.status().is_success(), "Patroni says: {}", answer.text().await?);
+    ensure!(
+        answer.status().is_success(),
+        "Patroni reports: {}",
+        answer.text().await?
+    );
     Ok(())
 }
 
@@ -150,7 +154,7 @@ async fn start(context: &Context, node: &str, order: &Order) -> Result<Line> {
         },
     });
     let made = ask(pods.create(&PostParams::default(), &from_value(wanted)?)).await;
-    let (made, begun) = (made.context("no injector can be made")?, Instant::now());
+    let (made, begun) = (made.context("cannot create the injector pod")?, Instant::now());
     loop {
         let error = match timeout(Duration::from_secs(2), TcpStream::connect((order.address, PORT))).await {
             Ok(Ok(stream)) => {

@@ -56,7 +56,7 @@ impl<'a> NodeFault<'a> {
                 let all = String::from_iter(all_processes().filter_map(|pid| mounts(&pid)));
                 ensure!(
                     fault.volume.is_some() && is_alone(&own, &all),
-                    "the volume is no file system of its own: others would hang with it"
+                    "the volume is not a separate file system: freezing it would affect other workloads"
                 );
                 return Ok(fault);
             }

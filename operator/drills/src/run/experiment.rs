@@ -62,7 +62,7 @@ impl<'a> Experiment<'a> {
     ) -> Result<(Self, Fault)> {
         let access = world.access(context).await?;
         let customers = Customers::log_in(journal, world, &access).await;
-        let customers = Arc::new(customers.context("its customers cannot log in")?);
+        let customers = Arc::new(customers.context("the drill's test customers cannot log in")?);
         let fault = Fault::prepare(context, victim, duration(&spec.target.duration)).await?;
         let ordering = tokio::spawn(customers.clone().order(spec.orders_per_second));
         let ordering = Some(AbortOnDropHandle::new(ordering));
@@ -71,7 +71,7 @@ impl<'a> Experiment<'a> {
             witnesses.follow(journal, &shard.name, world, &access);
         }
         journal.note(format!(
-            "placing orders in every shard, {} a second",
+            "placing orders in every shard, {} per second",
             spec.orders_per_second
         ));
         let begun = Instant::now();
@@ -84,7 +84,7 @@ impl<'a> Experiment<'a> {
         let now = Victim::of(&spec.target, journal.run().number, &before)?;
         ensure!(
             now.uids() == victim.uids(),
-            "the pods that it was aimed at have changed meanwhile"
+            "the target pods have changed since the run started"
         );
         journal.note(format!(
             "guards passed: {}",
@@ -153,16 +153,14 @@ impl<'a> Experiment<'a> {
                 .await
                 .unwrap_or_else(|error| Some(format!("{error:#}")));
             if !std::mem::replace(&mut is_whole, lack.is_none()) && is_whole {
-                self.journal
-                    .detail(self.journal.now(), "the shop is whole again".into());
+                self.journal.detail(self.journal.now(), "the shop has recovered".into());
             }
             match lack {
                 None if self.journal.now() >= earliest => break,
                 Some(lack) if self.journal.now() > struck + limit => {
-                    self.findings.failures.push(format!(
-                        "not whole again within {}: {lack}",
-                        self.spec.stop.max_duration
-                    ));
+                    self.findings
+                        .failures
+                        .push(format!("not recovered within {}: {lack}", self.spec.stop.max_duration));
                     break;
                 }
                 _ => {}
@@ -191,7 +189,7 @@ impl<'a> Experiment<'a> {
                 self.findings.failures.push(text);
             }
         }
-        let silent = self.silent.keys().next().map(|of| format!("there are no {of}"));
+        let silent = self.silent.keys().next().map(|of| format!("no successful {of}"));
         Ok(world.lack(&self.before, killed).or(silent))
     }
 
@@ -204,7 +202,7 @@ impl<'a> Experiment<'a> {
         }
         // Its silence would be taken for the shop's.
         if begun.elapsed() > STALLED_AFTER {
-            self.journal.interrupt("its runner has stood still");
+            self.journal.interrupt("the drill runner stalled");
         }
         self.observe().await;
         let (outage, stop) = (&self.findings.outage, duration(&self.spec.stop.outage));
@@ -313,9 +311,9 @@ impl<'a> Experiment<'a> {
             .filter(|(begun, failure)| *begun > struck + bound && !hit.contains(failure))
             .count();
         if late > 0 {
-            findings
-                .failures
-                .push(format!("checkouts that began after the bound and failed: {late}"));
+            findings.failures.push(format!(
+                "checkouts that began after the recovery time limit and failed: {late}"
+            ));
         }
         let must_fail_over =
             self.victim.shard.is_some() && !matches!(self.victim.action, Action::SlowNetwork | Action::PodKill);
@@ -330,5 +328,5 @@ fn unsteady(journal: &Journal) -> Option<String> {
     let history = journal.history();
     let (of, _) = history.successes.iter().find(|(_, times)| times.len() < WARM_UP)?;
     let why = history.last_failure.as_deref().unwrap_or("no answer");
-    Some(format!("{of} fail already before the fault: {why}"))
+    Some(format!("{of} were already failing before the fault: {why}"))
 }

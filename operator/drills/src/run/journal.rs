@@ -75,7 +75,7 @@ impl Journal {
             UNWATCHED_AT_MOST
         };
         if lock(&self.watched).elapsed() > limit {
-            self.interrupt("its runner has lost the API server, or has stood still");
+            self.interrupt("its runner has lost the API server connection, or has stalled");
         }
         self.interruption.get().copied()
     }

@@ -75,19 +75,19 @@ pub async fn carry_out(
     if let Some(orders) = orders {
         let written = record::report(&context, &drill, &run, &orders).await;
         run.report = written
-            .inspect_err(|error| tracing::warn!("no report was written: {error:#}"))
+            .inspect_err(|error| tracing::warn!("cannot write the report: {error:#}"))
             .ok();
     }
     let begun = Instant::now();
     while let Err(error) = write(&context, &drill, &run).await {
-        tracing::warn!(drill = record::id(&drill), "the verdict is not written yet: {error:#}");
+        tracing::warn!(drill = record::id(&drill), "cannot write the verdict yet: {error:#}");
         if begun.elapsed() > TRY_FOR {
             return;
         }
         sleep(WATCH_EVERY).await;
     }
     if let Err(error) = lock.keep(None).await {
-        tracing::warn!("the lock is left to expire: {error:#}");
+        tracing::warn!("cannot release the lock; it will expire: {error:#}");
     }
 }
 
@@ -95,7 +95,7 @@ async fn write(context: &Context, drill: &FailoverDrill, run: &Run) -> Result<()
     let Some(now) = record::again(context, drill).await? else {
         // The shop's events have told of its beginning.
         if let Err(error) = record::tell(context, drill, run).await {
-            tracing::warn!(drill = record::id(drill), "no event was written: {error:#}");
+            tracing::warn!(drill = record::id(drill), "cannot write the event: {error:#}");
         }
         return Ok(());
     };
@@ -114,10 +114,10 @@ async fn watch(
     match &now {
         None => journal.interrupt("the drill was deleted"),
         Some(now) if now.annotations().get(ABORT_ANNOTATION) == Some(&run.number.to_string()) => {
-            journal.interrupt("somebody has aborted it");
+            journal.interrupt("somebody aborted the run");
         }
         Some(now) if run.is_rehearsal() && now.status.as_ref().and_then(|it| it.under_way()).is_none() => {
-            journal.interrupt("its runner has lost the lock");
+            journal.interrupt("the drill runner lost the lock");
         }
         Some(_) => {}
     }
@@ -187,7 +187,7 @@ async fn conduct(
             experiment.findings.doubts.push(text);
         }
         Ok(()) if victim.action.is_lasting() => {
-            journal.note("the fault is taken back");
+            journal.note("the fault was reverted");
             // That of a node that was cut off goes when its kubelet is back.
             let _ = fault::remove_injectors(context, false).await;
         }
@@ -238,7 +238,7 @@ async fn unless_interrupted<T>(
     let mut work = std::pin::pin!(work);
     loop {
         if context.stop.is_cancelled() {
-            journal.interrupt("its runner was stopped");
+            journal.interrupt("the drill runner was stopped");
         }
         if let Some(why) = journal.interruption() {
             return Err(why);

@@ -41,7 +41,7 @@ pub async fn conduct(context: &Context, journal: &Journal, spec: &FailoverDrillS
                 );
                 let (rows, seconds) = (it.verified_rows, begun.elapsed().as_secs());
                 let message = format!(
-                    "{rows} rows were copied and found equal in {seconds} s; the pause was {pause:?} (bound {bound:?})"
+                    "{rows} rows were copied and verified in {seconds} s; the pause was {pause:?} (bound {bound:?})"
                 );
                 return (
                     if pause <= bound {

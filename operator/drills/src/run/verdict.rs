@@ -31,13 +31,13 @@ pub fn judge(hypothesis: &Hypothesis, findings: &Findings) -> (Verdict, String) 
     } = measured.books.unwrap_or_default();
     let counts = [
         (lost_orders, hypothesis.lost_orders, "acknowledged orders lost"),
-        (doubled_orders, 0, "orders doubled"),
+        (doubled_orders, 0, "orders duplicated"),
         (
             measured.writes_of_second_primary.unwrap_or_default(),
             0,
-            "writes of a second primary",
+            "writes accepted by a second primary (split brain)",
         ),
-        (unpaid_orders, 0, "orders not confirmed and paid once"),
+        (unpaid_orders, 0, "orders not confirmed and paid exactly once"),
     ];
     let beyond = counts.into_iter().filter(|(count, allowed, _)| count > allowed);
     wrong.extend(beyond.map(|(count, _, what)| format!("{what}: {count}")));

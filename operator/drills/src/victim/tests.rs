@@ -171,7 +171,7 @@ fn each_guard_refuses_with_its_reason() {
 fn a_shop_is_whole_when_it_has_again_what_it_had() {
     let lack = |killed: &[&str], change: fn(&mut Value)| world(change).lack(&world(|_| ()), killed).unwrap_or_default();
     assert_eq!(lack(&[], |_| ()), "");
-    assert_eq!(lack(&["demo-gateway-0"], |_| ()), "demo-gateway-0 has not started anew");
+    assert_eq!(lack(&["demo-gateway-0"], |_| ()), "demo-gateway-0 has not restarted");
     assert_eq!(
         lack(&[], |all| all["records"][1] = json!({"metadata": {}})),
         "orders-0 has no synchronous standby"

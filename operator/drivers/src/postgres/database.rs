@@ -23,7 +23,7 @@ pub async fn ensure_database(login: &Login, wanted: &Database) -> Result<Report,
         Ok(done) => done,
         Err(_) => Err(PostgresError::Deadline {
             host: login.host.clone(),
-            action: "making role and database",
+            action: "creating the role and database",
             seconds: WHOLE.as_secs(),
         }),
     }
@@ -38,7 +38,7 @@ async fn ensure(login: &Login, wanted: &Database) -> Result<Report, PostgresErro
     let recovering: bool = sqlx::query_scalar("select pg_is_in_recovery()")
         .fetch_one(&mut server)
         .await
-        .map_err(|error| named(login, "asking whether it is the primary", error))?;
+        .map_err(|error| named(login, "checking whether it is the primary", error))?;
     if recovering {
         return Err(PostgresError::NotPrimary {
             host: login.host.clone(),
@@ -57,7 +57,7 @@ async fn ensure(login: &Login, wanted: &Database) -> Result<Report, PostgresErro
     .await?;
     if everyone_can_create_tables(&mut inside)
         .await
-        .map_err(|error| named(login, "reading the schema's rights", error))?
+        .map_err(|error| named(login, "reading the schema's privileges", error))?
     {
         write(&mut inside, login, wanted, Step::CloseSchema, &mut report).await?;
     }

@@ -33,7 +33,7 @@ pub enum PostgresError {
         action: &'static str,
         cause: String,
     },
-    #[error("{host} is not a primary: it is in recovery and takes no writes")]
+    #[error("{host} is not a primary: it is in recovery and does not accept writes")]
     NotPrimary { host: String },
     #[error("{what} {value:?} cannot be used: {rule}")]
     Invalid {
@@ -54,7 +54,7 @@ pub enum PostgresError {
         status: u16,
         body: String,
     },
-    #[error("{host} answered with something unreadable while {action}: {cause}")]
+    #[error("{host} sent an unreadable response while {action}: {cause}")]
     Unreadable {
         host: String,
         action: &'static str,

@@ -9,7 +9,7 @@ use crate::Report;
 use shop_plan::component::postgres::MONITOR;
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
 
-const ACTION: &str = "making the monitoring role";
+const ACTION: &str = "creating the monitoring role";
 
 /// Something that has to be there.
 struct Part {
@@ -24,7 +24,7 @@ const PARTS: [Part; 4] = [
     Part {
         exists: "select from pg_roles where rolname = $1",
         create: "create role %1$I login password %2$L",
-        report: "made the monitoring role",
+        report: "created the monitoring role",
     },
     // For a collector and the sentinels of up to three poolers: each with its successor, and one that was given up.
     Part {
@@ -40,7 +40,7 @@ const PARTS: [Part; 4] = [
             create server if not exists programs foreign data wrapper file_fdw;
             create foreign table public.volume (free_blocks bigint, block_size bigint) server programs
                 options (program 'stat --file-system --format="%%a %%S" .', delimiter ' ')"#,
-        report: "made the table of free space",
+        report: "created the free space table",
     },
     Part {
         exists: "select from pg_roles where rolname = $1 and rolcanlogin

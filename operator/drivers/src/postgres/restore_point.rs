@@ -57,7 +57,7 @@ pub async fn make(logins: &[(String, Login)]) -> Result<String, PostgresError> {
     let marked = tokio::time::timeout(Duration::from_secs(HELD_SECONDS), mark(&mut sessions, &name)).await;
     marked.map_err(|_| PostgresError::Deadline {
         host: "a database".into(),
-        action: "making a restore point",
+        action: "creating a restore point",
         seconds: HELD_SECONDS,
     })??;
     let parts = try_join_all(sessions.iter_mut().map(archive)).await?;
@@ -90,7 +90,9 @@ async fn mark(sessions: &mut [Session<'_>], name: &str) -> Result<(), PostgresEr
         {
             marking.push(async {
                 let mark = format!("select pg_walfile_name(pg_create_restore_point('{name}') - 1)");
-                it.run("making a restore point", mark).await.map(|file| it.file = file)
+                it.run("creating a restore point", mark)
+                    .await
+                    .map(|file| it.file = file)
             });
         }
         try_join_all(marking).await?;
@@ -118,7 +120,7 @@ async fn archive(session: &mut Session<'_>) -> Result<Value, PostgresError> {
 
 /// Also while the volume is nearly full: the order may make room.
 pub(super) async fn order(login: &Login, order: &str) -> Result<(), PostgresError> {
-    let (action, server, file) = ("ordering a restore", connect(login).await?, String::new());
+    let (action, server, file) = ("requesting a restore", connect(login).await?, String::new());
     let mut session = Session { login, server, file };
     session
         .run(action, "set default_transaction_read_only = off".into())

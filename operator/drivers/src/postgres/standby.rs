@@ -41,7 +41,7 @@ pub async fn oldest_wal(login: &Login) -> Result<u64, PostgresError> {
     )
     .fetch_one(&mut server)
     .await
-    .map_err(|error| named(login, "reading which WAL it has", error))?;
+    .map_err(|error| named(login, "reading its oldest WAL position", error))?;
     let _ = server.close().await;
     Ok(u64::try_from(begin).unwrap_or_default())
 }

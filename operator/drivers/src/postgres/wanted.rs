@@ -41,26 +41,29 @@ impl Step {
     pub fn text(self) -> (&'static str, &'static str) {
         match self {
             Step::CreateRole => (
-                "made the role",
+                "created the role",
                 "create role %1$I login connection limit %3$s password %4$L",
             ),
             Step::AlterRole => (
-                "corrected the role's rights",
+                "corrected the role's privileges",
                 "alter role %1$I login nosuperuser nocreatedb nocreaterole noreplication nobypassrls \
                  connection limit %3$s",
             ),
             Step::SetPassword => ("set the role's password", "alter role %1$I password %4$L"),
             Step::CreateDatabase => (
-                "made the database",
+                "created the database",
                 "create database %2$I owner %1$I template template0 encoding 'UTF8'",
             ),
-            Step::SetOwner => ("gave the database to its role", "alter database %2$I owner to %1$I"),
+            Step::SetOwner => (
+                "changed the database's owner to its role",
+                "alter database %2$I owner to %1$I",
+            ),
             Step::CloseDatabase => (
-                "closed the database to everybody else",
+                "revoked public access to the database",
                 "revoke all on database %2$I from public",
             ),
             Step::CloseSchema => (
-                "took the right to make tables from everybody",
+                "revoked the public privilege to create tables",
                 "revoke create on schema public from public",
             ),
         }
@@ -94,11 +97,11 @@ pub(super) fn check(wanted: &Database) -> Result<(), PostgresError> {
     };
     for (what, name) in [("role", &wanted.role), ("database", &wanted.database)] {
         if name.is_empty() || name.len() > 63 || name.contains('\0') {
-            return invalid(what, name, "a name has 1 to 63 bytes");
+            return invalid(what, name, "a name must have 1 to 63 bytes");
         }
         if name.starts_with("pg_") || ["postgres", "template0", "template1", "public", "none"].contains(&name.as_str())
         {
-            return invalid(what, name, "Postgres keeps this name for itself");
+            return invalid(what, name, "PostgreSQL reserves this name");
         }
     }
     if wanted
@@ -109,7 +112,7 @@ pub(super) fn check(wanted: &Database) -> Result<(), PostgresError> {
         return invalid(
             "password of role",
             &wanted.role,
-            "it must not be empty or hold a zero byte",
+            "it must not be empty or contain a zero byte",
         );
     }
     if i32::try_from(wanted.max_connections).is_err() {

@@ -21,7 +21,7 @@ pub enum RabbitError {
         status: u16,
         body: String,
     },
-    #[error("{host} answered with something unreadable while {action}: {cause}")]
+    #[error("{host} sent an unreadable response while {action}: {cause}")]
     Unreadable {
         host: String,
         action: String,

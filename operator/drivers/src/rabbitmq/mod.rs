@@ -107,7 +107,7 @@ async fn set_leaving(admin: &Admin, pod: Option<&str>) -> Result<(), RabbitError
         path: ["global-parameters", LEAVING].map(str::to_owned).into(),
         body: serde_json::json!({"name": LEAVING, "value": pod}),
     };
-    match Api::new(admin)?.send(&request, "naming the node that leaves").await {
+    match Api::new(admin)?.send(&request, "recording the node to remove").await {
         Err(RabbitError::Refused { status: 404, .. }) if pod.is_none() => Ok(()),
         sent => sent,
     }
@@ -181,7 +181,7 @@ pub async fn ensure_topology(admin: &Admin, wanted: &Wanted) -> Result<Report, R
     within(
         ENSURE_TIMEOUT,
         admin,
-        "making the topology",
+        "creating the topology",
         ensure(&api, admin, wanted),
     )
     .await
@@ -192,7 +192,9 @@ async fn ensure(api: &Api<'_>, admin: &Admin, wanted: &Wanted) -> Result<Report,
     let (running, nodes) = (seen.running_nodes.len(), usize::from(wanted.nodes));
     if running * 2 <= nodes {
         return Ok(Report {
-            waiting: Some(format!("{running} of {nodes} nodes run: too few to change anything")),
+            waiting: Some(format!(
+                "{running} of {nodes} nodes are running: too few to change anything"
+            )),
             ..Report::default()
         });
     }
@@ -210,7 +212,9 @@ async fn ensure(api: &Api<'_>, admin: &Admin, wanted: &Wanted) -> Result<Report,
     } in topology::steps(&seen, admin, wanted)
     {
         if needs_all_nodes && running < nodes {
-            report.waiting = Some(format!("{running} of {nodes} nodes run; queues are made when all do"));
+            report.waiting = Some(format!(
+                "{running} of {nodes} nodes are running; queues are created when all are"
+            ));
             continue;
         }
         api.send(&request, &words).await?;

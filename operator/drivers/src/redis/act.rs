@@ -52,7 +52,7 @@ pub(super) async fn fail_over(primary: &Server, replica: &Server, auth: &Auth) -
             pod: primary.pod.clone(),
             address: address(primary),
             action: "CLUSTER FAILOVER".to_owned(),
-            cause: format!("it is the primary of no slots that {} could take over", replica.pod),
+            cause: format!("it owns no slots that {} could take over", replica.pod),
         });
     }
     follow(&mut link, &other.id, end).await?;
@@ -103,7 +103,7 @@ async fn follow(link: &mut Link<'_>, primary: &str, end: Instant) -> Result<(), 
         if Instant::now() > end {
             return Err(RedisError::NotSettled {
                 seconds: FAILOVER_TIMEOUT.as_secs(),
-                seen: format!("it copies the data of {primary:.8}"),
+                seen: format!("it is still copying the data of {primary:.8}"),
             });
         }
         if !follows {

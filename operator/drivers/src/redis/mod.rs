@@ -145,7 +145,7 @@ pub async fn ensure(servers: &[Server], shape: Shape, auth: &Auth) -> Result<Rep
                 Err(error) if refusals >= MAX_REFUSALS => return Err(error),
                 Err(error) => {
                     refusals += 1;
-                    tracing::debug!(%step, %error, "redis refused a step; it is decided anew");
+                    tracing::debug!(%step, %error, "redis refused a step; planning again");
                 }
             }
         }

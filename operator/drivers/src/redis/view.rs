@@ -60,7 +60,7 @@ pub(super) fn cluster(seen: &[Answer], decision: Decision) -> View {
     } = decision;
     let mut problems = blocked;
     problems.extend(steps.iter().map(|step| format!("to do: {step}")));
-    problems.extend(waiting.map(|what| format!("waits until {what}")));
+    problems.extend(waiting.map(|what| format!("waiting until {what}")));
     View {
         serving: held.iter().all(|held| *held) && agreeing * 2 > seen.len(),
         slots_assigned: assigned.iter().map(|held| u16::from(*held)).sum(),

@@ -22,6 +22,6 @@ pub enum StorageError {
         /// Empty, or a colon and the store's own words.
         cause: String,
     },
-    #[error("{endpoint} cannot be asked: {cause}")]
+    #[error("{endpoint} cannot be queried: {cause}")]
     Invalid { endpoint: String, cause: String },
 }

@@ -54,7 +54,7 @@ impl Prices {
         let mut list: Map<String, Value> = serde_saphyr::from_str(yaml).map_err(|error| {
             let error = error.to_string();
             format!(
-                "the price list is no YAML map: {}",
+                "the price list is not a YAML map: {}",
                 error.lines().next().unwrap_or_default()
             )
         })?;

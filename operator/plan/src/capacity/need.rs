@@ -112,7 +112,7 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
         is_unseen: false,
         formula: format!("{}m at rest{}", number(work.rest), load.unwrap_or_default()),
         why: format!(
-            "at today's peak a pod needs {:.0}m of CPU and is sure of {has}m{}",
+            "at today's peak a pod needs {:.0}m of CPU and is guaranteed {has}m{}",
             work.rest + share,
             if work.rest + share < has {
                 ", but the audience grows"
@@ -121,7 +121,7 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
             }
         ),
         way_out: if part.millicores_now < part.millicores && part.millicores.min(most) as f64 >= work.rest + share {
-            format!("it gets {}m with its restart", part.millicores)
+            format!("it gets {}m when it restarts", part.millicores)
         } else if part.millicores < most {
             way_out
         } else {

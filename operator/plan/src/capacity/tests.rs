@@ -50,7 +50,7 @@ fn a_request_counts_only_once_the_pods_have_it() {
     };
     let told = plan(&shop_of("{}"), &seen).unwrap().capacity.warnings().join(". ");
     assert!(
-        told.starts_with("orders is too small") && told.contains("with its restart"),
+        told.starts_with("orders is too small") && told.contains("when it restarts"),
         "{told}"
     );
 }

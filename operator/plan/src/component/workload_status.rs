@@ -165,7 +165,7 @@ pub fn stateless(seen: &Observed, component: &str, name: &str, object: &str, wan
     }
     let status = deployment(seen, object).and_then(|found| found.status.as_ref());
     if status.is_some_and(is_given_up) && pods.len() as u64 > u64::from(ready) {
-        let message = format!("{object}: its new pods do not become ready, and the former ones go on");
+        let message = format!("{object}: its new pods do not become ready, so the old pods keep running");
         return health(State::Degraded, message);
     }
     match status.and_then(|status| u32::try_from(status.updated_replicas?).ok()) {

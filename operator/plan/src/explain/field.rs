@@ -119,10 +119,10 @@ impl Field {
     /// The path as people say it.
     pub fn label(&self) -> String {
         if self.path.ends_with(names::TEMPLATE_ANNOTATION) {
-            return "pod template: something taken away".into();
+            return "pod template: a field was removed".into();
         }
         if self.path.ends_with(names::APPLIED_ANNOTATION) {
-            return "something taken away".into();
+            return "a field was removed".into();
         }
         let path = self.path.strip_prefix("spec.template.").unwrap_or(&self.path);
         path.strip_prefix("spec.").unwrap_or(path).to_owned()

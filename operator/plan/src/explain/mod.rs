@@ -262,11 +262,11 @@ fn restarts(change: &Change, pods: u64) -> Option<String> {
             } else {
                 ""
             };
-            Some(format!("restarts {each}{tested} (away for some seconds)"))
+            Some(format!("restarts {each}{tested} (unavailable for a few seconds)"))
         }
         _ => {
             let order =
-                component::engine(&change.component).map_or("one after the other", |engine| engine.restart_order());
+                component::engine(&change.component).map_or("one after another", |engine| engine.restart_order());
             Some(format!("restarts {each}: {order}"))
         }
     }

@@ -63,14 +63,14 @@ impl Sizing {
             .iter()
             .filter(|part| part.min_pods == part.shards && had_spare(part));
         let names = Vec::from_iter(alone.map(|part| part.name.as_str())).join(", ");
-        (!names.is_empty()).then(|| format!("no standby or second pod is left of {names}"))
+        (!names.is_empty()).then(|| format!("no standby or second pod remains for {names}"))
     }
 
     /// Also those whose objects stay until their successors serve.
     fn lost_parts(&self) -> Option<String> {
         let before = self.before.as_ref()?.parts.iter().map(|it| it.name.as_str());
         let lost = Vec::from_iter(before.filter(|name| self.capacity.parts.iter().all(|it| it.name != *name)));
-        (!lost.is_empty()).then(|| format!("no pod is left of {}", lost.join(", ")))
+        (!lost.is_empty()).then(|| format!("no pod remains for {}", lost.join(", ")))
     }
 
     /// The parts by the audience alone, and where those of the spec differ.
@@ -113,7 +113,7 @@ fn never_scaled_up(Planned { shop, plan }: &Planned) -> impl Iterator<Item = Str
             return None;
         };
         let is_disabled = auto.behavior.scale_up.as_ref()?.select_policy == SelectPolicy::Disabled;
-        is_disabled.then(|| format!("{} gets no more pods for its CPU: its scaleUp is Disabled", part.name))
+        is_disabled.then(|| format!("{} does not scale up on CPU: its scaleUp is Disabled", part.name))
     })
 }
 
@@ -127,7 +127,7 @@ fn doubts(spec: &ShopDeploymentSpec) -> Vec<String> {
         (
             tier(&spec.audience) > by_users,
             format!(
-                "the peak or the orders raise the size; by its daily users it is {}",
+                "the peak or the orders raise the size; based on daily users alone it would be {}",
                 by_users.name()
             ),
         ),
@@ -137,7 +137,7 @@ fn doubts(spec: &ShopDeploymentSpec) -> Vec<String> {
         ),
         (
             spec.overcommit,
-            "with spec.overcommit, requests and cost are not those of the audience, and CPU is not checked".into(),
+            "with spec.overcommit, requests and cost do not reflect the audience, and CPU is not checked".into(),
         ),
     ];
     all.into_iter()
@@ -174,8 +174,12 @@ impl Display for Sizing {
         let other_size = self.before.iter().filter(|it| it.size != capacity.size);
         let was = String::from_iter(other_size.map(|it| format!("{} → ", it.size)));
         writeln!(f, "size {was}{}: {}", capacity.size, capacity.requests())?;
-        list(f, "as written (and by the audience alone)", &self.overridden)?;
-        list(f, "stays as created (until you write another value)", &self.kept)?;
+        list(
+            f,
+            "set in the spec (and the value derived from the audience)",
+            &self.overridden,
+        )?;
+        list(f, "kept from creation (until you set another value)", &self.kept)?;
         list(f, "connections", &capacity.connections)?;
         let losses = Vec::from_iter(self.lost_redundancy().into_iter().chain(self.lost_parts()));
         list(

@@ -53,9 +53,12 @@ fn a_preflight_is_named_where_an_image_or_resources_change() {
     };
     assert_eq!(
         restarts(single("2Gi", "b")),
-        "restarts 1 pod, once a preflight pod has tested the new template (away for some seconds)"
+        "restarts 1 pod, once a preflight pod has tested the new template (unavailable for a few seconds)"
     );
-    assert_eq!(restarts(single("1Gi", "b")), "restarts 1 pod (away for some seconds)");
+    assert_eq!(
+        restarts(single("1Gi", "b")),
+        "restarts 1 pod (unavailable for a few seconds)"
+    );
 }
 
 #[test]
@@ -179,18 +182,18 @@ fn what_is_written_is_shown_beside_what_the_audience_gives_and_what_it_costs() {
         (
             None,
             "postgres: {orders: {replicas: 0}}",
-            "second pod is left of orders",
+            "second pod remains for orders",
         ),
         (None, "overcommit: true", "CPU is not checked"),
         (
             None,
             "services: {user: {autoscaling: {behavior: {scaleUp: {selectPolicy: Disabled}}}}}",
-            "user gets no more pods",
+            "user does not scale up",
         ),
         (
             None,
             "audience: {peakRequestsPerSecond: 2k}",
-            "by its daily users it is small",
+            "daily users alone it would be small",
         ),
         (
             None,
@@ -200,7 +203,7 @@ fn what_is_written_is_shown_beside_what_the_audience_gives_and_what_it_costs() {
         (
             changed.before,
             "audience: {dailyActiveUsers: 10k}",
-            "no pod is left of ",
+            "no pod remains for ",
         ),
     ] {
         let told = Sizing { before, ..sizing(spec) }.to_string();

@@ -121,7 +121,10 @@ fn way_out(rule: &str, component: &str) -> String {
         ("must specify", "a LimitRange with defaults adds them".to_owned()),
         (
             "requests.storage=",
-            format!("raise this ResourceQuota or, while there is no volume, take {size} out, then write a smaller one"),
+            format!(
+                "raise this ResourceQuota or, if the volume does not exist yet, remove {size} and then set a \
+                 smaller size"
+            ),
         ),
         (
             "exceeded quota",

@@ -44,7 +44,7 @@ fn blocker(object: &Object, seen: &Observed) -> Option<String> {
         .collect();
     let first = former.first()?;
     let all_are_there = former.len() as u64 >= wanted;
-    all_are_there.then(|| format!("waits until the former pod {} has terminated", pod::name(first)))
+    all_are_there.then(|| format!("waits until the old pod {} has terminated", pod::name(first)))
 }
 
 /// Its StatefulSet is gone, so it will be deleted. One that was left on purpose has no owner and is adopted.

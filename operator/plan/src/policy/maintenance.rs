@@ -18,13 +18,13 @@ pub fn check(path: &str, windows: &[MaintenanceWindow], problems: &mut Problems)
             problems.add(format!("{path}[{index}].{field}"), value, rule);
         };
         if start(window).is_none() {
-            add("start", &window.start, "must be a time of the day, such as 02:00");
+            add("start", &window.start, "must be a time of day, such as 02:00");
         }
         if duration(window).is_none() {
             add("duration", &window.duration, "must be up to 24h, such as 3h or 1h30m");
         }
         if time_zone(window).is_none() {
-            let rule = "must be a name of the IANA time zone database, such as Europe/Berlin or UTC";
+            let rule = "must be an IANA time zone name, such as Europe/Berlin or UTC";
             add("timeZone", &window.time_zone, rule);
         }
     }

@@ -41,7 +41,7 @@ pub fn migrate_services(
             format!("customers are served by {old} until {successor} is ready")
         }
         _ if is_rolled_out(shop, seen, plan) && programming(shop, &plan.objects, seen) == Programming::Done => return,
-        _ => format!("{old} is kept until every gateway pod sends to its successors"),
+        _ => format!("{old} is kept until every gateway pod routes to the services that replace it"),
     };
     plan.waiting.push(Waiting {
         component: GATEWAY.into(),

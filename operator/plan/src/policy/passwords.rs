@@ -179,7 +179,7 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
         } else if let Some((task, has_failed)) = pending_task(plan, seen).filter(|_| found.step > Step(0))
             && (has_failed || shop.now < found.updated + FILES_ARRIVE_WITHIN)
         {
-            reason = Some(format!("former passwords may still be accepted: {task}"));
+            reason = Some(format!("old passwords may still be accepted: {task}"));
         }
         let component = PREREQUISITES.into();
         plan.waiting.extend(reason.map(|reason| Waiting { component, reason }));
@@ -217,10 +217,10 @@ fn waits_for(shop: &ValidatedShop, found: &Passwords, seen: &Observed, plan: &Pl
         .iter()
         .filter(|(id, _)| has_passwords(&id.0) && !is_optional(&id.0));
     if let Some((id, _)) = datastores.find(|(_, health)| health.state != State::Ready) {
-        return Some(format!("{id} to be well"));
+        return Some(format!("{id} to be healthy"));
     }
     if let Some(name) = crate::component::postgres::moves::with_unwell_side(shop, seen) {
-        return Some(format!("both sides of the move of {name} to be well"));
+        return Some(format!("both sides of the move of {name} to be healthy"));
     }
     if let Some((task, _)) = pending_task(plan, seen) {
         return Some(task);
@@ -230,13 +230,13 @@ fn waits_for(shop: &ValidatedShop, found: &Passwords, seen: &Observed, plan: &Pl
     }
     let is_key_next = found.step.round() == Round::AcceptNext && found.changing.contains(key::TOKEN_SEED);
     if let Some(pod) = gateway::lacks_next_key(shop, seen).filter(|_| is_key_next) {
-        return Some(format!("pod {pod} to accept the next key for tokens"));
+        return Some(format!("pod {pod} to accept the new token signing key"));
     }
     let waited = shop.now.duration_since(found.updated);
     match found.step.round() {
         Round::DropFormer => None,
         Round::UseNext if found.changing.contains(key::TOKEN_SEED) && waited < TOKENS_END_WITHIN => {
-            Some("the tokens of the former key to expire".into())
+            Some("the tokens signed with the old key to expire".into())
         }
         _ => (waited < FILES_ARRIVE_WITHIN).then(|| "the files to reach all pods".into()),
     }
@@ -276,11 +276,12 @@ pub fn problems(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
     let problem = |key: &String| {
         if let Some(pod) = reads_wanted(seen) {
             return Some(format!(
-                "{key} of Secret {secret} has changed before pod {pod} was upgraded, which could not log in after a restart: copy it back from {secret}-in-use"
+                "{key} of Secret {secret} changed before pod {pod} was upgraded, so the pod could not log in after a \
+                 restart: copy the old value back from {secret}-in-use"
             ));
         }
         let why = refusal(shop, found, key)?;
-        Some(format!("{key} of Secret {secret} {why}; the former value stays in use"))
+        Some(format!("{key} of Secret {secret} {why}; the old value stays in use"))
     };
     found.changed.keys().filter_map(problem).collect()
 }

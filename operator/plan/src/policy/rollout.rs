@@ -111,7 +111,9 @@ fn step_of(shop: &ValidatedShop, sets: &[PlannedSet], turn: Turn, seen: &Observe
         return wait(format!("{IN_THE_WINDOW} of {opens}"));
     }
     if let Some(before) = before {
-        return wait(format!("pods are restarted when those of {before} are, and ready"));
+        return wait(format!(
+            "pods are restarted after those of {before} have restarted and are ready"
+        ));
     }
     if let Some(why) = sets.iter().find_map(PlannedSet::restart_blocker) {
         return wait(why);
@@ -142,9 +144,7 @@ impl PlannedSet<'_> {
                 goes_live: Some(set.clone()),
                 ..wait(format!("{set} is about to restart with its new template"))
             },
-            Preflight::Pending => wait(format!(
-                "testing the change in a pod of its own before restarting {set}"
-            )),
+            Preflight::Pending => wait(format!("testing the change in a separate pod before restarting {set}")),
             Preflight::Failed(why) => wait(format!("{why}; {set} keeps running as it is")),
         };
         Step { objects, ..step }

@@ -20,7 +20,8 @@ pub fn problem(shop: &ValidatedShop) -> Option<String> {
     let (value, all) = (&shop.rotate, ALL.join(", "));
     (!is_fine).then(|| {
         format!(
-            "{ROTATE_ANNOTATION} is `{value}`: must be one of {all}, then a slash and something new, such as the date"
+            "{ROTATE_ANNOTATION} is `{value}`: must be one of {all}, followed by a slash and a unique suffix, such \
+             as the date"
         )
     })
 }

@@ -626,7 +626,7 @@ fn nothing_is_restarted_while_something_is_unknown() {
     assert!(
         world.plan().waiting[0]
             .reason
-            .contains("2 of 3 instances run or stream")
+            .contains("2 of 3 instances are running or streaming")
     );
     world.look();
     world.seen.pods = Seen::Unknown("the watch broke".into());

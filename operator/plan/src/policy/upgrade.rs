@@ -225,13 +225,13 @@ fn describe(shop: &Peer, newest: &str) -> String {
     let Peer { name, namespace, .. } = shop;
     let state = if has_failed(shop, newest) {
         format!(
-            "has a problem: kubectl describe shop {name} -n {namespace} tells which. Edits that restart pods wait as well, \
-             until it is mended or helm rollback"
+            "has a problem: see kubectl describe shop {name} -n {namespace}. Edits that restart pods also wait until \
+             the problem is fixed or you run helm rollback"
         )
     } else if shop.has_problem {
-        format!("has a problem: kubectl describe shop {name} -n {namespace} tells which")
+        format!("has a problem: see kubectl describe shop {name} -n {namespace}")
     } else if is_canary(shop, newest) {
-        "is under way".to_owned()
+        "is in progress".to_owned()
     } else {
         "comes first".to_owned()
     };

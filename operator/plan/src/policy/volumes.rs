@@ -137,10 +137,10 @@ fn grow(id: &ComponentId, volume: &Volume, asked: Bytes, seen: &Observed, notice
 fn refused(id: &ComponentId, volume: &Volume, why: &str) -> String {
     let Volume { claim, class_name, .. } = volume;
     let why = if why.contains(NOT_EXPANDABLE) {
-        let way_out = "set its allowVolumeExpansion or take the field out";
+        let way_out = "set its allowVolumeExpansion or remove the field";
         format!("StorageClass {class_name} does not allow expansion; {way_out}")
     } else {
-        format!("{why}; to ask for less, take the field out and then write a smaller size")
+        format!("{why}; to request less, remove the field and then set a smaller size")
     };
     format!("{}: volume {claim} stays at {}: {why}", size_field(id), volume.size())
 }
@@ -152,8 +152,8 @@ fn deleted_claim(stateful_set: &str, seen: &Observed) -> Option<String> {
         let pod = pod::name(pod);
         let Volume { claim, .. } = Volume::of(seen, pod).filter(|volume| volume.is_leaving)?;
         Some(format!(
-            "volume {claim} was deleted and is lost when pod {pod} ends: delete that pod while another member has \
-             the data, or else see runbooks/ShopDegraded.md first"
+            "volume {claim} was deleted and will be lost when pod {pod} terminates: delete that pod while another \
+             member has the data; if none has it, see runbooks/ShopDegraded.md first"
         ))
     })
 }

@@ -38,7 +38,7 @@ pub fn fill(
         (Some((it, pending)), _) => (pending, in_place::summary(shop, &it, seen)),
         (None, Some(from)) => (
             backup::pending_in_new_shop(shop, seen).filter(|_| done.is_none()),
-            format!("it has begun at {}", from.point),
+            format!("the shop was restored from {}", from.point),
         ),
         (None, None) => return conditions.remove(RESTORED),
     };

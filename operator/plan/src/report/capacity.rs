@@ -57,7 +57,8 @@ pub fn set(Running { shop, plan, .. }: Running, conditions: &mut Conditions) {
     if sizing::reserves_cpu(&shop.spec) {
         conditions.set(CAPACITY_SUFFICIENT, "True", "EnoughForThreeMonths", "");
     } else {
-        let message = "a tiny or overcommitted shop uses the CPU that its nodes have to spare; the rest is enough for three months";
+        let message = "a tiny or overcommitted shop uses the spare CPU of its nodes; its other resources are enough \
+                       for three months";
         conditions.set(CAPACITY_SUFFICIENT, "True", "CpuNotReserved", message);
     }
 }

@@ -12,8 +12,8 @@ pub fn set(Running { shop, plan, .. }: Running, conditions: &mut Conditions) {
         .as_ref()
         .and_then(|wanted| Some((wanted, wanted.waiting.as_deref()?)));
     let (reason, message) = if shop.is_encrypted != shop.spec.tls.enabled {
-        let how = "spec.tls.enabled takes effect when no datastore runs: set spec.suspend, wait until the shop's pods are \
-                   gone, and unset it";
+        let how = "spec.tls.enabled takes effect when no datastore is running: set spec.suspend, wait until the shop's \
+             pods are gone, and unset it";
         ("NeedsSuspension", how)
     } else if !shop.is_encrypted {
         ("Disabled", "spec.tls.enabled is false")
@@ -30,8 +30,9 @@ pub fn set(Running { shop, plan, .. }: Running, conditions: &mut Conditions) {
         || conditions.before(ENCRYPTED).is_none()
     {
         let is_unknown = shop.gateway.redirects && given_name(&shop.name, &shop.spec.gateway.tls).is_none();
-        let hint = "customers are sent to HTTPS with a certificate that no browser trusts: set spec.gateway.tls.secretRef or \
-                    issuerRef, or spec.gateway.tls.http to Serve where a load balancer ends TLS";
+        let hint = "customers are redirected to HTTPS with a certificate that no browser trusts: set \
+             spec.gateway.tls.secretRef or issuerRef, or set spec.gateway.tls.http to Serve if a load balancer \
+             terminates TLS";
         ("AsExpected", if is_unknown { hint } else { "" })
     } else {
         // Between two rounds, or while the Secrets are being read.

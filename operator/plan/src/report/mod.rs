@@ -91,7 +91,12 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
         }
         (None, Some(refused)) if informed => {
             if conditions.before(RECOVERABLE).is_some() {
-                conditions.set(RECOVERABLE, "False", refused.reason(), "no restore point is made");
+                conditions.set(
+                    RECOVERABLE,
+                    "False",
+                    refused.reason(),
+                    "no restore points are being created",
+                );
             }
             if let Some(ready) = ready::without_plan(refused, before.has_sold(), seen, now) {
                 conditions.set(READY, ready.status, &ready.reason, &ready.message);

@@ -5,7 +5,7 @@ use super::ready::Facts;
 use crate::component::gateway::{Programming, programming};
 use shop_api::condition::PROGRAMMED;
 
-pub const REFUSED: &str = "the spec that was accepted last stays in force";
+pub const REFUSED: &str = "the last accepted spec stays in effect";
 
 pub fn of(facts: &Facts) -> Programming {
     programming(facts.running.shop, &facts.running.plan.objects, facts.seen)

@@ -66,7 +66,7 @@ impl Facts<'_> {
 pub fn decide(facts: &Facts, before: Option<&Condition>) -> Ready {
     let shop = facts.running.shop;
     if shop.suspend {
-        return no(SUSPENDED, "every workload is scaled to zero; data are kept".into());
+        return no(SUSPENDED, "every workload is scaled to zero; the data is kept".into());
     }
     match &facts.seen.synthetic_order {
         // One of before the shop was resumed says nothing of how it is now, whatever came of it.
@@ -116,7 +116,7 @@ fn is_old(order: &SyntheticOrder, now: Timestamp) -> bool {
 }
 
 fn failure(facts: &Facts, order: &SyntheticOrder) -> String {
-    let part = order.tier.as_deref().unwrap_or("an unknown part");
+    let part = order.tier.as_deref().unwrap_or("an unknown component");
     let down = facts.outage().map_or(String::new(), |down| format!("; {down}"));
     format!("a synthetic order fails at {part}: {}{down}", order.message)
 }
@@ -151,5 +151,5 @@ fn starting(facts: &Facts) -> Ready {
         };
         return no(reason, format!("{coming}{cause}"));
     }
-    no("CheckoutPending", "the first synthetic order is under way".into())
+    no("CheckoutPending", "the first synthetic order is in progress".into())
 }

@@ -31,7 +31,7 @@ pub fn set_refused(refused: &Refused, conditions: &mut Conditions) {
         conditions.set(VALID, "False", reason, &message);
     }
     conditions.set(STALLED, "True", reason, &message);
-    conditions.set(RECONCILING, "False", reason, "waits for an edit");
+    conditions.set(RECONCILING, "False", reason, "waiting for the spec to be corrected");
 }
 
 /// An object that the cluster refuses, or a pod that waiting does not help. One whose node is drained, or away for
@@ -78,7 +78,7 @@ fn pending(facts: &Facts, ready: &Ready, conditions: &Conditions) -> Option<(&'s
         return (left > 0).then(|| {
             (
                 "Suspending",
-                format!("{left} pods still run{}", why.unwrap_or_default()),
+                format!("{left} pods are still running{}", why.unwrap_or_default()),
             )
         });
     }

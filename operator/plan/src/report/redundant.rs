@@ -61,9 +61,12 @@ pub fn set(facts: &Facts, conditions: &mut Conditions) {
             },
         };
     }
-    let mut message = format!("orders need what has a single instance: {}", single.join(", "));
+    let mut message = format!(
+        "orders depend on components with a single instance: {}",
+        single.join(", ")
+    );
     if databases.iter().any(|database| database.replicas == 0) {
-        message.push_str("; a lost volume is lost data");
+        message.push_str("; losing a volume loses its data");
     }
     conditions.set(REDUNDANT, "False", "SingleInstance", &message);
 }
@@ -123,7 +126,8 @@ fn on_one_node(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
         let node = nodes[0].filter(|_| nodes.len() > 1 && nodes.iter().all(|node| *node == nodes[0]))?;
         let (shop, namespace) = (&shop.name, &shop.namespace);
         Some(format!(
-            "all pods of {part} run on {node}; once another has room: kubectl rollout restart deployment/{shop}-{part} -n {namespace}"
+            "all pods of {part} run on {node}; once another node has capacity: kubectl rollout restart \
+             deployment/{shop}-{part} -n {namespace}"
         ))
     })
 }

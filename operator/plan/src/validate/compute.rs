@@ -32,7 +32,7 @@ pub fn resources(
     let memory = problems.bytes(&at("requests.memory"), written.requests.memory.as_ref());
     let memory_limit = problems.bytes(&at("limits.memory"), written.limits.memory.as_ref());
     if let Some(limit) = memory_limit.filter(|limit| *limit < LEAST_MEMORY) {
-        let rule = format!("must be at least {LEAST_MEMORY}; a number without a unit counts bytes");
+        let rule = format!("must be at least {LEAST_MEMORY}; a number without a unit means bytes");
         problems.add(at("limits.memory"), limit, rule);
     }
     if let (Some(request), Some(limit)) = (memory, memory_limit)
@@ -99,7 +99,7 @@ pub fn storage(
         problems.add(
             size_field,
             size,
-            format!("{rule} {}; leave it out to go on with that", existing.size),
+            format!("{rule} {}; omit it to keep the current size", existing.size),
         );
     }
     if let Some(class) = &written.class_name

@@ -126,10 +126,13 @@ const BUYING: [(HttpMethod, &str); 6] = [
 
 /// Where a POST comes from somebody who has no token, and what a rule would do.
 const ANONYMOUS: [(&str, &str); 4] = [
-    (SESSIONS, "nobody could log in"),
-    ("/api/v1/sessions/refresh", "nobody could stay logged in"),
-    (USERS, "nobody could register"),
-    ("/api/v1/payments/webhooks", "the payment provider would not be heard"),
+    (SESSIONS, "customers could not log in"),
+    ("/api/v1/sessions/refresh", "customers could not stay logged in"),
+    (USERS, "customers could not register"),
+    (
+        "/api/v1/payments/webhooks",
+        "the payment provider's webhooks would be rejected",
+    ),
 ];
 
 /// A rule with a misspelt path would protect nothing.
@@ -151,14 +154,13 @@ fn check_authorization(spec: &ShopDeploymentSpec, problems: &mut Problems) {
             problems.add(
                 field,
                 path,
-                format!("no service answers there; they do at {}", routes.join(", ")),
+                format!("no service handles this path; the routes are {}", routes.join(", ")),
             );
         } else if let Some((call, harm)) = ANONYMOUS.iter().find(|(call, _)| covers(&(HttpMethod::Post, call))) {
-            problems.add(field, path, format!("{harm}: POST {call} has to do without a token"));
+            problems.add(field, path, format!("{harm}: POST {call} must work without a token"));
         } else if let Some((method, call)) = BUYING.iter().find(|call| is_for_staff && covers(call)) {
             let method = format!("{method:?}").to_uppercase();
-            let rule =
-                format!("no customer could buy without {method} {call}: name other methods, or the role customer");
+            let rule = format!("customers need {method} {call} to buy: list other methods, or add the role customer");
             problems.add(field, path, rule);
         }
     }

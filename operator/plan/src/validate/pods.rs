@@ -177,7 +177,7 @@ fn toleration_problem(toleration: &Toleration) -> Option<&'static str> {
         ("", _) => Some("without a key the operator must be Exists, without a value"),
         (_, value) if exists && !value.is_empty() => Some("the operator Exists has no value"),
         (key, value) if is_key(key) && is_value(value) => None,
-        _ => Some("key and value must be those of a taint"),
+        _ => Some("key and value must be valid for a taint"),
     }
 }
 

@@ -55,5 +55,5 @@ impl Problems {
 
 /// The rule of a field that keeps what it was at creation, with the way out.
 pub fn immutable(existing: impl std::fmt::Display) -> String {
-    format!("cannot be changed after creation: it is {existing}; leave it out to go on with that")
+    format!("cannot be changed after creation: it is {existing}; omit it to keep the current value")
 }

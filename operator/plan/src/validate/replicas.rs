@@ -65,11 +65,7 @@ pub fn replicas(context: &Context, wish: &Wish, problems: &mut Problems) -> Repl
         return Replicas::Fixed(problems.between(&at("replicas"), wish.replicas, peak, (1, wish.most)));
     }
     if let Some(replicas) = wish.replicas {
-        problems.add(
-            at("replicas"),
-            replicas,
-            "give either replicas or autoscaling, not both",
-        );
+        problems.add(at("replicas"), replicas, "set either replicas or autoscaling, not both");
     }
     let min = mean.min(auto.max_replicas.unwrap_or(mean)).max(1);
     let min = problems.between(&at("autoscaling.minReplicas"), auto.min_replicas, min, (1, wish.most));

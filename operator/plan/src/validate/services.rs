@@ -45,11 +45,11 @@ fn built_in_services(context: &Context, problems: &mut Problems) -> Vec<Service>
 
 fn built_in(context: &Context, known: &'static BuiltIn, spec: &spec::Service, problems: &mut Problems) -> Service {
     if spec.port.is_some() || spec.route.is_some() {
-        let rule = "a built-in service has a fixed port and route: leave both out";
+        let rule = "a built-in service has a fixed port and route: omit both";
         problems.add(format!("spec.services.{}", known.name), known.name, rule);
     }
     if let Some(tls) = spec.tls {
-        let rule = "a built-in service follows spec.tls: leave it out";
+        let rule = "a built-in service follows spec.tls: omit it";
         problems.add(format!("spec.services.{}.tls", known.name), tls, rule);
     }
     let routes = known.routes.iter().map(|route| (*route).to_owned()).collect();
@@ -79,19 +79,23 @@ fn custom(context: &Context, name: &str, spec: &spec::Service, problems: &mut Pr
         problems.add(
             format!("{field}.worker"),
             name,
-            "a custom service has no worker: leave it out",
+            "a custom service has no worker: omit it",
         );
     }
     let has_tls = spec.tls == Some(true);
     if collides(context, name) || has_tls && [AUTHORITY, CLIENT, OPERATOR].contains(&name) {
-        problems.add(&field, name, "is the name of another part of the shop: choose another");
+        problems.add(
+            &field,
+            name,
+            "is the name of another component of the shop: choose another",
+        );
     }
     if spec.image.is_none() || spec.port.is_none() {
         problems.add(
             &field,
             name,
             format!(
-                "a custom service needs image and port (built in are {})",
+                "a custom service needs image and port (the built-in services are {})",
                 built_in_names()
             ),
         );
@@ -209,7 +213,7 @@ fn check_routes(all: &[Service], problems: &mut Problems) {
     };
     for service in all.iter().filter(|service| service.built_in.is_none()) {
         for route in service.routes.iter().filter(|route| under(route, INTERNAL)) {
-            let rule = format!("must not lie below {INTERNAL}: the gateway lets no such path in");
+            let rule = format!("must not be under {INTERNAL}: the gateway blocks those paths");
             problems.add(format!("spec.services.{}.route", service.name), route, rule);
         }
     }

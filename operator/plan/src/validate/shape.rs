@@ -135,7 +135,7 @@ impl Shape {
 fn all<T>(seen: &Seen<Vec<T>>) -> Result<&[T], String> {
     match seen {
         Seen::Absent => Ok(&[]),
-        Seen::Unknown(why) => Err(format!("what exists of the shop is unknown: {why}")),
+        Seen::Unknown(why) => Err(format!("cannot determine which of the shop's objects exist: {why}")),
         Seen::Known(all) => Ok(all),
     }
 }

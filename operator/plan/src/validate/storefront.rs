@@ -21,14 +21,14 @@ pub fn check(spec: &ShopDeploymentSpec, problems: &mut Problems) {
             .as_ref()
             .is_some_and(|it| it.repository.store.is_none() && it.repository.bucket == *bucket)
         {
-            problems.add(field, bucket, "is the bucket of the backups: choose another");
+            problems.add(field, bucket, "is the backup bucket: choose another");
         }
         let name = &PICTURES[1..];
         if spec.services.contains_key(name) {
             problems.add(
                 format!("spec.services.{name}"),
                 name,
-                "is the name of another part of the shop: choose another",
+                "is the name of another component of the shop: choose another",
             );
         }
         taken.push((name, field));

@@ -396,7 +396,7 @@ fn parameters_with_which_postgres_would_not_start_in_its_pod_are_refused() {
 #[test]
 fn a_memory_limit_without_its_unit_is_refused() {
     let found = problems("redis: {resources: {limits: {memory: '128'}}}");
-    assert!(found[0].ends_with("a number without a unit counts bytes"), "{found:?}");
+    assert!(found[0].ends_with("a number without a unit means bytes"), "{found:?}");
 }
 
 #[test]

@@ -228,7 +228,10 @@ pub fn push(file: &str) -> Result<()> {
     let (size, free) = space()?;
     let is_away = fs::exists(AWAY)? || read_if_there(CLAIMED)?.as_ref() != Some(&repository.place);
     if must_drop(waiting()?, size, free, is_away) {
-        log!("WARNING", "{file} is not archived: too much WAL waits for the store");
+        log!(
+            "WARNING",
+            "{file} is not archived: too much WAL is waiting for the store"
+        );
         return Ok(());
     }
     // At once, also after a failure: a server that shuts down waits for this.

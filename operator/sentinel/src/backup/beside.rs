@@ -53,7 +53,7 @@ pub fn load(
         while !working.is_finished() {
             let (size, free) = space()?;
             ensure!(free > size / 10, "{HAS_NO_ROOM} for a second copy of the data");
-            ensure!(is_wanted(), "it is no longer wanted");
+            ensure!(is_wanted(), "the restore was cancelled");
             std::thread::sleep(Duration::from_millis(250));
         }
         Ok(())

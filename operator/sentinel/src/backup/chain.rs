@@ -42,7 +42,7 @@ impl Segment {
         let part = |at: usize| {
             name.get(at..at + 8)
                 .and_then(|it| u64::from_str_radix(it, 16).ok())
-                .with_context(|| format!("{name} is no file of WAL"))
+                .with_context(|| format!("{name} is not a WAL file"))
         };
         Ok(Self {
             timeline: part(0)?,

@@ -46,7 +46,7 @@ fn settings() -> Result<Settings> {
 }
 
 fn backup() -> Result<Backup> {
-    settings()?.backup.context("this pod has no settings for backups")
+    settings()?.backup.context("this pod has no backup settings")
 }
 
 /// Its last line ends up in the shop's status.
@@ -131,7 +131,7 @@ fn output(command: &mut Command, input: &str) -> Result<String> {
     let given = child
         .stdin
         .take()
-        .context("it takes input")?
+        .context("cannot open the command's standard input")?
         .write_all(input.as_bytes());
     let printed = outcome(child)?;
     given?;

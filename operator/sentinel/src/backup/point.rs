@@ -53,7 +53,7 @@ pub fn confirm(repository: &Repository, file: &str) -> Result<()> {
         return Ok(());
     }
     agent::ask_for_backup(backups.last().map_or("", |it| &it.label))?;
-    bail!("the archive has a gap since its last backup, so another is taken")
+    bail!("the archive has a gap since its last backup, so a new backup is being taken")
 }
 
 /// pgBackRest keeps 256 segments in a folder, with their checksums after a `-`.

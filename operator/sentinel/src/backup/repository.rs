@@ -128,12 +128,12 @@ pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
         (
             &["QuotaExceeded", "[507]", "StorageFull", "No space left"],
             "StoreFull",
-            Some("the store has no room"),
+            Some("the store is full"),
         ),
         (
             &["[ServiceError]"],
             "StoreFails",
-            Some("the store answers with errors of its own: it may be full"),
+            Some("the store returns server errors: it may be full"),
         ),
         (
             &["with 403", "with 401"],
@@ -143,7 +143,7 @@ pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
         (
             &["CryptoError", "FormatError"],
             "WrongKey",
-            Some("the encryption key does not open the backups that are there"),
+            Some("the encryption key cannot decrypt the existing backups"),
         ),
         (&[IS_TAKEN, "do not match the database"], "PathTaken", Some(IS_TAKEN)),
         (

@@ -32,7 +32,7 @@ pub fn run(wanted: &Restore) -> Result<()> {
         let origin = read_if_there(&format!("{DATA}/{ORIGIN}"))?.unwrap_or_default();
         ensure!(
             origin.starts_with(point),
-            "this volume has other data, which are left alone: restore under another name"
+            "this volume contains other data, which is not modified: restore under another name"
         );
         return Ok(());
     }
@@ -117,7 +117,7 @@ pub fn start(repository: &Repository, point: &str, more: u64, settings: &str) ->
     let spare = if fs::exists(DATA)? { size / 5 } else { 0 };
     ensure!(
         free > needed + spare,
-        "{HAS_NO_ROOM}: {} MiB have to be free",
+        "{HAS_NO_ROOM}: {} MiB must be free",
         (needed + spare) >> 20
     );
     println!("restoring {point} from the backup {backup}");

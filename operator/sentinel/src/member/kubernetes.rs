@@ -83,7 +83,10 @@ impl Kubernetes {
 impl Records for Kubernetes {
     async fn read(&self, name: Name) -> Result<Record> {
         let answer = self.request(Method::GET, name)?.send().await?;
-        let date = answer.headers().get("date").context("the API server tells no time")?;
+        let date = answer
+            .headers()
+            .get("date")
+            .context("the API server's response has no Date header")?;
         let read_at = DateTimeParser::new().parse_timestamp(date.as_bytes())?;
         // Patroni makes a record when it first needs it.
         let mut object: Value = match answer.status() {

@@ -77,7 +77,9 @@ pub async fn run() -> Result<()> {
                 continue;
             }
             Verdict::StandbyFailed => {
-                reason.warn("the synchronous standby confirms nothing: asking Patroni to do without it".into());
+                reason.warn(
+                    "the synchronous standby is not acknowledging writes: asking Patroni to continue without it".into(),
+                );
                 drop_standby(&api, &me, &mut server).await
             }
             Verdict::PrimaryFailed(failure) => {
@@ -110,7 +112,10 @@ async fn drop_standby(api: &Kubernetes, me: &str, server: &mut Server) -> Result
 
 async fn take_over(api: &Kubernetes, case: &Case<'_>, server: &mut Server) -> Result<()> {
     let (written, runs) = tokio::join!(timeout(OWN_WRITE, patroni::write_to_disk()), patroni::runs());
-    ensure!(matches!(written, Ok(Ok(()))), "this member's own disk does not write");
+    ensure!(
+        matches!(written, Ok(Ok(()))),
+        "this member cannot write to its own disk"
+    );
     runs?;
     let former = takeover::take_over(api, case).await?;
     log!(

@@ -60,7 +60,7 @@ pub async fn write_to_disk() -> std::io::Result<()> {
 pub async fn runs() -> Result<()> {
     let answer = request(Method::GET, "/liveness")?.send().await;
     let answer = answer.and_then(reqwest::Response::error_for_status);
-    answer.map(drop).context("this member's Patroni does not run")
+    answer.map(drop).context("this member's Patroni is not running")
 }
 
 pub async fn has_lock() -> Result<bool> {

@@ -109,7 +109,7 @@ impl Server {
             self.announce(if hangs { POSTMASTER_HANGS } else { NAME }).await?;
             (self.announced, self.has_announced_hang) = (None, hangs);
             if hangs {
-                log!("WARNING", "the postmaster takes no connection");
+                log!("WARNING", "the postmaster is not accepting connections");
             }
         }
         Ok(())

@@ -112,10 +112,10 @@ pub async fn take_over(records: &impl Records, case: &Case<'_>) -> Result<String
     let is_deleted = async || anyhow::Ok(!holder.is_empty() && !records.is_member(holder).await?);
     if is_now && case.failure.overdue <= SWITCHOVER {
         // A drain that somebody has lost patience with.
-        ensure!(is_deleted().await?, "a switchover is under way");
+        ensure!(is_deleted().await?, "a switchover is in progress");
     } else if case.failure.evidence == Evidence::PodMissing {
         ensure!(!holder.is_empty(), "the leader lock is free");
-        ensure!(is_deleted().await?, "{holder} is there");
+        ensure!(is_deleted().await?, "the pod of {holder} still exists");
     }
     let failovers = match guard(&lock, case.policy, case.failure.evidence) {
         // Somebody has lost patience with the silent primary, and deleted it by force.

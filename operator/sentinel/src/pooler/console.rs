@@ -94,11 +94,11 @@ impl Console {
     async fn change(&mut self, before: Option<Route>, route: Route, serves: bool) -> Result<()> {
         match route {
             Route::Hold => {
-                log!("INFO", "the primary has stopped, or cannot commit: clients wait");
+                log!("INFO", "the primary has stopped, or cannot commit: pausing clients");
                 self.pause().await
             }
             Route::HoldFor(address) => {
-                log!("INFO", "{address} has the leader lock: clients wait");
+                log!("INFO", "{address} has the leader lock: pausing clients");
                 self.pause().await?;
                 self.lead_to(address, GRACE * u32::from(serves)).await
             }
@@ -108,13 +108,13 @@ impl Console {
                         .await?;
                 }
                 self.resume().await?;
-                log!("INFO", "connecting to {address}; clients go on");
+                log!("INFO", "connecting to {address}; resuming clients");
                 Ok(())
             }
             Route::Service => {
                 log!(
                     "WARNING",
-                    "no member is known to take writes: connecting to the Service"
+                    "no member is known to accept writes: connecting to the Service"
                 );
                 self.reload(std::fs::read_to_string(&self.base)?).await?;
                 self.resume().await
@@ -176,7 +176,7 @@ impl Console {
         } else if self.in_order.elapsed() > FORGOTTEN_PAUSE {
             log!(
                 "WARNING",
-                "clients are held back although the primary serves: they go on"
+                "clients are paused although the primary is available: resuming them"
             );
             self.toggle("RESUME").await?;
         }
@@ -197,7 +197,7 @@ impl Console {
             self.toggle(&format!("KILL_CLIENT {}", text(client, "id"))).await?;
         }
         self.stuck = None;
-        log!("INFO", "{} transactions on a former primary were ended", clients.len());
+        log!("INFO", "terminated {} transactions on an old primary", clients.len());
         Ok(())
     }
 

@@ -83,7 +83,7 @@ pub async fn run() -> Result<()> {
         outlook.send_if_modified(|before| !std::mem::replace(before, next).is_urgent() && next.is_urgent());
         match console.ensure(route, vote.is_calm()).await {
             Ok(()) => failure.clear(),
-            Err(error) => failure.warn(format!("PgBouncer cannot be told where to connect: {error:#}")),
+            Err(error) => failure.warn(format!("cannot update PgBouncer's target: {error:#}")),
         }
     }
 }

@@ -210,7 +210,7 @@ async fn nonsense(shop: &Shop, gateway: &Pod) -> Result<()> {
     tokio::time::sleep(Duration::from_secs(2)).await;
     let pods: Api<Pod> = shop.cluster.api(shop.namespace());
     let log = pods.logs(&gateway.name_any(), &LogParams::default()).await?;
-    let is_refusal = |line: &str| line.contains("is not in force") && line.contains("NONSENSE");
+    let is_refusal = |line: &str| line.contains("was not applied") && line.contains("NONSENSE");
     ensure!(log.lines().any(is_refusal), "its log does not say so");
     ensure!(!log.contains("rejected"), "Envoy got to see it: {log}");
     Ok(())

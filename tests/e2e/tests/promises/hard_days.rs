@@ -74,7 +74,7 @@ async fn a_smaller_shop_finds_the_newest_data_and_tells_of_their_loss() {
                 }
             })
             .await;
-            let lost = ["the data are gone", "data are lost"];
+            let lost = ["The data is lost only if", "data are lost"];
             shop.until_condition(DEGRADED, "True", &lost).await;
         })
         .await;

@@ -25,7 +25,7 @@ async fn an_object_of_somebody_else_is_named_and_not_touched() {
         eventually(TIMEOUT, "the status names it", || async {
             let seen = shop.get().await?;
             let status = serde_json::to_string(&seen.status)?;
-            let named = status.contains("Service tiny-gateway: exists already and belongs to no shop");
+            let named = status.contains("Service tiny-gateway: already exists and belongs to no shop");
             ensure!(named, "{}", summary(&seen));
             anyhow::Ok(())
         })

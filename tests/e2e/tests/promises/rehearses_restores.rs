@@ -40,7 +40,7 @@ async fn rehearse(shop: Shop) {
     .await;
     next_point(&shop, Timestamp::now()).await;
     eprintln!("{failed}\n{}", shop.plugin(&drill).await.unwrap());
-    shop.until_condition("Recoverable", "False", &["proven by a rehearsal at"])
+    shop.until_condition("Recoverable", "False", &["verified by a restore test at"])
         .await;
     eventually(TIMEOUT, "the copy is gone", || async {
         let claims = shop

@@ -67,8 +67,8 @@ fn the_refusal_names_only_what_is_locked() {
     let words = refused(&["orders-password", "webhook-secret"], &data_objects).expect("locked");
     assert_eq!(
         words,
-        "key orders-password is missing, and only the old passwords open the data of PersistentVolumeClaim \
-         data-demo-orders-0-0 and 1 more: write them back from a backup, or give these data up for good: kubectl \
+        "key orders-password is missing, and only the old passwords can access the data of PersistentVolumeClaim \
+         data-demo-orders-0-0 and 1 more: restore them from a backup, or delete the data permanently: kubectl \
          delete statefulset,pvc -n default -l 'app.kubernetes.io/managed-by=shop-operator,\
          app.kubernetes.io/instance=demo,app.kubernetes.io/name in (orders-0,orders-1)'"
     );

@@ -116,8 +116,8 @@ fn an_answer_that_pods_could_not_use_is_refused() {
         |root: Value| json!({"conditions": good["conditions"], "certificate": good["certificate"], "ca": root});
     let denied = json!({"conditions": [{"type": "Denied", "status": "True", "message": "no policy allows it"}]});
     for (status, words) in [
-        (with_root(Value::Null), "does not name its root"),
-        (with_root(good["certificate"].clone()), "is not one root"),
+        (with_root(Value::Null), "does not provide its root"),
+        (with_root(good["certificate"].clone()), "exactly one root"),
         (
             with_root(STANDARD.encode(&other[0]).into()),
             "cannot be used with its root",

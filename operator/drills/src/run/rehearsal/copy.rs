@@ -69,7 +69,7 @@ impl<'a> Copy<'a> {
         while !self.remove().await? {
             ensure!(
                 begun.elapsed() < GONE_WITHIN,
-                "namespace {} still has parts of the last copy",
+                "namespace {} still contains objects of the previous copy",
                 self.namespace
             );
             tokio::time::sleep(LOOK_EVERY).await;
@@ -95,7 +95,7 @@ impl<'a> Copy<'a> {
         let server = all
             .iter()
             .find(|it| pod::is_ready(it))
-            .context("the copy has no services any more")?;
+            .context("the copy has no ready service pods")?;
         let mut process = ask(pods.exec(pod::name(server), RECONCILE, &AttachParams::default())).await?;
         let (mut out, mut errors) = process.stdout().zip(process.stderr()).context("it has no output")?;
         let (mut report, mut complaint) = (String::new(), String::new());

@@ -66,13 +66,16 @@ async fn rehearse(journal: &Journal, copy: &Copy<'_>, source: &Source, bound: Du
         if begun.elapsed() > bound {
             return Ok((
                 Verdict::Failed,
-                format!("the copy of {point} does not sell after {} s: {lack}", bound.as_secs()),
+                format!(
+                    "the copy of {point} does not accept orders after {} s: {lack}",
+                    bound.as_secs()
+                ),
                 None,
             ));
         }
         sleep(LOOK_EVERY).await;
         let Ok(status) = copy.status().await else { continue };
-        let status = status.context("somebody has deleted the copy")?;
+        let status = status.context("the copy was deleted during the restore test")?;
         let is = |kind, wanted| status.condition(kind).filter(|it| it.status == wanted);
         if let Some(refused) = is(VALID, "False") {
             return Err(anyhow!("the operator refuses the copy: {}", refused.message));
@@ -111,12 +114,13 @@ async fn rehearse(journal: &Journal, copy: &Copy<'_>, source: &Source, bound: Du
     if let Some(wrong) = disagreement(&books) {
         return Ok((
             Verdict::Failed,
-            format!("the copy of {point} sells, but {wrong}"),
+            format!("the copy of {point} accepts orders, but {wrong}"),
             Some(found),
         ));
     }
     let message = format!(
-        "{point} sells after {seconds} s (bound {} s), {} orders and {} products agree; the last {} s would be lost (bound {} s)",
+        "{point} accepts orders after {seconds} s (bound {} s), {} orders and {} products are consistent; the last \
+         {} s would be lost (bound {} s)",
         bound.as_secs(),
         books["orders"],
         books["products"],

@@ -33,7 +33,7 @@ impl Source {
             .settings
             .rehearsal_namespace
             .as_ref()
-            .context("the runner has no namespace for it")?;
+            .context("the drill runner has no namespace for restore tests")?;
         let status = world
             .status
             .backup
@@ -47,7 +47,7 @@ impl Source {
         };
         anyhow::ensure!(
             host.contains(['.', '[']),
-            "no other namespace finds the store as {host}: add .NAMESPACE.svc to its name"
+            "{host} does not resolve from other namespaces: add .NAMESPACE.svc to the store's host name"
         );
         let stores = [&world.spec["backup"]["store"], &world.spec["storage"]["external"]];
         let store = stores.into_iter().find(|it| it.is_object());
@@ -152,7 +152,7 @@ async fn keys(
     for (name, secret, key) in wanted {
         let found = ask(secrets.get(&secret)).await;
         let found = found.with_context(|| {
-            format!("Secret {secret} has to exist, and be among drills.backupSecrets of the operator's chart")
+            format!("Secret {secret} must exist and be listed in drills.backupSecrets of the operator's chart")
         })?;
         let value = found.data.unwrap_or_default().remove(key);
         anyhow::ensure!(value.is_some() || key == AUTHORITY, "Secret {secret} lacks {key}");

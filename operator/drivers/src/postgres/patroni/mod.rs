@@ -42,7 +42,7 @@ pub async fn read_position(standby: &Patroni, tls: Option<&Tls>) -> Result<u64, 
     shape::position(&answer.body).ok_or_else(|| PostgresError::Unreadable {
         host: answer.host,
         action,
-        cause: "it names none".to_owned(),
+        cause: "the response contains no WAL position".to_owned(),
     })
 }
 

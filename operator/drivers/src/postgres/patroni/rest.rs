@@ -146,7 +146,9 @@ async fn send(
     }
     let body = match status {
         // It hands over by itself, with the password that it has.
-        reqwest::StatusCode::UNAUTHORIZED => format!("it has an older password: kubectl delete pod {}", member.pod),
+        reqwest::StatusCode::UNAUTHORIZED => {
+            format!("it still uses an old password: kubectl delete pod {}", member.pod)
+        }
         _ => text.trim().chars().take(SHOWN_BODY_LENGTH).collect(),
     };
     Err(PostgresError::Patroni {

@@ -16,7 +16,7 @@ impl Cluster<'_> {
         if self.agrees() {
             decision.steps.push(step);
         } else {
-            decision.waiting = Some("all servers agree on who holds which slots".to_owned());
+            decision.waiting = Some("all servers agree on the slot assignment".to_owned());
         }
     }
 

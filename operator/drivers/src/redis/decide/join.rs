@@ -12,7 +12,7 @@ impl Cluster<'_> {
         for (member, report) in &self.members {
             if self.is_unmanaged(report) {
                 decision.blocked.push(format!(
-                    "{} holds data of another cluster and is not joined: delete its volume claim to let it join",
+                    "{} holds data of another cluster and cannot join: delete its volume claim to let it join",
                     member.pod
                 ));
             }

@@ -110,7 +110,7 @@ pub(super) fn decide(seen: &[Answer], shape: Shape, overdue: bool) -> Decision {
     if seen.len() < wanted {
         decision
             .blocked
-            .push(format!("{} of {wanted} servers are there", seen.len()));
+            .push(format!("{} of {wanted} servers exist", seen.len()));
     }
     let all_there = decision.blocked.is_empty();
     let cluster = Cluster::of(seen);

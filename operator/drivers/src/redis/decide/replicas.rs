@@ -21,7 +21,7 @@ impl Cluster<'_> {
             if own.primary && report.keys > 0 {
                 decision
                     .blocked
-                    .push(format!("{} holds keys and no slots, and is left alone", member.pod));
+                    .push(format!("{} holds keys but no slots, and is not modified", member.pod));
                 continue;
             }
             let now = own.primary_id.as_deref().filter(|id| !own.primary && ids.contains(id));
@@ -61,7 +61,7 @@ impl Cluster<'_> {
                     primary_id,
                 });
             } else {
-                decision.waiting = Some(format!("{replica} hears of {}", primary.pod));
+                decision.waiting = Some(format!("{replica} discovers {}", primary.pod));
             }
         }
     }

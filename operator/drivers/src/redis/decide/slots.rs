@@ -30,7 +30,7 @@ impl<'a> Cluster<'a> {
         if takers.is_empty() {
             decision
                 .blocked
-                .push("no server may take the slots nobody holds: all hold keys".to_owned());
+                .push("no server can take the unassigned slots: all of them hold keys".to_owned());
         } else if takers.len() < lacking {
             decision
                 .blocked

@@ -59,7 +59,7 @@ fn reports<'a>(shop: &ValidatedShop, seen: &'a Observed) -> Vec<(&'a str, Option
 pub fn refusal(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
     reports(shop, seen).into_iter().find_map(|(pod, report)| {
         let why = report?.refusal.as_ref()?;
-        Some(format!("pod {pod} goes on with its former configuration: {why}"))
+        Some(format!("pod {pod} keeps its previous configuration: {why}"))
     })
 }
 
@@ -86,14 +86,14 @@ pub fn programming(shop: &ValidatedShop, objects: &[Object], seen: &Observed) ->
         None if reports.is_empty() => Programming::Unasked,
         None => Programming::Done,
         Some(_) if shop.release.upgrade_blocker.is_some() => Programming::Held,
-        Some((pod, None)) => Programming::Silent(format!("pod {pod} has not told which configuration it has")),
+        Some((pod, None)) => Programming::Silent(format!("pod {pod} has not reported which configuration it has")),
         Some((pod, Some(report))) => {
             let why = report
                 .obstacle
                 .as_ref()
                 .map(|why| format!(": {why}"))
                 .unwrap_or_default();
-            Programming::Pending(format!("pod {pod} has not the new configuration yet{why}"))
+            Programming::Pending(format!("pod {pod} does not have the new configuration yet{why}"))
         }
     }
 }

@@ -61,7 +61,7 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Option<Set
             problems.add(
                 format!("{field}.name"),
                 name,
-                "is a login of the shop itself: choose another",
+                "is reserved for the shop itself: choose another name",
             );
         }
         for topic in topics.iter().filter(|topic| !known.contains(&topic.as_str())) {

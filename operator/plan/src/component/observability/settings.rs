@@ -129,7 +129,7 @@ fn check_receivers(context: &Context, problems: &mut Problems) {
     let spec = &context.spec.observability;
     let is_routed = !spec.alerts.receivers.is_empty() || spec.alerts.heartbeat.is_some();
     if is_routed && spec.mode != ObservabilityMode::Embedded {
-        let rule = "alerts.receivers and alerts.heartbeat need mode embedded: set that, or take them out";
+        let rule = "alerts.receivers and alerts.heartbeat need mode embedded: set that mode, or remove them";
         problems.add(format!("{FIELD}.mode"), format!("{:?}", spec.mode).to_lowercase(), rule);
     }
     for (index, receiver) in spec.alerts.receivers.iter().enumerate() {
@@ -141,7 +141,7 @@ fn check_receivers(context: &Context, problems: &mut Problems) {
                     .port
                     .is_some_and(|port| (port == 465) != (server.tls == EmailTls::Tls)) =>
             {
-                "Alertmanager takes port 465, and no other, for `tls: tls`: change spec.email.port or spec.email.tls"
+                "Alertmanager uses `tls: tls` on port 465, and only there: change spec.email.port or spec.email.tls"
             }
             Some(_) => continue,
         };

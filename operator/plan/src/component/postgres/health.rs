@@ -44,7 +44,7 @@ fn of_shard(shard: &Shard<'_>, seen: &Observed) -> Health {
     };
     let view = shard.view(seen);
     let (state, message) = match &view {
-        Seen::Unknown(why) if pods.ready > 0 => (State::Unknown, format!("Patroni cannot be asked: {why}")),
+        Seen::Unknown(why) if pods.ready > 0 => (State::Unknown, format!("cannot query Patroni: {why}")),
         Seen::Known(view) if view.primary().is_some() => with_primary(shard, seen, view, &pods, wanted),
         Seen::Known(_) | Seen::Unknown(_) | Seen::Absent => without_primary(shard, seen, &pods, view.known().copied()),
     };
@@ -82,7 +82,7 @@ fn without_primary(
     if let Some(Member { name, .. }) = all.clone().find(|member| member.fails_to_start()) {
         return (
             State::Unavailable,
-            format!("no primary: {name} does not start: its log tells why"),
+            format!("no primary: {name} does not start: see its log for the cause"),
         );
     }
     // The only instance tells of its empty volume itself (`start.py`).
@@ -94,9 +94,9 @@ fn without_primary(
     if stopped == instances && stopped > 1 && shard.shop.has_sold && services_exist(seen) {
         let (scope, namespace) = (shard.scope(), &shard.shop.namespace);
         let why = format!(
-            "no primary: every member is stopped, and may be recovering. Only if all their logs say \"waiting for leader to \
-             bootstrap\", the data are gone; to start empty: kubectl delete -n {namespace} endpoints {scope}-sync, and \
-             create the shop again"
+            "no primary: every member is stopped, and may be recovering. The data is lost only if all their logs say \
+             \"waiting for leader to bootstrap\"; in that case, to start empty: kubectl delete -n {namespace} \
+             endpoints {scope}-sync, and create the shop again"
         );
         return (State::Unavailable, why);
     }
@@ -129,19 +129,19 @@ fn with_primary(
         return unfinished;
     }
     if view.read_only {
-        let message = format!("refuses writes until {ENOUGH_SPACE} % of its volume are free");
+        let message = format!("refuses writes until {ENOUGH_SPACE} % of its volume is free");
         return (State::Unavailable, message);
     }
     if view.paused {
-        return degraded("Patroni is paused: no failover would happen".into());
+        return degraded("Patroni is paused: automatic failover is disabled".into());
     }
     if let Some(problem) = &pods.problem {
         return degraded(problem.clone());
     }
     if let Some(Member { name, .. }) = view.members.iter().find(|member| member.fails_to_start()) {
         return degraded(format!(
-            "{name} does not start: its log tells why; if its data are damaged, it is cloned again after \
-             kubectl delete -n {namespace} pvc/{} pod/{name}",
+            "{name} does not start: see its log for the cause; if its data is damaged, clone it again with kubectl \
+             delete -n {namespace} pvc/{} pod/{name}",
             claim_of(name)
         ));
     }
@@ -153,7 +153,7 @@ fn with_primary(
     if pods.ready < wanted || streaming < usize::from(replicas) {
         let ready = pods.ready;
         return degraded(format!(
-            "{streaming} of {replicas} standbys stream, {ready} of {wanted} pods are ready"
+            "{streaming} of {replicas} standbys are streaming, {ready} of {wanted} pods are ready"
         ));
     }
     if let Some(member) = view.members.iter().find(|member| !member.pending_restart.is_empty()) {

@@ -53,7 +53,7 @@ fn kept_volumes(shard: &Shard<'_>, seen: &Observed) -> u32 {
 
 /// `Err` says why nobody may go.
 fn shrink(shard: &Shard<'_>, seen: &Observed, present: u32, wanted: u32) -> Result<Instances, String> {
-    let unknown = "which of them is the primary is unknown";
+    let unknown = "the primary is unknown";
     let view = shard.view(seen);
     let view = view.known().ok_or(unknown)?;
     let primary = view.primary().ok_or("no primary yet")?;
@@ -74,7 +74,7 @@ fn shrink(shard: &Shard<'_>, seen: &Observed, present: u32, wanted: u32) -> Resu
         member.is_caught_up() && self::ordinal(&member.name).is_some_and(|successor| successor < ordinal)
     };
     let to = view.successor(may);
-    let to = to.ok_or("the primary is the last of them and no other has caught up to take over")?;
+    let to = to.ok_or("the instance to remove is the primary, and no standby has caught up to take over")?;
     let (from, to) = (primary.name.clone(), to.name.clone());
     Ok(Instances {
         count: present,
@@ -99,7 +99,7 @@ fn caught_up(view: &View, pod: &str) -> Result<(), String> {
     match view.members.iter().find(|member| member.name == pod) {
         Some(member) if member.is_caught_up() => Ok(()),
         Some(member) => Err(format!("{pod} has not caught up ({})", member.state)),
-        None => Err(format!("{pod} does not run")),
+        None => Err(format!("{pod} is not running")),
     }
 }
 

@@ -50,7 +50,9 @@ fn restart_blocker(scope: &str, instances: u32, synchronous: bool, view: &Seen<&
     let in_place = view.members.iter().filter(in_place).count();
     let in_place = u32::try_from(in_place).unwrap_or(u32::MAX);
     if in_place < instances {
-        return Some(format!("{scope}: {in_place} of {instances} instances run or stream"));
+        return Some(format!(
+            "{scope}: {in_place} of {instances} instances are running or streaming"
+        ));
     }
     // Patroni would refuse the switchover.
     (synchronous && instances > 1 && view.in_sync() == 0).then(|| format!("{scope} has no synchronous standby yet"))

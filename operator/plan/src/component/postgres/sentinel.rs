@@ -29,7 +29,10 @@ impl Policy {
         let oldest = failovers.get(failovers.len().checked_sub(self.max_per_hour.into())?)?;
         let until = oldest.checked_add(SignedDuration::from_hours(1)).ok()?;
         (now < until).then(|| {
-            format!("until {until:.0} a silent primary is replaced only when its lock expires: {FIELD}.maxPerHour is reached")
+            format!(
+                "until {until:.0} an unresponsive primary is replaced only when its lock expires: \
+                 {FIELD}.maxPerHour is reached"
+            )
         })
     }
 }
@@ -57,7 +60,7 @@ pub fn validate(spec: &Failover, databases: &mut [Database], problems: &mut Prob
         if !database.synchronous && spec.enabled == Some(true) {
             let rule = format!(
                 "needs a synchronous standby of {0}, without which a failover loses orders: give spec.postgres.{0} \
-                 replicas and leave synchronous on, or leave enabled out",
+                 replicas and leave synchronous on, or omit enabled",
                 database.name
             );
             problems.add(format!("{FIELD}.enabled"), true, rule);

@@ -200,7 +200,7 @@ fn check_parameters(field: &str, spec: &spec::Database, limits: pg_settings::Lim
                 "must be a parameter's name: lower-case letters, digits, '_' and '.', starting with a letter or '_'";
             problems.add(field, parameter, rule);
         } else if RESERVED_PARAMETERS.contains(&parameter.as_str()) {
-            problems.add(field, parameter, "is set by the operator itself: leave it out");
+            problems.add(field, parameter, "is set by the operator itself: omit it");
         } else if let Some(rule) = pg_settings::name_problem(parameter) {
             problems.add(field, parameter, rule);
         } else if let Some(rule) = pg_settings::value_problem(parameter, value) {

@@ -86,7 +86,7 @@ pub fn map(shop: &ValidatedShop, seen: &Observed) -> Result<ShardMap, String> {
                 && map.shards.iter().any(|it| it.index == orders.first)
     };
     if let Seen::Unknown(why) = &seen.shard_map {
-        return Err(format!("the shard map is left as it is: it cannot be read: {why}"));
+        return Err(format!("the shard map cannot be read, and is not modified: {why}"));
     }
     if let Some(newest) = moved
         .into_iter()
@@ -109,7 +109,7 @@ pub fn map(shop: &ValidatedShop, seen: &Observed) -> Result<ShardMap, String> {
         let view = seen.datastore(&names::scope(&shop.name, &id), View::postgres);
         let Some(contents) = view.known().and_then(|it| it.contents.as_ref()) else {
             return Err(format!(
-                "the shard map is published when {} has told its buckets",
+                "the shard map is published when {} has reported its buckets",
                 names::label(&id)
             ));
         };

@@ -42,7 +42,7 @@ fn a_lost_map_is_not_guessed_once_customers_have_moved() {
     assert_eq!(wanted_map(&shop, &Seen::Absent).unwrap(), shards::even_map(&shop));
     shop.map_generation = 2;
     let lost = wanted_map(&shop, &Seen::Absent).unwrap_err();
-    assert!(lost.contains("orders-0 has told its buckets"), "{lost}");
+    assert!(lost.contains("orders-0 has reported its buckets"), "{lost}");
     assert_eq!(Prerequisites.health(&shop, &empty_world()).message, lost);
 }
 

@@ -18,7 +18,7 @@ pub fn health(shop: &ValidatedShop, seen: &Observed) -> Health {
     let (state, message) = match &view {
         _ if pods.ready < needed(shop, view.known().copied()) => without_majority(&pods, &view, wanted),
         Seen::Known(view) => with_majority(shop, seen, view, &pods),
-        Seen::Unknown(why) => (State::Unknown, format!("its management API cannot be asked: {why}")),
+        Seen::Unknown(why) => (State::Unknown, format!("its management API cannot be queried: {why}")),
         Seen::Absent => (State::Progressing, "its management API does not answer yet".into()),
     };
     let message = if message.is_empty() {
@@ -36,7 +36,7 @@ fn needed(shop: &ValidatedShop, view: Option<&View>) -> u32 {
 }
 
 fn without_majority(pods: &WorkloadStatus<'_>, view: &Seen<&View>, wanted: u32) -> (State, String) {
-    let counted = format!("{} of {wanted} nodes run", pods.ready);
+    let counted = format!("{} of {wanted} nodes are running", pods.ready);
     if let Some(problem) = &pods.problem {
         return (State::Unavailable, format!("{counted}: {problem}"));
     }
@@ -75,7 +75,7 @@ fn with_majority(shop: &ValidatedShop, seen: &Observed, view: &View, pods: &Work
     if let Some(alarm) = view.alarms.first() {
         return (
             State::Degraded,
-            format!("{alarm}, so no node takes messages and orders wait"),
+            format!("{alarm}, so no node accepts messages and orders are delayed"),
         );
     }
     if let Some(problem) = &pods.problem {

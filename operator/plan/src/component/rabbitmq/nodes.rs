@@ -50,7 +50,7 @@ pub fn nodes(shop: &ValidatedShop, seen: &Observed) -> Nodes {
         Some(view) => nodes.step(shop, seen, view),
         None => (present != wanted).then(|| "its members are unknown".to_owned()),
     };
-    nodes.waiting = why.map(|why| format!("rabbitmq has {present} nodes and is to have {wanted}: {why}"));
+    nodes.waiting = why.map(|why| format!("rabbitmq has {present} nodes and is scaling to {wanted}: {why}"));
     nodes
 }
 
@@ -74,7 +74,7 @@ impl Nodes {
         let mut left = leftovers(seen, &set, self.count.into(), wanted.into()).into_iter();
         if let Some(leftover) = left.find(|leftover| !view.has_member(&leftover.pod)) {
             self.tasks.extend(leftover.deletion);
-            return Some(format!("the former volume of {} is being deleted", leftover.pod));
+            return Some(format!("the old volume of {} is being deleted", leftover.pod));
         }
         if let Some(gone) = &view.leaving {
             self.tasks.push(set_leaving(shop, None));
@@ -90,7 +90,7 @@ impl Nodes {
         }
         if self.count < wanted {
             self.count = wanted;
-            return Some("new nodes start".into());
+            return Some("new nodes are starting".into());
         }
         let may_join = |pod: &&Pod| pod::name(pod) == last && pod::ip(pod).is_some() && pod::problem_of(pod).is_none();
         if !view.has_member(&last) && !pods.iter().any(may_join) {
@@ -98,7 +98,7 @@ impl Nodes {
             return Some(format!("{last} has never joined"));
         }
         if let Some(why) = blocker(view, &pods, self.count) {
-            return Some(format!("none leaves while {why}"));
+            return Some(format!("no node is removed while {why}"));
         }
         self.is_leaving = true;
         self.tasks.push(request);

@@ -48,7 +48,7 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed) -> Result<Option<crate::Task>
     let status = WorkloadStatus::of(seen, NAME, NAME).map_err(|why| format!("rabbitmq: {why}"))?;
     if status.ready < majority(shop) {
         let (ready, nodes) = (status.ready, shop.datastores.rabbitmq.nodes);
-        return Err(format!("rabbitmq: {ready} of {nodes} nodes run"));
+        return Err(format!("rabbitmq: {ready} of {nodes} nodes are running"));
     }
     let missing = view(shop, seen).known().is_some_and(|view| !view.missing.is_empty());
     let task = task(shop);

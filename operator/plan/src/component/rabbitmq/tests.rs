@@ -100,7 +100,7 @@ fn a_minority_is_not_worked_on() {
     let plan = RabbitMq.plan(&shop, &seen).unwrap();
     assert!(plan.tasks.is_empty());
     assert!(
-        plan.waiting[0].reason.contains("1 of 3 nodes run"),
+        plan.waiting[0].reason.contains("1 of 3 nodes are running"),
         "{:?}",
         plan.waiting
     );

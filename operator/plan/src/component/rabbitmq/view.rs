@@ -85,7 +85,7 @@ impl View {
     pub fn restart_blocker(&self, nodes: u16) -> Option<String> {
         let running = self.running_nodes.len();
         if running < usize::from(nodes) {
-            return Some(format!("{running} of {nodes} nodes run"));
+            return Some(format!("{running} of {nodes} nodes are running"));
         }
         let leaderless = self.leaderless.first();
         leaderless

@@ -20,9 +20,7 @@ pub fn health(shop: &ValidatedShop, seen: &Observed) -> Health {
     let (state, message) = match view(shop, seen) {
         Seen::Known(view) if view.serving => serving(view, &pods, wanted),
         Seen::Known(view) => not_serving(view, &pods, wanted),
-        Seen::Unknown(why) if pods.ready > 0 => {
-            (State::Unknown, format!("redis: the cluster cannot be looked at: {why}"))
-        }
+        Seen::Unknown(why) if pods.ready > 0 => (State::Unknown, format!("redis: cannot query the cluster: {why}")),
         Seen::Unknown(_) | Seen::Absent => starting(&pods, wanted),
     };
     Health::new(state, message, pods.ready, wanted)
@@ -59,7 +57,10 @@ fn starting(pods: &WorkloadStatus<'_>, wanted: u32) -> (State, String) {
         Some(problem) => (State::Unavailable, format!("redis: {problem}")),
         None if pods.ready < wanted => {
             let ready = pods.ready;
-            (State::Progressing, format!("redis: {ready} of {wanted} servers run"))
+            (
+                State::Progressing,
+                format!("redis: {ready} of {wanted} servers are running"),
+            )
         }
         None => (State::Progressing, "redis: the cluster is being formed".into()),
     }

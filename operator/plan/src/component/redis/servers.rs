@@ -31,7 +31,9 @@ pub fn servers(shop: &ValidatedShop, seen: &Observed) -> Servers {
     {
         return Servers {
             count: present,
-            waiting: Some(format!("redis: grows when the former volume of {pod} is deleted")),
+            waiting: Some(format!(
+                "redis: scale-up is waiting until the old volume of {pod} is deleted"
+            )),
             failover: None,
         };
     }
@@ -66,14 +68,14 @@ pub fn progress(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
     let share = SLOTS.div_ceil(shards.max(1));
     let kept = held.iter().rev().take(shards.into()).map(|slots| share.min(*slots));
     let left = held.iter().copied().map(u32::from).sum::<u32>() - kept.map(u32::from).sum::<u32>();
-    (left > 0).then(|| format!("redis: {left} slots are still to move for {shards} shards"))
+    (left > 0).then(|| format!("redis: {left} slots remain to be moved for {shards} shards"))
 }
 
 /// `Err` says why nobody may go.
 fn shrink(shop: &ValidatedShop, seen: &Observed, present: u32) -> Result<Servers, String> {
     let wanted = shop.datastores.redis.servers();
     let view = view(shop, seen);
-    let view = view.known().ok_or("which of them are primaries is unknown")?;
+    let view = view.known().ok_or("the primaries are unknown")?;
     if view.slots_assigned > 0 && !view.serving {
         return Err("not every slot is served".into());
     }
@@ -130,10 +132,10 @@ fn next(view: &View, wanted: u32) -> Result<Option<(&str, &str)>, String> {
     });
     let (primary, successor) = own
         .or_else(|| Some((*first, successors().next()?)))
-        .ok_or("none that stays can take over")?;
+        .ok_or("no remaining server can take over")?;
     let pair = primary.pod.as_deref().zip(successor.pod.as_deref());
     pair.map(Some)
-        .ok_or_else(|| format!("primary {:.8} is no pod that runs", primary.id))
+        .ok_or_else(|| format!("primary {:.8} is not a running pod", primary.id))
 }
 
 fn stays(member: &Member, wanted: u32) -> bool {

@@ -79,7 +79,7 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, servers: u32) -> Result<Optio
     let view = match view {
         Seen::Known(view) => view,
         Seen::Absent => return Err("redis: no server answers yet".into()),
-        Seen::Unknown(why) => return Err(format!("redis: the cluster cannot be looked at: {why}")),
+        Seen::Unknown(why) => return Err(format!("redis: cannot query the cluster: {why}")),
     };
     if view.is_whole(servers) {
         return Ok(None);
@@ -90,7 +90,7 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, servers: u32) -> Result<Optio
     if view.slots_assigned == 0 && status.ready < servers {
         let ready = status.ready;
         return Err(format!(
-            "redis: {ready} of {servers} servers run; the cluster is formed when all do"
+            "redis: {ready} of {servers} servers are running; the cluster is formed when all are"
         ));
     }
     // Ready or not: a server that lost its cluster is not ready until it is healed.

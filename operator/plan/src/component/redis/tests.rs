@@ -82,7 +82,7 @@ fn a_new_cluster_waits_for_all_its_servers() {
     let plan = Redis.plan(&shop, &seen).unwrap();
     assert!(plan.tasks.is_empty());
     assert!(
-        plan.waiting[0].reason.contains("of 6 servers run"),
+        plan.waiting[0].reason.contains("of 6 servers are running"),
         "{:?}",
         plan.waiting
     );
@@ -281,7 +281,7 @@ fn no_server_goes_before_the_slots_have_moved() {
     let mut seen = with_pods(&before, settled(&before, empty_world()));
     let (servers, _, waiting) = shrunk(&after, &seen);
     assert_eq!(servers, 8);
-    assert_eq!(waiting[0], "redis: 4096 slots are still to move for 3 shards");
+    assert_eq!(waiting[0], "redis: 4096 slots remain to be moved for 3 shards");
     *view(&mut seen) = View::healthy("demo-redis", 3, 8);
     assert_eq!(shrunk(&after, &seen), (6, None, vec![]));
 }

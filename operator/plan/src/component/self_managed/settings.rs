@@ -42,7 +42,7 @@ impl Engine {
             problems.add(field("nodes"), nodes, "must be one of 1, 3");
         } else if existing > Some(nodes) {
             let rule = format!(
-                "cannot be lowered: write 3, or remove spec.{} and delete its volumes to begin anew",
+                "cannot be lowered: set it to 3, or remove spec.{} and delete its volumes to start over",
                 self.name
             );
             problems.add(field("nodes"), nodes, rule);
@@ -52,7 +52,7 @@ impl Engine {
             problems.add(
                 field("image"),
                 "none",
-                format!("write one, or give the operator's chart images.{}", self.name),
+                format!("must be set here, or as images.{} in the operator's chart", self.name),
             );
         }
         let sized = compute(cpu, memory, memory);

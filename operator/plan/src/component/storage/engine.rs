@@ -60,6 +60,6 @@ impl contract::Engine for Engine {
     }
 
     fn restart_order(&self) -> &'static str {
-        "one after the other"
+        "one after another"
     }
 }

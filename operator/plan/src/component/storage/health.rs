@@ -34,7 +34,7 @@ fn buckets(shop: &ValidatedShop, settings: &Settings, seen: &Observed) -> (State
         (Server::Own { .. }, Seen::Known(view)) => view.missing.first(),
         (Server::Own { .. }, Seen::Absent) => return (State::Progressing, "its server has not answered yet".into()),
         (Server::Own { .. }, Seen::Unknown(why)) => {
-            return (State::Unknown, format!("its server cannot be asked: {why}"));
+            return (State::Unknown, format!("its server cannot be queried: {why}"));
         }
     };
     match missing {

@@ -60,8 +60,8 @@ fn a_refusal_names_the_rule_and_what_to_change() {
         ),
         (
             "exceeded quota: team, requested: requests.storage=9Gi, used: requests.storage=0",
-            "; raise this ResourceQuota or, while there is no volume, take spec.postgres.orders.storage.size out, then \
-             write a smaller one",
+            "; raise this ResourceQuota or, if the volume does not exist yet, remove \
+         spec.postgres.orders.storage.size and then set a smaller size",
         ),
         (
             "failed quota: team: must specify limits.cpu for: postgres",

@@ -68,10 +68,10 @@ impl Hold {
 
     pub fn words(self) -> &'static str {
         match self {
-            Self::BacklogUnknown => "not scaled while RabbitMQ does not tell its backlog",
+            Self::BacklogUnknown => "not scaled while RabbitMQ does not report its backlog",
             Self::Drill => "not scaled down during a drill",
             Self::Failover => "not scaled down while a database has no primary",
-            Self::Disruption => "not scaled down while a datastore's pod is away or orders fail",
+            Self::Disruption => "not scaled down while a datastore's pod is unavailable or orders fail",
             Self::Rollout => "not scaled down during its rollout",
             Self::Until(_) => "not scaled down for two minutes after a rollout, drill or failure",
         }

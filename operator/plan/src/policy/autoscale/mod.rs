@@ -205,7 +205,7 @@ impl Subject<'_> {
     fn lack_of_room(&self) -> Option<String> {
         let pods = pod::pods_of(self.seen, &self.component, &self.part);
         let is_full = pods.known()?.iter().any(|it| pod::is_unschedulable(it));
-        let full = is_full.then(|| "they are not scheduled; kubectl describe pod tells why".to_owned());
+        let full = is_full.then(|| "they are not scheduled; see kubectl describe pod for the cause".to_owned());
         full.or_else(|| pod::refusal::of(self.seen, &self.component, &self.part))
     }
 
@@ -285,14 +285,17 @@ impl Subject<'_> {
         if self.replicas() > Some(wanted.min.into())
             && let Some(why) = self.lack_of_room()
         {
-            return Some(("NoRoomForPods", format!("{} has pods without room: {why}", self.part)));
+            return Some((
+                "NoRoomForPods",
+                format!("{} has pods that do not fit in the cluster: {why}", self.part),
+            ));
         }
         let conditions = self.live()?.status.as_ref()?.conditions.as_ref()?;
         if let Some(reason) = self.inactive() {
             let words = match reason {
                 SECOND_AUTOSCALER => format!("{} has a second autoscaler: {}", self.part, self.way_out()),
-                _ => "autoscalers do not get the CPU of their pods, so those for the peak run: kubectl describe hpa tells which; they need \
-                      metrics-server, a ready pod, and a CPU request on every container"
+                _ => "autoscalers get no CPU metrics, so the number of pods is set for the peak: see kubectl \
+                     describe hpa; they need metrics-server, a ready pod, and a CPU request on every container"
                     .into(),
             };
             return Some(("AutoscalerInactive", words));
@@ -330,8 +333,7 @@ impl Subject<'_> {
 
     fn report_contested(&self, pods: u16) -> Option<Report> {
         let (part, way_out) = (&self.part, self.way_out());
-        let words =
-            format!("{part} has a fixed number of pods, which some autoscaler changes again and again: {way_out}");
+        let words = format!("{part} has a fixed number of pods, but an autoscaler keeps changing it: {way_out}");
         self.seen.contested.contains(&self.name).then(|| Report {
             status: AutoscalingStatus {
                 name: part.clone(),
@@ -346,20 +348,22 @@ impl Subject<'_> {
     fn report_external(&self, min: u16, max: u16) -> Report {
         let (part, field) = (&self.part, &self.scaled.field);
         let words = format!(
-            "{part} has more than the {max} pods that the connection budget counts with: raise {field}.autoscaling.maxReplicas"
+            "{part} has more than the {max} pods that the connection budget allows for: raise \
+             {field}.autoscaling.maxReplicas"
         );
         Report {
             status: AutoscalingStatus {
                 name: part.clone(),
                 min_replicas: min,
                 max_replicas: max,
-                message: "scaled by you".into(),
+                message: "scaled externally".into(),
             },
             problem: match self.replicas() {
                 Some(0) if !self.has_to_start() => Some((
                     "ScaledToZero",
                     format!(
-                        "{part} is scaled to zero, and the shop needs a pod of it: raise the minimum of your autoscaler"
+                        "{part} is scaled to zero, but the shop needs at least one pod: raise the minimum of your \
+                         autoscaler"
                     ),
                 )),
                 pods => (pods > Some(max.into())).then_some(("ScaledBeyondMaximum", words)),

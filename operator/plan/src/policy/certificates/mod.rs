@@ -245,7 +245,7 @@ fn next_round(
     {
         return Ok(Some(next));
     }
-    let waits = |what: &str| format!("the authority is being replaced: round {number} of 3 waits for {what}");
+    let waits = |what: &str| format!("the CA is being replaced: round {number} of 3 waits for {what}");
     let patience = if signer.is_some() {
         FILES_ARRIVE_WITHIN
     } else {

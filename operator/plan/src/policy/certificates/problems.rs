@@ -29,7 +29,7 @@ pub fn problems(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
     let secret = format!("Secret {name} of spec.gateway.tls");
     match given(shop, found) {
         Some(Err(why)) => problems.push(format!(
-            "{secret} is not used, and the gateway keeps the certificate it has: {why}"
+            "{secret} is not used, and the gateway keeps its current certificate: {why}"
         )),
         Some(Ok(given)) if expires_soon(given, shop.now) => {
             problems.push(format!("the certificate in {secret} expires at {}", given.not_after));
@@ -54,7 +54,7 @@ pub fn problems(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
                 (waited >= LOADED_WITHIN).then(|| format!("pod {pod} has an {why}: delete the pod"))
             }
             Err(why) => {
-                (is_replacing && waited >= STUCK_AFTER).then(|| format!("pod {pod} holds up the new authority: {why}"))
+                (is_replacing && waited >= STUCK_AFTER).then(|| format!("pod {pod} is blocking the CA rotation: {why}"))
             }
         }
     };
@@ -68,7 +68,7 @@ fn of_issuer(shop: &ValidatedShop, found: &Certificates) -> Option<String> {
     if let Some((name, why)) = found.unissued.iter().find(|(name, _)| **name != public) {
         let first_end = found.issued.values().map(|issued| issued.certificate.not_after).min();
         let kept = first_end.map_or(String::new(), |end| {
-            format!(", and the present certificates stay in force until {end}")
+            format!(", and the current certificates remain valid until {end}")
         });
         return Some(format!(
             "{issuer} of spec.tls has not signed CertificateRequest {name}{kept}: {why}"
@@ -79,7 +79,8 @@ fn of_issuer(shop: &ValidatedShop, found: &Certificates) -> Option<String> {
     let own = found.issued.get(&names::certificate(&shop.name, OPERATOR))?;
     if rotate::is_asked(shop, rotate::AUTHORITY, &authority.rotate) && own.rotate == shop.rotate {
         return Some(format!(
-            "{issuer} of spec.tls still has the same root, so former certificates are still accepted: replace it, then change {} again",
+            "{issuer} of spec.tls still has the same root, so old certificates are still accepted: replace the root, \
+             then change {} again",
             names::ROTATE_ANNOTATION
         ));
     }

@@ -67,7 +67,7 @@ fn no_password_is_dropped_while_anybody_may_still_need_it() {
     waits(
         &seen,
         &|plan| drop(plan.health.insert("redis".into(), degraded.clone())),
-        "redis to be well",
+        "redis to be healthy",
     );
     let secret = crate::task::SecretRef::of("demo", "a");
     let task = postgres::Task::EnsureDatabase {

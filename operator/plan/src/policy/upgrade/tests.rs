@@ -100,10 +100,10 @@ fn the_smallest_audience_comes_first_and_the_next_when_it_has_finished() {
     );
     assert_eq!(waits(&large, &[&small]), format!("{message}comes first"));
     let mut begun = upgrading(small, &inputs().release());
-    assert_eq!(waits(&large, &[&begun]), format!("{message}is under way"));
+    assert_eq!(waits(&large, &[&begun]), format!("{message}is in progress"));
     assert_eq!(waits_with(&begun, &inputs().release(), &begun.spec, &[&large]), "");
     status(&mut begun).conditions.push(condition(STALLED, "True"));
-    assert!(waits(&large, &[&begun]).contains("has a problem: kubectl describe shop small -n default"));
+    assert!(waits(&large, &[&begun]).contains("has a problem: see kubectl describe shop small -n default"));
     status(&mut begun).upgrading_to = None;
     assert_eq!(waits(&large, &[&upgraded(begun)]), "");
 }
@@ -184,7 +184,7 @@ fn an_edit_that_restarts_pods_begins_at_once() {
     assert_eq!(waits_with(&shop, OLD, &before, &[&first]), "");
     let broken = stalled(upgrading(first.clone(), &inputs().release()));
     let held = waits_with(&shop, OLD, &before, &[&broken]);
-    assert!(held.contains("Edits that restart pods wait"), "{held}");
+    assert!(held.contains("Edits that restart pods also wait"), "{held}");
     let scaled = "{audience: {dailyActiveUsers: 100k}, services: {user: {replicas: 3}}, gateway: {replicas: 3}}";
     let larger = "{audience: {dailyActiveUsers: 100k}, postgres: {orders: {storage: {size: 50Gi}}}}";
     let watched = "{audience: {dailyActiveUsers: 100k}, observability: {alerts: {dashboardsUrl: 'http://g'}}}";

@@ -143,7 +143,7 @@ fn a_class_that_cannot_expand_is_told_with_the_way_out() {
     };
     seen.done.insert("grow_volume data-demo-rabbitmq-0".into(), outcome);
     let stays = "spec.rabbitmq.storage.size: volume data-demo-rabbitmq-0 stays at 5Gi: StorageClass fast does not \
-                 allow expansion; set its allowVolumeExpansion or take the field out";
+                 allow expansion; set its allowVolumeExpansion or remove the field";
     assert_eq!(told(&seen), (State::Degraded, stays.into()));
     assert_eq!(growing(&planned("{}", &seen)), 0, "the field was taken out");
 }
@@ -160,8 +160,8 @@ fn stuck_at(request: &str) -> Observed {
 
 #[test]
 fn a_volume_that_cannot_grow_any_more_is_told() {
-    let stays = "spec.rabbitmq.storage.size: volume data-demo-rabbitmq-0 stays at 5Gi: too large for its disk; to ask \
-                 for less, take the field out and then write a smaller size";
+    let stays = "spec.rabbitmq.storage.size: volume data-demo-rabbitmq-0 stays at 5Gi: too large for its disk; \
+                 to request less, remove the field and then set a smaller size";
     assert_eq!(told(&stuck_at("20Gi")), (State::Degraded, stays.into()));
 }
 

@@ -204,7 +204,7 @@ fn a_member_whose_node_is_lost_waits_for_a_person() {
     let elsewhere = "2 node(s) didn't match PersistentVolume's node affinity";
     assert_eq!(
         stalled(unscheduled(elsewhere)),
-        lost("add a node, or see runbooks/ShopStalled.md")
+        lost("add a node or see runbooks/ShopStalled.md")
     );
     let full = unscheduled(&format!("1 Insufficient memory, {elsewhere}"));
     assert_eq!(stalled(full).0, "PodCannotStart");
@@ -349,7 +349,7 @@ fn single_instances(spec: &str) -> String {
 fn redundant_wants_a_second_instance_of_whatever_an_order_needs() {
     let tiny = single_instances("audience: {dailyActiveUsers: 10k}");
     assert!(
-        tiny.contains("postgres/orders, ") && tiny.contains("lost data"),
+        tiny.contains("postgres/orders, ") && tiny.contains("loses its data"),
         "{tiny}"
     );
     let standby = "{replicas: 1}";
@@ -358,9 +358,9 @@ fn redundant_wants_a_second_instance_of_whatever_an_order_needs() {
     for part in ["redis", "rabbitmq", "gateway", "service/all-in-one"] {
         assert!(others.contains(part), "{part}: {others}");
     }
-    assert!(!others.contains("lost data"), "{others}");
+    assert!(!others.contains("loses its data"), "{others}");
     let one = single_instances("services: {order: {replicas: 1}, recommendation: {replicas: 1}}");
-    assert_eq!(one, "orders need what has a single instance: service/order");
+    assert_eq!(one, "orders depend on components with a single instance: service/order");
     let own = single_instances("services: {user: {autoscaling: {external: true, minReplicas: 2, maxReplicas: 4}}}");
-    assert_eq!(own, "orders need what has a single instance: service/user");
+    assert_eq!(own, "orders depend on components with a single instance: service/user");
 }

@@ -136,7 +136,7 @@ async fn only_the_synchronous_standby_takes_over_and_only_from_its_primary() {
             "not the synchronous standby",
         ),
         (Name::Lock, json!({"leader": "other"}), "other has the leader lock"),
-        (Name::Switchover, json!({"leader": OLD}), "a switchover is under way"),
+        (Name::Switchover, json!({"leader": OLD}), "a switchover is in progress"),
     ] {
         let world = World::new(&[]);
         world.set(name, values);
@@ -171,7 +171,10 @@ async fn silence_is_believed_only_so_often_and_a_stopped_or_deleted_primary_alwa
 #[tokio::test]
 async fn without_votes_only_a_primary_whose_pod_is_gone_is_replaced() {
     let world = World::new(&[]);
-    assert_eq!(world.take_over(PodMissing).await.unwrap_err(), "old is there");
+    assert_eq!(
+        world.take_over(PodMissing).await.unwrap_err(),
+        "the pod of old still exists"
+    );
     world.set(Name::Lock, json!({"leader": "deleted"}));
     world.set(Name::Sync, json!({"leader": "deleted"}));
     assert_eq!(world.take_over(PodMissing).await.as_deref(), Ok("deleted"));

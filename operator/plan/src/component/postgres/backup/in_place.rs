@@ -60,7 +60,7 @@ pub fn stops(shop: &ValidatedShop, component: &ComponentId) -> bool {
 /// In words.
 fn still_running(seen: &Observed) -> Option<String> {
     let (Some(pods), Some(deployments)) = (seen.pods.known(), seen.deployments.known()) else {
-        return Some("it is not known what still runs".into());
+        return Some("cannot determine which pods are still running".into());
     };
     let pods = pods.iter().filter(|it| !pod::is_replaced(it) && !pod::is_stranded(it));
     let deployments = deployments
@@ -112,7 +112,10 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     };
     let id = id(shop, it);
     if is_closed(shop) {
-        let (component, reason) = (NAME.into(), format!("the shop is closed while it goes back to {point}"));
+        let (component, reason) = (
+            NAME.into(),
+            format!("the shop is closed while it is restored to {point}"),
+        );
         plan.waiting.insert(0, Waiting { component, reason });
     }
     plan.tasks.extend(match phase {
@@ -159,7 +162,7 @@ pub fn advance(
         Phase::Loading => {
             left.retain(|shard| report(shard, seen).is_none_or(|it| it.loaded.as_ref() != Some(&id)));
             let broker = plan.health.get(&rabbitmq::NAME.into()).filter(|it| !it.serves());
-            let pending = waiting_for(&left, &id, "loading the point beside its data", seen);
+            let pending = waiting_for(&left, &id, "loading the restore point next to the live data", seen);
             let pending = pending.or(broker.map(|it| busy(it.message.clone())));
             Some(pending.unwrap_or_else(|| {
                 if confirmed == Some(&id) {
@@ -171,12 +174,12 @@ pub fn advance(
                 it.confirmation = Some(id);
                 (
                     "AwaitingConfirmation".into(),
-                    format!("{point} is loaded. To close the shop and give up what it has done since: {how}"),
+                    format!("{point} is loaded. To close the shop and discard all changes since that point: {how}"),
                 )
             }))
         }
         Phase::Stopping => {
-            let point = || last_point(shop, seen).map(|_| "a last restore point is being made".into());
+            let point = || last_point(shop, seen).map(|_| "creating a final restore point".into());
             left.retain(|shard| report(shard, seen).is_none());
             let pending = still_running(seen).or_else(point).map(busy);
             pending.or(waiting_for(&left, &id, "", seen)).or_else(|| {
@@ -192,7 +195,7 @@ pub fn advance(
         Phase::Switching => {
             let failure = emptying(shop, &id, seen).iter().find_map(|task| seen.failure_of(task));
             let pending = still_running(seen).or(failure.map(str::to_owned)).map(busy);
-            pending.or(waiting_for(&left, &id, "switching to the point", seen))
+            pending.or(waiting_for(&left, &id, "switching to the restored data", seen))
         }
     };
     Some((it, pending))
@@ -219,13 +222,14 @@ pub fn summary(shop: &ValidatedShop, it: &RestoreStatus, seen: &Observed) -> Str
     let undo = it
         .last_point
         .as_ref()
-        .map_or("no last point could be made".into(), |it| {
-            format!("the point {it} undoes that")
+        .map_or("no final restore point could be created".into(), |it| {
+            format!("restoring the point {it} undoes this")
         });
     let warnings = shards.iter().filter_map(|shard| report(shard, seen)?.warning.as_ref());
     format!(
-        "it has gone back to {}, and {undo}; each database keeps what it had in the schema shop_former_{}{}. \
-         Ship nothing until you have decided about what was paid or refunded since: runbooks/ShopReconciliationViolation.md",
+        "the shop was restored to {}, and {undo}; each database keeps its previous data in the schema \
+         shop_former_{}{}. Do not ship orders until you have reviewed the payments and refunds made since that \
+         point: runbooks/ShopReconciliationViolation.md",
         it.point,
         id(shop, it),
         String::from_iter(warnings.map(|it| format!("; {it}")))

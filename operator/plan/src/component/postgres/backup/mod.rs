@@ -159,8 +159,8 @@ pub fn verdict<'a>(
         });
     let rehearsal = status.last_rehearsal.as_ref();
     let reach = match rehearsal.filter(|it| it.failure.is_none()) {
-        Some(it) => format!("{reach}; proven by a rehearsal at {}", it.time),
-        None if status.newest_point.is_some() => format!("{reach}; not proven by a rehearsal"),
+        Some(it) => format!("{reach}; verified by a restore test at {}", it.time),
+        None if status.newest_point.is_some() => format!("{reach}; not verified by a restore test"),
         None => reach,
     };
     let no = |reason, why: &str| ("False", reason, format!("{why}; {reach}"));
@@ -191,9 +191,9 @@ pub fn verdict<'a>(
             .as_deref()
             .or(seen.failure_of(&task(shop)))
             .unwrap_or(if shop.has_sold {
-                "the next point is being made"
+                "the next restore point is being created"
             } else {
-                "points are made once the shop sells"
+                "restore points are created once the shop accepts orders"
             });
         return no(if made.is_some() { "PointTooOld" } else { "NoPointYet" }, why);
     }
@@ -203,7 +203,7 @@ pub fn verdict<'a>(
     if is_inside(&settings::endpoint(shop, &backup.repository)) {
         return no(
             "StoreInCluster",
-            "the backups would be lost with this cluster: name another store in spec.backup.store",
+            "the backups would be lost with this cluster: set spec.backup.store to a store outside it",
         );
     }
     if !backup.key_is_kept_elsewhere {

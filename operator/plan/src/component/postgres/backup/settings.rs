@@ -91,10 +91,10 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
             problems.add(
                 format!("{field}.bucket"),
                 &it.bucket,
-                format!("must be among spec.storage.buckets, unless {field}.store is set"),
+                format!("must be listed in spec.storage.buckets, unless {field}.store is set"),
             );
         } else if !endpoint(shop, it).starts_with("https://") {
-            problems.add(format!("{field}.store"), endpoint(shop, it), "must speak HTTPS");
+            problems.add(format!("{field}.store"), endpoint(shop, it), "must use HTTPS");
         }
     }
     let reaches_out = shop.spec.email.is_some() || shop.spec.payment.is_some() || !shop.spec.webhooks.is_empty();
@@ -102,7 +102,7 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
         problems.add(
             "spec.restoreFrom.rehearsal",
             true,
-            "cannot be together with spec.email, spec.payment or spec.webhooks",
+            "cannot be combined with spec.email, spec.payment or spec.webhooks",
         );
     }
     let Some(backup) = &shop.spec.backup else {
@@ -112,7 +112,7 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
             problems.add(
                 "spec.backup",
                 "nothing",
-                "has to stay during a restore: first remove restoreTo alone",
+                "cannot be removed during a restore: remove only restoreTo first",
             );
         }
         return;
@@ -126,7 +126,7 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
         problems.add(
             "spec.backup.path",
             path(shop, &backup.repository),
-            "must differ from that of spec.restoreFrom",
+            "must differ from the path of spec.restoreFrom",
         );
     }
     for (field, written) in [
@@ -138,7 +138,7 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
             problems.add(
                 format!("spec.backup.{field}"),
                 text,
-                "must be a time that comes, as in 0 2 * * Sun",
+                "must be a cron schedule that matches a future time, such as 0 2 * * Sun",
             );
         }
     }
@@ -150,7 +150,7 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
             "spec.backup.restoreTo",
             point,
             format!(
-                "cannot be while {} moves: end that first, or restore into a new shop",
+                "cannot be set while {} is moving: finish or cancel the move first, or restore into a new shop",
                 it.name
             ),
         );
@@ -171,7 +171,8 @@ pub fn check_edit(shop: &ValidatedShop, seen: &Observed, problems: &mut Problems
             && let Some(claim) = seen.claims.known().into_iter().flatten().find(has_state)
         {
             let rule = format!(
-                "needs new volumes, and {} is that of an earlier shop: restore under another name, or remove restoreFrom to go on with those data",
+                "needs new volumes, but {} belongs to an earlier shop: restore under another name, or remove \
+                 restoreFrom to keep using that data",
                 claim.name_any()
             );
             problems.add("spec.restoreFrom.point", &wanted.point, rule);
@@ -184,12 +185,14 @@ pub fn check_edit(shop: &ValidatedShop, seen: &Observed, problems: &mut Problems
             problems.add(
                 "spec.restoreFrom.point",
                 now,
-                "is chosen when a shop is created: restore into a new one",
+                "can be set only when a shop is created: restore into a new shop",
             );
         }
-        [Some(_), None] if !super::shards(shop).iter().all(runs) => {
-            problems.add("spec.restoreFrom", "nothing", "has to stay until every database runs")
-        }
+        [Some(_), None] if !super::shards(shop).iter().all(runs) => problems.add(
+            "spec.restoreFrom",
+            "nothing",
+            "cannot be removed until every database is running",
+        ),
         _ => {}
     }
 }

@@ -86,7 +86,7 @@ fn what_would_mix_or_lose_backups_is_refused() {
         (&restore, format!("{restore}\n{backup}"), Some("must differ")),
         ("{}", restore.clone(), Some("when a shop is created")),
         (&restore, restore.replace("T12", "T13"), Some("when a shop is created")),
-        (&restore, "{}".into(), Some("has to stay")),
+        (&restore, "{}".into(), Some("cannot be removed")),
     ] {
         let shop = deployment(&now);
         let accepted = AcceptedSpec {

@@ -87,7 +87,7 @@ impl Wish<'_> {
         if !has_ended && !stays {
             for (field, is, written) in self.differences(to) {
                 let rule = format!(
-                    "{} is moving, to {is}: wait until that has ended, or take the edit back that began it",
+                    "{} is moving to {is}: wait until the move has finished, or revert the edit that started it",
                     self.name
                 );
                 problems.add(self.field(field), written, rule);
@@ -140,7 +140,7 @@ impl Wish<'_> {
         };
         let refusal = self.refusal(from, to);
         let is_refused = refusal.is_some();
-        match refusal.or(self.delay(from).map(|it| format!("it begins {it}"))) {
+        match refusal.or(self.delay(from).map(|it| format!("it starts {it}"))) {
             Some(why) => Err(Some(Pending { is_refused, why })),
             None => Ok(to),
         }
@@ -153,7 +153,7 @@ impl Wish<'_> {
         );
         if !(least..=most).contains(&to.shards) {
             return Some(format!(
-                "one move leads from {} shards to between {least} and {most}",
+                "a single move can reshard from {} shards to between {least} and {most}",
                 from.shards
             ));
         }
@@ -199,7 +199,7 @@ impl Wish<'_> {
         });
         let is_measured = shape.is_asked && self.scopes(from).all(|it| shape.bytes.get(&it) != Some(&None));
         Some(match () {
-            () if spec.suspend || !status.has_sold() => "when the shop sells",
+            () if spec.suspend || !status.has_sold() => "when the shop accepts orders",
             () if status.version != inputs.release() || status.upgrading_to.is_some() => {
                 "after the upgrade, with its migrations"
             }

@@ -158,7 +158,11 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
                 continue;
             }
             (_, Some(it)) => {
-                let verb = if it.undo { "the move is being undone" } else { "moving" };
+                let verb = if it.undo {
+                    "the move is being rolled back"
+                } else {
+                    "moving"
+                };
                 format!("{verb} ({}): {}", it.change(database), message(it))
             }
             (None, None) => continue,
@@ -198,7 +202,7 @@ fn retire(shop: &ValidatedShop, servers: &Database, seen: &Observed, plan: &mut 
     };
     if let Some(name) = plan.objects.iter().find(is_outdated).map(|it| it.name().to_owned()) {
         plan.keep.push(servers.component());
-        return format!("the servers that a move has left are deleted when all pods of {name} are new");
+        return format!("the servers that the move no longer needs are deleted once all pods of {name} are replaced");
     }
     let scopes = shards::ids(servers).map(|it| names::scope(&shop.name, &it));
     let gone = Vec::from_iter(
@@ -219,17 +223,26 @@ fn retire(shop: &ValidatedShop, servers: &Database, seen: &Observed, plan: &mut 
                     .then_some(Task::DeleteVolume { claim, uid })
             }),
     );
-    "the servers that a move has left are being deleted, with their volumes".into()
+    "the servers that the move no longer needs are being deleted, with their volumes".into()
 }
 
 /// For whoever asks what an edit would do.
 pub fn announcements(shop: &ValidatedShop) -> impl Iterator<Item = String> {
     shop.datastores.databases.iter().filter_map(|database| {
-let words = match (&database.pending, database.moving.as_deref().filter(|it| !it.has_ended())) {
-(Some(it), _) => format!("does not move now: {}", it.why),
-(_, Some(it)) if it.undo => format!("goes back to its former servers, which undoes {}", it.change(database)),
-(_, it) => format!("moves to new servers ({}), and the former are deleted in the end; the cost is that of those who serve now", it?.change(database)), };
-Some(format!("{} {words}", database.name)) })
+        let words = match (
+            &database.pending,
+            database.moving.as_deref().filter(|it| !it.has_ended()),
+        ) {
+            (Some(it), _) => format!("does not move now: {}", it.why),
+            (_, Some(it)) if it.undo => format!("returns to its old servers, which undoes {}", it.change(database)),
+            (_, it) => format!(
+                "moves to new servers ({}), and the old ones are deleted afterwards; the cost shown is for the current \
+                 servers",
+                it?.change(database)
+            ),
+        };
+        Some(format!("{} {words}", database.name))
+    })
 }
 
 /// Why a move that the spec asks for cannot be.

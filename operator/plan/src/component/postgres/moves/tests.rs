@@ -118,7 +118,7 @@ fn servers_serve_and_go_only_on_the_word_of_the_mover() {
     let mut world = World::new();
     assert_eq!(world.settle(FOUR), ["012345", "01"]);
     let refused = world.pass("{orders: {shards: 3}}").unwrap_err().to_string();
-    assert!(refused.contains("orders is moving, to 4"), "{refused}");
+    assert!(refused.contains("orders is moving to 4"), "{refused}");
     world.report(Phase::Switched, true);
     assert_eq!(world.settle(FOUR), ["012345", "2345"]);
     world.seen.moves.clear();

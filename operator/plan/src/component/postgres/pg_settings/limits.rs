@@ -36,7 +36,8 @@ pub fn limit_problem(name: &str, value: &str, limits: Limits) -> Option<String> 
     let memory = limits.memory;
     let rule = match name {
         _ if kind == "string" && !FREE_TEXT.contains(&name) => &format!(
-            "is a text that cannot be checked beforehand, and a wrong one stops the database; of those only {} can be set",
+            "is a string parameter that cannot be validated in advance, and a wrong value stops the database; the \
+             only string parameters allowed are {}",
             FREE_TEXT.join(", ")
         ),
         "shared_buffers" if exceeds(bytes()?, 0.75) => &format!(

@@ -37,7 +37,7 @@ pub fn rule(whole: bool, kept_in: &str, min: f64, max: f64) -> String {
     let units: Vec<&str> = units(kept_in).iter().map(|(unit, _)| *unit).collect();
     if !units.is_empty() {
         let (min, max, units) = (bound(min, kept_in), bound(max, kept_in), units.join(", "));
-        return format!("must be between {min} and {max}; units are {units}, and without one it counts {kept_in}");
+        return format!("must be between {min} and {max}; units are {units}, and the default unit is {kept_in}");
     }
     let kind = if whole { "whole number" } else { "number" };
     if max > 1e300 {

@@ -30,8 +30,8 @@ fn values_are_read_as_the_server_reads_them() {
 
 #[test]
 fn a_refused_value_is_told_what_it_has_to_be() {
-    let memory = "must be between 64kB and 2147483647kB; units are B, kB, MB, GB, TB, and without one it counts kB";
-    let pages = "must be between 128kB and 1048576kB; units are B, kB, MB, GB, TB, and without one it counts 8kB";
+    let memory = "must be between 64kB and 2147483647kB; units are B, kB, MB, GB, TB, and the default unit is kB";
+    let pages = "must be between 128kB and 1048576kB; units are B, kB, MB, GB, TB, and the default unit is 8kB";
     let refusals = [
         ("work_mem", "63kB", memory),
         ("work_mem", "16", memory),
