@@ -36,5 +36,5 @@ fn last_edit(capacity: &CapacityStatus) -> Option<String> {
     });
     let pods = Vec::from_iter(edit.restarts.iter().map(|it| format!("{} of {}", it.pods, it.part))).join(", ");
     let pods = if pods.is_empty() { "none" } else { &pods };
-    Some(format!("{}, {cost}; pods due for a restart then: {pods}", edit.time))
+    Some(format!("{}, {cost}; pods that needed a restart: {pods}", edit.time))
 }

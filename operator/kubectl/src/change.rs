@@ -25,9 +25,9 @@ const TAKEN_UP_WITHIN: SignedDuration = SignedDuration::from_mins(1);
 
 #[derive(clap::Args)]
 pub struct Restart {
-    /// Such as `gateway`, `order`, `order-work`, `orders-0`, `orders-0-pooler` or `redis`
+    /// Component to restart, such as `gateway`, `order`, `order-work`, `orders-0`, `orders-0-pooler` or `redis`
     part: String,
-    /// Do not ask, although a datastore without a second pod is down meanwhile, or a drill is under way
+    /// Skip the confirmation prompt, even if the restart causes downtime or a drill is in progress
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]
@@ -36,15 +36,16 @@ pub struct Restart {
 
 #[derive(clap::Args)]
 pub struct Rotate {
+    /// What to rotate
     #[arg(value_parser = PossibleValuesParser::new(rotate::ALL))]
     what: String,
-    /// Although an earlier request may not have been taken up yet, and is lost then
+    /// Replace an earlier rotation request, even if the operator has not processed it yet
     #[arg(long)]
     force: bool,
-    /// Do not ask, although a drill is under way
+    /// Skip the confirmation prompt, even if a drill is in progress
     #[arg(short, long)]
     yes: bool,
-    /// Only ask the API server whether it would take the change
+    /// Validate the change with the API server without applying it
     #[arg(long)]
     dry_run: bool,
 }
@@ -53,7 +54,7 @@ pub struct Rotate {
 pub struct Suspend {
     #[command(flatten)]
     pub named: Named,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]
@@ -70,13 +71,13 @@ pub struct Resume {
 
 #[derive(clap::Args)]
 struct How {
-    /// Return when it is done
+    /// Wait until the operation has finished
     #[arg(long, conflicts_with = "dry_run")]
     wait: bool,
-    /// Of --wait; the change goes on afterwards
+    /// Maximum time for --wait; the operation continues after a timeout
     #[arg(long, default_value = "15m", value_parser = duration, requires = "wait")]
     timeout: SignedDuration,
-    /// Only ask the API server whether it would take the change
+    /// Validate the change with the API server without applying it
     #[arg(long)]
     dry_run: bool,
 }
@@ -101,14 +102,17 @@ pub async fn restart(shop: &Shop, Restart { part, yes, how }: &Restart) -> Resul
     if is_datastore {
         needs_operator(shop).await?;
         if replicas < 2 && !yes && !how.dry_run {
-            confirm(&format!("{name} has one pod, and is down while that restarts"), &name)?;
+            confirm(
+                &format!("{name} has only one pod, and will be unavailable during the restart"),
+                &name,
+            )?;
         }
     }
     let stale = Degradation::Stale.meaning();
     let serves_stale = shop.status.degradations.iter().any(|words| words.ends_with(stale));
     if serves_stale && name == names::gateway(&shop.name) && !yes && !how.dry_run {
         confirm(
-            &format!("{name} serves stale answers, which a restart turns into errors"),
+            &format!("{name} is serving stale responses, which a restart will turn into errors"),
             &name,
         )?;
     }
@@ -122,7 +126,7 @@ pub async fn restart(shop: &Shop, Restart { part, yes, how }: &Restart) -> Resul
         ask(to, shop.cluster.api::<Deployment>().patch(&name, &options, &patch)).await?;
     }
     if !how.wait {
-        return Ok(told(how.dry_run, &format!("the pods of {name} are replaced")));
+        return Ok(told(how.dry_run, &format!("the pods of {name} will be replaced")));
     }
     wait(how.timeout, async || {
         let Workload { part, replicas, .. } = workload(shop, part).await?;
@@ -143,7 +147,7 @@ pub async fn restart(shop: &Shop, Restart { part, yes, how }: &Restart) -> Resul
         Ok((done < replicas.max(pods.len())).then(|| format!("{done} of {replicas} pods are new and ready{problems}")))
     })
     .await?;
-    Ok(format!("{name} is restarted\n"))
+    Ok(format!("{name} was restarted\n"))
 }
 
 async fn workload(shop: &Shop, wanted: &str) -> Result<Workload> {
@@ -172,7 +176,12 @@ async fn workload(shop: &Shop, wanted: &str) -> Result<Workload> {
     }));
     let parts = Vec::from_iter(all.iter().map(|it| it.part.as_str())).join(", ");
     let found = all.iter().position(|it| it.part == wanted || it.name == wanted);
-    let found = found.ok_or_else(|| refuse(format!("{wanted} is no part of {}, which has {parts}", shop.name)))?;
+    let found = found.ok_or_else(|| {
+        refuse(format!(
+            "{wanted} is not a component of {}, which has {parts}",
+            shop.name
+        ))
+    })?;
     Ok(all.swap_remove(found))
 }
 
@@ -189,7 +198,7 @@ pub async fn rotate(
     let needs_tls = [rotate::CERTIFICATES, rotate::AUTHORITY].contains(&what.as_str());
     ensure!(
         !(is_clear && needs_tls),
-        refuse(format!("the parts of {} talk without TLS", shop.name))
+        refuse(format!("TLS is not enabled between the components of {}", shop.name))
     );
     needs_operator(shop).await?;
     crate::drill::confirm_if_under_way(shop, *yes || *dry_run).await?;
@@ -197,13 +206,13 @@ pub async fn rotate(
     let (shop, now) = (&shop.again().await?, Timestamp::now());
     if let Some(why) = unread_rotation(shop, now).filter(|_| !force) {
         return Err(refuse(format!(
-            "{why}, and this one would replace it: try again later, or add --force"
+            "{why}, and this request would replace it: try again later, or add --force"
         )));
     }
     let annotations = json!({ROTATE_ANNOTATION: format!("{what}/{now:.0}")});
     let change = json!({"metadata": {"annotations": annotations, "resourceVersion": shop.object.resource_version()}});
     patch(shop, change, *dry_run).await?;
-    Ok(told(*dry_run, &format!("{} gets new {what}", shop.name)))
+    Ok(told(*dry_run, &format!("{} will get new {what}", shop.name)))
 }
 
 /// Only Secrets record which request was taken up.
@@ -215,9 +224,9 @@ fn unread_rotation(shop: &Shop, now: Timestamp) -> Option<String> {
     let change = with(RECONCILING, |it| it.status == "True").or(with(ENCRYPTED, |it| {
         it.reason == REPLACING_AUTHORITY || it.reason == WAITING_FOR_ISSUER
     }));
-    let unread = format!("the request {before} may not have been taken up yet");
+    let unread = format!("the request {before} may not have been processed yet");
     match change {
-        Some(change) => Some(format!("a change is under way ({}); {unread}", change.message)),
+        Some(change) => Some(format!("a change is in progress ({}); {unread}", change.message)),
         None => is_recent.then_some(unread),
     }
 }
@@ -228,7 +237,10 @@ pub async fn suspend(shop: &Shop, Suspend { yes, how, .. }: &Suspend) -> Result<
         needs_operator(shop).await?;
         if !yes && !how.dry_run {
             confirm(
-                &format!("nobody can buy at {}/{name} until it is resumed", cluster.namespace),
+                &format!(
+                    "{}/{name} will be unavailable to customers until it is resumed",
+                    cluster.namespace
+                ),
                 name,
             )?;
         }
@@ -239,7 +251,9 @@ pub async fn suspend(shop: &Shop, Suspend { yes, how, .. }: &Suspend) -> Result<
 pub async fn resume(shop: &Shop, Resume { how, .. }: &Resume) -> Result<String> {
     // Not refused: the sooner the better.
     if let Operator::Away(why) = shop.operator(TIMEOUT).await {
-        note(format!("warning: nothing starts until the operator is back: {why}"));
+        note(format!(
+            "warning: nothing will start until the operator is running again: {why}"
+        ));
     }
     set_suspended(shop, false, how).await
 }
@@ -260,7 +274,7 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
     if !is_asked(shop, wanted)? {
         patch(shop, json!({"spec": {"suspend": wanted}}), how.dry_run).await?;
     } else if !how.wait {
-        return Ok(format!("spec.suspend of {name} is {wanted} already: nothing to do\n"));
+        return Ok(format!("spec.suspend of {name} is already {wanted}: nothing to do\n"));
     }
     if !how.wait {
         return Ok(told(how.dry_run, &format!("{name} will be {state}")));
@@ -271,7 +285,7 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
         let now = shop.again().await?;
         ensure!(
             is_asked(&now, wanted)?,
-            refuse("somebody has set spec.suspend back, perhaps GitOps")
+            refuse("spec.suspend was reverted by another client, possibly a GitOps tool")
         );
         if !now.is_observed() || now.is_suspended() != wanted {
             return Ok(Some("waiting for the operator".into()));
@@ -286,7 +300,7 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
                 .filter(|it| ["Waiting", "Updating"].contains(&it.reason.as_str()))
                 .filter(|it| holding(STALLED).is_none() && !it.message.contains(rollout::IN_THE_WINDOW));
             sells.set(true);
-            return Ok(work.map(|it| format!("it sells; {}", it.message)));
+            return Ok(work.map(|it| format!("the shop accepts orders; {}", it.message)));
         }
         // One that is not ready any more may still write to its volume.
         let pods: Vec<Pod> = shop.cluster.list(&shop.selector()).await?;
@@ -306,7 +320,7 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
 fn told(dry_run: bool, what: &str) -> String {
     match dry_run {
         true => format!("dry run, nothing was changed: {what}\n"),
-        false => format!("requested: {what}; kubectl shop status -w follows it\n"),
+        false => format!("requested: {what}; follow the progress with kubectl shop status -w\n"),
     }
 }
 

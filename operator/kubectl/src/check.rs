@@ -106,12 +106,12 @@ pub fn answer(checks: &[Check], format: Format) -> Answer {
 
 pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
     use Outcome::{Failed, Warning};
-    let runs = Check::passed("operator", "it runs");
+    let runs = Check::passed("operator", "running");
     let operator = match operator {
         Operator::Runs => runs,
         Operator::Unknown(why) => Check::skipped("operator", why.clone()),
         Operator::Away(why) => {
-            let message = format!("{why}; nothing is repaired, and the shop's status may be out of date");
+            let message = format!("{why}; nothing is being repaired, and the shop's status may be out of date");
             runs.unless(true, Failed, message, shop.runbook("ShopOperatorDown"))
         }
     };
@@ -142,10 +142,10 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
     let resume = format!("kubectl shop resume {} -n {}", shop.name, shop.cluster.namespace);
     let mut checks = vec![
         operator,
-        condition("spec", VALID, "True", "it is accepted", "ShopSpecRefused").unless(
+        condition("spec", VALID, "True", "accepted", "ShopSpecRefused").unless(
             !shop.is_observed(),
             Warning,
-            "the operator has not looked at the last edit yet",
+            "the operator has not processed the last edit yet",
             "",
         ),
         condition(
@@ -171,34 +171,40 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
             .map(|(name, _)| name.as_str()),
     );
     let budget = if budgets.is_empty() {
-        Check::skipped("error budget", "no store of metrics has told it".into())
+        Check::skipped("error budget", "no metrics store has reported it".into())
     } else {
-        let message = format!("that of {} is spent", spent.join(" and "));
-        Check::passed("error budget", "some is left").unless(!spent.is_empty(), Warning, message, "")
+        let message = format!("exhausted for {}", spent.join(" and "));
+        Check::passed("error budget", "not exhausted").unless(!spent.is_empty(), Warning, message, "")
     };
     let release = shop.status.version.split('+').next().unwrap_or_default();
     let other = format!("this plugin is {VERSION}, the shop runs {release}");
     let is_unprotected = shop.spec()["deletionProtection"] == false;
     checks.extend([
-        condition("parts", DEGRADED, "False", "all serve as they should", "ShopDegraded"),
-        condition("changes", STALLED, "False", "nothing waits for a person", "ShopStalled"),
+        condition("parts", DEGRADED, "False", "all components are healthy", "ShopDegraded"),
+        condition("changes", STALLED, "False", "no manual action required", "ShopStalled"),
         condition(
             "redundant",
             REDUNDANT,
             "True",
-            "any one node may be lost",
+            "the shop tolerates the loss of any one node",
             "ShopNotRedundant",
         ),
         condition(
             "capacity",
             CAPACITY_SUFFICIENT,
             "True",
-            "nothing is too small, or soon will be",
+            "no capacity shortage now or expected soon",
             "ShopCapacityShort",
         ),
-        condition("encrypted", ENCRYPTED, "True", "its parts talk by mutual TLS", ""),
+        condition(
+            "encrypted",
+            ENCRYPTED,
+            "True",
+            "components communicate over mutual TLS",
+            "",
+        ),
         budget,
-        Check::passed("deletion", "it is refused").unless(
+        Check::passed("deletion", "deletion protection is enabled").unless(
             is_unprotected,
             Warning,
             "spec.deletionProtection is false",
@@ -243,10 +249,10 @@ pub async fn cluster(cluster: &Cluster) -> Result<Vec<Check>> {
     let metrics = groups.map(|list| {
         let is_missing = !list.groups.iter().any(|group| group.name == "metrics.k8s.io");
         let (missing, hint) = (
-            "there is none, so autoscaling by CPU does not work",
+            "not available, so CPU-based autoscaling will not work",
             "install metrics-server",
         );
-        Check::passed("metrics API", "it is there").unless(is_missing, Outcome::Warning, missing, hint)
+        Check::passed("metrics API", "available").unless(is_missing, Outcome::Warning, missing, hint)
     });
     let others = [
         ("rights", rights),
@@ -263,7 +269,7 @@ async fn rights(cluster: &Cluster) -> Result<Check> {
     for (group, resource) in INSTALLED {
         let wanted = json!({"spec": {"resourceAttributes": {"verb": "create", "group": group, "resource": resource}}});
         let (wanted, options) = (serde_json::from_value(wanted)?, PostParams::default());
-        let review = ask("review your rights", reviews.create(&options, &wanted)).await?;
+        let review = ask("check your RBAC permissions", reviews.create(&options, &wanted)).await?;
         lacking.extend(review.status.is_none_or(|status| !status.allowed).then_some(resource));
     }
     let (message, hint) = (
@@ -286,9 +292,11 @@ fn nodes(nodes: &[Node]) -> Check {
             && taints.all(|it| it.effect == "PreferNoSchedule")
     };
     let count = nodes.iter().filter(takes_pods).count();
-    let message = format!("{count} of {} are ready and without a taint", nodes.len());
-    let hint =
-        format!("to survive the loss of one, a shop needs {NODES}; spec.pods.tolerations lets it use tainted ones");
+    let message = format!("{count} of {} nodes are ready and untainted", nodes.len());
+    let hint = format!(
+        "a shop needs {NODES} nodes to survive the loss of one; set spec.pods.tolerations to use tainted \
+             nodes"
+    );
     Check::passed("nodes", &message).unless(count < NODES, Outcome::Warning, &message, hint)
 }
 
@@ -300,13 +308,17 @@ fn storage(classes: &[StorageClass]) -> Check {
         .filter(is_default)
         .max_by_key(|class| class.creation_timestamp())
     else {
-        let hint = format!("annotate one with {DEFAULT_CLASS}=true, or name one in each storage.className of the shop");
-        return Check::passed("storage", "").unless(true, Outcome::Failed, "no StorageClass is the default", hint);
+        let hint =
+            format!("annotate a StorageClass with {DEFAULT_CLASS}=true, or set each storage.className of the shop");
+        return Check::passed("storage", "").unless(true, Outcome::Failed, "there is no default StorageClass", hint);
     };
     let name = class.name_any();
     let is_early = class.volume_binding_mode.as_deref() != Some("WaitForFirstConsumer");
-    let early = format!("{name} places volumes before their pods, perhaps all of a database in one zone");
-    let fixed = format!("volumes of {name} cannot grow");
+    let early = format!(
+        "{name} binds volumes before their pods are scheduled, so all volumes of a database may end up in one \
+         zone"
+    );
+    let fixed = format!("{name} does not allow volume expansion");
     Check::passed("storage", format!("{name} is the default"))
         .unless(
             is_early,

@@ -57,8 +57,8 @@ fn cause(error: &kube::Error) -> String {
         kube::Error::Api(status) => status.message.trim().to_owned(),
         kube::Error::UpgradeConnection(ProtocolSwitch(status)) => match status.as_u16() {
             401 | 403 => "forbidden".to_owned(),
-            400 | 404 => "it does not run".to_owned(),
-            _ => format!("the API server answers {status}"),
+            400 | 404 => "it is not running".to_owned(),
+            _ => format!("the API server responded with {status}"),
         },
         error => {
             let causes = std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source());
@@ -108,9 +108,12 @@ impl Cluster {
         let mut process = ask(format!("use pods/exec of {pod}"), started).await?;
         let run = async {
             let (out, complaint) = tokio::try_join!(read(process.stdout()), read(process.stderr()))?;
-            let status = process.take_status().context("it has no exit code")?.await;
+            let status = process
+                .take_status()
+                .context("the command returned no exit code")?
+                .await;
             let has_succeeded = status.is_some_and(|status| status.status.as_deref() == Some("Success"));
-            ensure!(has_succeeded, "it has failed: {}", complaint.trim());
+            ensure!(has_succeeded, "the command failed: {}", complaint.trim());
             Ok(out)
         };
         within(limit, run).await.with_context(|| format!("pod {pod}"))
@@ -119,7 +122,10 @@ impl Cluster {
 
 async fn read(stream: Option<impl AsyncRead + Unpin>) -> Result<String> {
     let mut bytes = Vec::new();
-    stream.context("it has no output")?.read_to_end(&mut bytes).await?;
+    stream
+        .context("the command has no output stream")?
+        .read_to_end(&mut bytes)
+        .await?;
     Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 

@@ -23,45 +23,45 @@ const AFTER_ANSWER: Duration = Duration::from_secs(15);
 
 #[derive(clap::Args)]
 pub struct Psql {
-    /// Such as `orders-0`, `catalog` or `payments`
+    /// Database or shard, such as `orders-0`, `catalog` or `payments`
     shard: String,
-    /// Let transactions write
+    /// Allow writes
     #[arg(long, conflicts_with = "standby")]
     write: bool,
-    /// On a standby instead of the primary
+    /// Connect to a standby instead of the primary
     #[arg(long)]
     standby: bool,
-    /// For psql, such as `-- -c 'select 1'`
+    /// Arguments for psql, such as `-- -c 'select 1'`
     #[arg(last = true)]
     arguments: Vec<OsString>,
 }
 
 #[derive(clap::Args)]
 pub struct Switchover {
-    /// Such as `orders-0`, `catalog` or `payments`
+    /// Database or shard, such as `orders-0`, `catalog` or `payments`
     shard: String,
-    /// The next primary; nothing is done if it is the primary already [default: the synchronous standby]
+    /// Pod to promote; does nothing if it is already the primary [default: the synchronous standby]
     #[arg(long, value_name = "POD")]
     to: Option<String>,
-    /// Do not ask, although a drill is under way
+    /// Skip the confirmation prompt, even if a drill is in progress
     #[arg(short, long)]
     yes: bool,
-    /// Only say what would be done
+    /// Print what would be done without doing it
     #[arg(long)]
     dry_run: bool,
 }
 
 #[derive(clap::Args)]
 pub struct Fence {
-    /// Such as `demo-orders-0-1`
+    /// Pod of the database member, such as `demo-orders-0-1`
     pod: String,
-    /// Let it start again
+    /// Lift the fence, so that PostgreSQL starts again
     #[arg(long)]
     lift: bool,
-    /// Do not ask, although it is the primary or the only standby, or a drill is under way
+    /// Skip the confirmation prompt, even for the primary or the only standby, or during a drill
     #[arg(short, long)]
     yes: bool,
-    /// Only say what would be done
+    /// Print what would be done without doing it
     #[arg(long)]
     dry_run: bool,
 }
@@ -70,8 +70,8 @@ pub struct Fence {
 pub async fn psql(shop: &Shop, psql: &Psql, kubeconfig: &Kubeconfig) -> Result<String> {
     let shard = shards::named(shop, &psql.shard).await?;
     let (member, lack) = match psql.standby {
-        true => (shard.standbys().next(), "no standby that is ready"),
-        false => (shard.primary(), "no primary; --standby reads from a standby"),
+        true => (shard.standbys().next(), "no ready standby"),
+        false => (shard.primary(), "no primary; use --standby to read from a standby"),
     };
     let pod = &member.ok_or_else(|| refuse(format!("{} has {lack}", shard.name)))?.pod;
     let is_interactive = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
@@ -103,7 +103,7 @@ pub async fn switchover(shop: &Shop, wanted: &Switchover) -> Result<String> {
     let (from, to) = successor(&shard, wanted.to.as_deref()).map_err(|why| refuse(format!("{}: {why}", shard.name)))?;
     let (name, from, to) = (&shard.name, &from.pod, &to.pod);
     if from == to {
-        return Ok(format!("{to} is the primary of {name} already\n"));
+        return Ok(format!("{to} is already the primary of {name}\n"));
     }
     drill::confirm_if_under_way(shop, wanted.yes || wanted.dry_run).await?;
     if wanted.dry_run {
@@ -131,9 +131,9 @@ pub async fn switchover(shop: &Shop, wanted: &Switchover) -> Result<String> {
         }
         tokio::time::sleep(Duration::from_millis(250)).await;
     }
-    let failed = format!("{to} is not the primary; kubectl shop switchover {name} --to {to} can be repeated safely");
+    let failed = format!("{to} is not the primary; it is safe to repeat kubectl shop switchover {name} --to {to}");
     let told = told.with_context(|| failed.clone())?;
-    Err(refuse(format!("{failed}. Patroni says:\n{}", told.trim())))
+    Err(refuse(format!("{failed}. Patroni reports:\n{}", told.trim())))
 }
 
 /// A file in the member's volume keeps Patroni from starting (`start.py`).
@@ -152,12 +152,12 @@ pub async fn fence(
             .iter()
             .find_map(|shard| Some((shard, shard.members.iter().find(|it| it.pod == *pod)?)));
         let (shard, member) =
-            found.ok_or_else(|| refuse(format!("{pod} is no member of a database: see kubectl shop shards")))?;
+            found.ok_or_else(|| refuse(format!("{pod} is not a database member: see kubectl shop shards")))?;
         anyhow::Ok((shard.clone(), member.clone()))
     };
     let ((shard, member), file) = (find().await?, format!("{DATA}/.fenced"));
     if member.state == FENCED && !lift {
-        return Ok(format!("{pod} is fenced already\n"));
+        return Ok(format!("{pod} is already fenced\n"));
     }
     if !lift {
         drill::confirm_if_under_way(shop, *yes || *dry_run).await?;
@@ -185,13 +185,15 @@ pub async fn fence(
             ensure!(others.is_empty(), refuse(format!("{pod} is not fenced{others}")));
             return Ok(format!("{pod} is not fenced\n"));
         }
-        return Ok(format!("{pod} may start; kubectl shop shards follows it\n"));
+        return Ok(format!(
+            "{pod} is no longer fenced; follow its start with kubectl shop shards\n"
+        ));
     }
     // Else the file would lie in wait for the next release.
     let known = run(&format!("grep -c FENCED {FOLDER}/{START_SCRIPT} || true")).await?;
     ensure!(
         known.trim() != "0",
-        refuse(format!("{pod} is of a release that knows no fence"))
+        refuse(format!("{pod} runs a release that does not support fencing"))
     );
     // The end of the container may take this command with it.
     if let Err(error) = run(&format!("touch {file}; sync {DATA}; kill -TERM 1")).await {
@@ -202,7 +204,8 @@ pub async fn fence(
     })
     .await?;
     Ok(format!(
-        "{pod} is fenced: its container runs, PostgreSQL does not; kubectl shop fence --lift {pod} starts it\n"
+        "{pod} is fenced: its container is running, but PostgreSQL is stopped; to start it, run kubectl shop fence \
+         --lift {pod}\n"
     ))
 }
 
@@ -210,9 +213,11 @@ pub async fn fence(
 fn fencing(shard: &Shard, member: &Member) -> Option<String> {
     let (name, has_other) = (&shard.name, shard.standbys().any(|other| other.pod != member.pod));
     match (member.role, successor(shard, None).is_ok()) {
-        (Role::Primary, true) => Some(format!("{name} fails over, and its customers wait for some seconds")),
-        (Role::Primary, false) => Some(format!("{name} has no primary until the fence is lifted")),
-        _ => (!has_other && member.ready).then(|| format!("{name} has no standby until the fence is lifted")),
+        (Role::Primary, true) => Some(format!(
+            "{name} will fail over, and its requests will wait for a few seconds"
+        )),
+        (Role::Primary, false) => Some(format!("{name} will have no primary until the fence is lifted")),
+        _ => (!has_other && member.ready).then(|| format!("{name} will have no standby until the fence is lifted")),
     }
 }
 
@@ -249,7 +254,7 @@ fn successor<'a>(shard: &'a Shard, wanted: Option<&str>) -> Result<(&'a Member, 
         .find(|member| wanted.is_none_or(|wanted| member.pod == wanted));
     let other = || {
         format!(
-            "{} is no {kind} that is ready; {} is",
+            "{} is not a ready {kind}; use {}",
             wanted.unwrap_or_default(),
             first.pod
         )
@@ -276,7 +281,7 @@ mod tests {
             (
                 orders(&[true; 3], "0", "2", &synchronous),
                 Some("demo-orders-0-1"),
-                "ready; demo-orders-0-2 is",
+                "standby; use demo-orders-0-2",
             ),
             (
                 orders(&[true, true, false], "0", "2", &synchronous),

@@ -31,7 +31,7 @@ use terminal::{Format, say};
 const NO: u8 = 1;
 const UNKNOWN: u8 = 2;
 
-/// Looks at a shop and operates it.
+/// Inspect and operate shops that are managed by shop-operator.
 #[derive(Parser)]
 #[command(
     name = "kubectl-shop",
@@ -39,11 +39,14 @@ const UNKNOWN: u8 = 2;
     version,
     arg_required_else_help = true
 )]
-#[command(after_help = "Exit code: 0 done, or yes; 1 refused, or no; 2 no answer, or wrong arguments.")]
+#[command(
+    after_help = "Exit codes: 0 success; 1 refused, failed or not ready; 2 cluster unreachable, \
+                  permission denied or invalid arguments."
+)]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
-    /// Needed when the namespace has several
+    /// Name of the shop; required when the namespace has more than one
     #[arg(long, global = true)]
     shop: Option<String>,
     #[command(flatten)]
@@ -52,89 +55,89 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Whether customers can buy, what is wrong, and what to do
+    /// Show whether the shop is available, what is wrong, and which runbook applies
     Status {
         #[command(flatten)]
         named: Named,
-        /// Show it again whenever it changes
+        /// Print the status again whenever it changes
         #[arg(short, long)]
         watch: bool,
         #[command(flatten)]
         format: Format,
     },
-    /// Check the operator and a shop, or a cluster before the installation
+    /// Run health checks on the operator and a shop, or preflight checks on a cluster
     Check {
         #[command(flatten)]
         named: Named,
-        /// Whether this cluster can run the operator and a shop
+        /// Check, before installation, whether this cluster can run the operator and a shop
         #[arg(long, conflicts_with = "name")]
         pre: bool,
         #[command(flatten)]
         format: Format,
     },
-    /// How the shop is sized and why, what will be too small, and what a month costs
+    /// Show the shop's sizing, expected capacity shortages and estimated monthly cost
     Capacity {
         #[command(flatten)]
         named: Named,
         #[command(flatten)]
         format: Format,
     },
-    /// The members of each database: role, node and lag
+    /// List the members of each database with their role, node and replication lag
     Shards(shards::Arguments),
-    /// How far databases have come on their way to other shards, volumes or versions
+    /// Show the progress of resharding, storage migrations and major version upgrades
     Moves {
         #[command(flatten)]
         named: Named,
         #[command(flatten)]
         format: Format,
     },
-    /// All that is known of an order: history, payment, stock, mails, events and trace
+    /// Show an order with its history, payment, stock, emails, events and trace
     Order(order::Arguments),
-    /// The logs of all parts, in the order of time
+    /// Search the logs of all components, in chronological order
     Logs(logs::LogsArguments),
-    /// The traces and log lines of an order or a request
+    /// Show the traces and log lines of an order or a request
     Trace(logs::TraceArguments),
-    /// Write a support bundle without secrets
+    /// Write a support bundle that contains no Secrets
     Report(report::Arguments),
-    /// Say what a spec would create or change, without touching anything
+    /// Preview what a ShopDeployment would create or change, without applying it
     Plan(offline::PlanArguments),
-    /// Open psql on a database, read-only unless you ask
+    /// Open psql on a database, read-only by default
     Psql(database::Psql),
-    /// Make a standby the primary of its database
+    /// Promote a standby to primary in a planned switchover
     Switchover(database::Switchover),
-    /// Stop a member of a database and keep it stopped, with its data as they are
+    /// Stop PostgreSQL on a database member and keep it stopped, preserving its data
     Fence(database::Fence),
-    /// Inject a fault on purpose, and measure what it costs
+    /// Run failover drills, which inject a fault and measure the recovery
     #[command(subcommand)]
     Drill(drill::Command),
-    /// List the restore points, or take a backup
+    /// List restore points, or take a backup
     #[command(subcommand)]
     Backup(backup::Command),
-    /// Take the shop back to a restore point, or bring back one table or one customer
+    /// Restore the shop, one table or one customer's data from a restore point (PITR)
     Restore(backup::Restore),
-    /// Replace the pods of a part, one at a time
+    /// Start a rolling restart of a component
     Restart(change::Restart),
-    /// Replace certificates, passwords or the key of access tokens
+    /// Rotate certificates, the certificate authority, passwords or the token signing key
     Rotate(change::Rotate),
     /// Stop all pods of a shop and keep its data
     Suspend(change::Suspend),
-    /// Start a suspended shop
+    /// Resume a suspended shop
     Resume(change::Resume),
-    /// The versions of this plugin, the operator and the shops
+    /// Show the versions of this plugin, the operator and the shops
     Version {
-        /// Ask no cluster
+        /// Show only the plugin's version, without contacting a cluster
         #[arg(long)]
         client: bool,
         #[command(flatten)]
         format: Format,
     },
-    /// Print the script that kubectl completes with; save it as kubectl_complete-shop on your PATH
+    /// Print the shell completion script; save it as an executable kubectl_complete-shop on your PATH
     Completion,
 }
 
 #[derive(clap::Args)]
 struct Named {
-    /// Needed when the namespace has several
+    /// Name of the shop; required when the namespace has more than one
     #[arg(value_name = "SHOP", conflicts_with = "shop")]
     name: Option<String>,
 }
@@ -248,7 +251,7 @@ mod tests {
     fn every_command_has_its_rights_in_the_manual() {
         Arguments::command().debug_assert();
         let manual = include_str!("../../../docs/kubectl-shop.md");
-        let (_, rights) = manual.split_once("## Rights").unwrap();
+        let (_, rights) = manual.split_once("## RBAC permissions").unwrap();
         for command in Arguments::command().get_subcommands() {
             let row = format!("\n| `{}", command.get_name());
             assert!(rights.contains(&row), "{row}");

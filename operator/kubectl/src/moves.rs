@@ -20,7 +20,7 @@ pub fn show(shop: &Shop, format: Format) -> Answer {
         match pending {
             Some(it) => screen.entry("not begun:", &it.message),
             None if moves.is_empty() => {
-                screen.entry("none:", "no database has moved; docs/moves.md tells how one does")
+                screen.entry("none:", "no database has been resharded or migrated; see docs/moves.md")
             }
             None => {}
         }

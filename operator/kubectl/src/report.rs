@@ -38,13 +38,13 @@ const PLAIN_ANNOTATIONS: [&str; 12] = [
 pub struct Arguments {
     #[command(flatten)]
     pub named: Named,
-    /// [default: SHOP-TIME.tar.gz]
+    /// File to write [default: SHOP-TIME.tar.gz]
     #[arg(short, long)]
     file: Option<PathBuf>,
-    /// How far logs go back
+    /// Include logs from this far back
     #[arg(long, default_value = "1h", value_parser = duration)]
     since: SignedDuration,
-    /// Leave them out
+    /// Omit logs from the bundle
     #[arg(long, conflicts_with = "since")]
     no_logs: bool,
 }
@@ -84,13 +84,13 @@ pub async fn write(shop: &Shop, arguments: &Arguments) -> Result<String> {
         .with_context(cannot)?;
     if let Some(first) = bundle.missing.first() {
         note(format!(
-            "warning: missing.txt names {} files that it lacks, such as {first}",
+            "warning: {} files could not be collected, such as {first}; see missing.txt",
             bundle.missing.len()
         ));
     }
     let warning = match arguments.no_logs {
         true => "",
-        false => " Logs may quote what customers have entered: read them before you pass them on.",
+        false => " Logs may contain customer data: review them before you share the bundle.",
     };
     note(format!("{} files.{warning}", bundle.files));
     Ok(format!("{}\n", path.display()))

@@ -15,9 +15,9 @@ const MANAGER: &str = "kubectl-shop";
 /// Otherwise the change would be made whenever it is back, and nobody is watching then.
 pub async fn needs_operator(shop: &Shop) -> Result<()> {
     match shop.operator(TIMEOUT).await {
-        Operator::Away(why) => return Err(refuse(format!("that takes the operator: {why}"))),
+        Operator::Away(why) => return Err(refuse(format!("this command requires a running operator: {why}"))),
         Operator::Unknown(why) => note(format!(
-            "warning: if the operator is away, this happens when it is back; {why}"
+            "warning: if the operator is not running, the change is applied when it starts again; {why}"
         )),
         Operator::Runs => {}
     }
@@ -56,7 +56,7 @@ pub async fn wait(limit: SignedDuration, missing: impl AsyncFn() -> Result<Optio
         };
         ensure!(
             begun.elapsed() < limit.unsigned_abs(),
-            refuse(format!("not done after {limit:#}, and it goes on: {now}"))
+            refuse(format!("timed out after {limit:#}; the operation continues: {now}"))
         );
         if now != before {
             note(&now);

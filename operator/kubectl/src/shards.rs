@@ -18,7 +18,7 @@ use uuid::Uuid;
 pub struct Arguments {
     #[command(flatten)]
     pub named: Named,
-    /// Only the shard that has the account and the orders of this customer
+    /// Show only the shard that holds this customer's account and orders
     #[arg(long, value_name = "ID")]
     customer: Option<Uuid>,
     #[command(flatten)]
@@ -41,7 +41,7 @@ pub async fn named(shop: &Shop, name: &str) -> Result<Shard> {
     let names = Vec::from_iter(all.iter().map(|shard| shard.name.as_str())).join(", ");
     all.retain(|shard| shard.name == name.replace('/', "-") || (shard.database == name && shard.serves));
     let only = all.pop().filter(|_| all.is_empty());
-    only.ok_or_else(|| refuse(format!("{name} is no shard of {}, which has {names}", shop.name)))
+    only.ok_or_else(|| refuse(format!("{name} is not a shard of {}, which has {names}", shop.name)))
 }
 
 pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
@@ -58,7 +58,7 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
         screen.table(["shard", "member", "role", "state", "node", "lag"], &rows);
         for shard in &shards {
             if !shard.serves {
-                screen.entry(&shard.name, "does not serve: kubectl shop moves");
+                screen.entry(&shard.name, "is not serving traffic: see kubectl shop moves");
                 continue;
             }
             let has_none = |role| !shard.members.iter().any(|member| member.role == role && member.ready);
@@ -67,8 +67,8 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
                 screen.coloured(Some(console::Color::Yellow), &shard.name, &words);
             }
             let problem = match () {
-                () if has_none(Role::Primary) => "has no primary that is ready",
-                () if shard.paused => "does not fail over: Patroni is paused",
+                () if has_none(Role::Primary) => "has no ready primary",
+                () if shard.paused => "cannot fail over: Patroni is paused",
                 () if shard.synchronous && has_none(Role::Synchronous) => {
                     "cannot fail over: it has no synchronous standby"
                 }

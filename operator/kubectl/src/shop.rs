@@ -51,8 +51,8 @@ pub async fn all(cluster: &Cluster) -> Result<Vec<DynamicObject>> {
         }
     };
     let listed = ask("list shops", listed).await?;
-    let missing =
-        "this cluster knows no ShopDeployment: is it the right one, and is the chart shop-operator-crds installed?";
+    let missing = "this cluster has no ShopDeployment CRD: check the kubeconfig context, and that the chart \
+                   shop-operator-crds is installed";
     Ok(listed.ok_or_else(|| refuse(missing))?.items)
 }
 
@@ -60,12 +60,14 @@ fn choose(mut shops: Vec<DynamicObject>, wanted: Option<&str>, namespace: &str) 
     let names = Vec::from_iter(shops.iter().map(ResourceExt::name_any)).join(", ");
     ensure!(
         !shops.is_empty(),
-        refuse(format!("namespace {namespace} has no shop: name another one with -n"))
+        refuse(format!(
+            "namespace {namespace} has no shop: select another namespace with -n"
+        ))
     );
     shops.retain(|shop| wanted.is_none_or(|wanted| shop.name_any() == wanted));
     ensure!(
         shops.len() < 2,
-        "namespace {namespace} has several shops: name one of {names} with --shop"
+        "namespace {namespace} has several shops: select one of {names} with --shop"
     );
     let wanted = wanted.unwrap_or_default();
     shops
@@ -148,12 +150,12 @@ impl Shop {
     /// Without one the status stays as it was, whatever happens to the shop.
     pub async fn operator(&self, limit: Duration) -> Operator {
         let Some((namespace, name)) = self.installation() else {
-            return Operator::Away("no operator has taken this shop on yet".into());
+            return Operator::Away("no operator manages this shop yet".into());
         };
         match within(limit, self.renewal(namespace, name)).await {
             Ok(Some((renewed, now))) if now.duration_since(renewed) < AWAY_AFTER => Operator::Runs,
             Ok(Some((renewed, _))) => Operator::Away(format!("{namespace}/{name} was last seen at {renewed:.0}")),
-            Ok(None) => Operator::Away(format!("{namespace}/{name} does not run")),
+            Ok(None) => Operator::Away(format!("{namespace}/{name} is not running")),
             Err(error) => Operator::Unknown(format!("cannot get leases in {namespace}: {error:#}")),
         }
     }

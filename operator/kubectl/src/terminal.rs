@@ -12,6 +12,7 @@ const LABEL: usize = 13;
 
 #[derive(clap::Args, Clone, Copy)]
 pub struct Format {
+    /// Output format
     #[arg(short, long, value_enum, default_value = "text")]
     pub output: Output,
 }
@@ -124,9 +125,9 @@ pub fn note(text: impl Display) {
 pub fn confirm(consequence: &str, name: &str) -> Result<()> {
     ensure!(
         std::io::stdin().is_terminal(),
-        refuse(format!("{consequence}: add --yes if you mean it"))
+        refuse(format!("{consequence}: add --yes to confirm"))
     );
-    eprint!("Careful: {consequence}. Type {name} to go on: ");
+    eprint!("Warning: {consequence}. Type {name} to continue: ");
     let mut typed = String::new();
     std::io::stdin().read_line(&mut typed)?;
     ensure!(typed.trim() == name, refuse("nothing was changed"));

@@ -12,7 +12,8 @@ use serde_json::json;
 use shop_api::backup::{CONFIRM_ANNOTATION, Phase, RestoreStatus};
 use shop_api::condition::{READY, RECONCILING, RESTORED, RESTORING};
 
-const UNDECIDED: &str = "the shop has not gone back; repeat this to go on, or kubectl shop restore --cancel";
+const UNDECIDED: &str =
+    "the shop has not been restored; repeat this command to continue, or run kubectl shop restore --cancel";
 
 fn phase(shop: &Shop) -> Option<Phase> {
     shop.status.restore.as_ref().map(|it| it.phase)
@@ -33,7 +34,7 @@ async fn withdraw(shop: &Shop) -> Result<()> {
         is_accepted(&now)?;
         ensure!(
             phase(&now) != Some(Phase::Switching),
-            refuse("it is too late: the databases are switching")
+            refuse("too late to cancel: the databases are already switching")
         );
         Ok(phase(&now).map(|_| "waiting for the operator".into()))
     })
@@ -43,12 +44,12 @@ async fn withdraw(shop: &Shop) -> Result<()> {
 pub async fn cancel(shop: &Shop) -> Result<String> {
     match phase(shop) {
         Some(Phase::Switching | Phase::Done) => Err(refuse(
-            "it is too late; a later point undoes it: kubectl shop backup list",
+            "too late to cancel; to undo the restore, restore a later point from kubectl shop backup list",
         )),
-        _ if shop.spec()["backup"]["restoreTo"].is_null() => Ok("no restore is under way\n".into()),
+        _ if shop.spec()["backup"]["restoreTo"].is_null() => Ok("no restore is in progress\n".into()),
         _ => withdraw(shop)
             .await
-            .map(|()| "called off: the shop keeps its data\n".into()),
+            .map(|()| "restore cancelled: the shop keeps its data\n".into()),
     }
 }
 
@@ -57,22 +58,31 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
     needs_operator(shop).await?;
     let asked = shop.spec()["backup"]["restoreTo"].as_str();
     if let Some(other) = asked.filter(|it| *it != point && phase(shop) != Some(Phase::Done)) {
-        return Err(refuse(format!("it is going back to {other}; --cancel calls that off")));
+        return Err(refuse(format!(
+            "a restore to {other} is in progress; use --cancel to cancel it"
+        )));
     }
     match &shop.status.restore {
         Some(it) if it.point == point && it.phase == Phase::Done => {
-            let done = shop.status.condition(RESTORED).context("its status is incomplete")?;
+            let done = shop
+                .status
+                .condition(RESTORED)
+                .context("the shop's status is incomplete")?;
             withdraw(shop).await?;
             let (time, summary) = (&done.last_transition_time, &done.message);
             return Err(refuse(format!(
-                "nothing was restored now: at {time} {summary}. Repeat this only to go back once more"
+                "no new restore was started, because one finished at {time}: {summary}. Repeat this command only to \
+                 restore again"
             )));
         }
         // An earlier command has not seen its end.
         Some(it) if it.point == point => {}
         _ => patch(shop, json!({"spec": {"backup": {"restoreTo": point}}}), false).await?,
     }
-    note("requested; it stays so without this command, until kubectl shop restore --cancel");
+    note(
+        "restore requested; the request stays active if this command exits, until you run kubectl shop restore \
+         --cancel",
+    );
     let loaded = until(shop, point, wanted, |it| {
         it.confirmation.is_some() || it.phase != Phase::Loading
     })
@@ -81,7 +91,8 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
         if !wanted.yes {
             let (namespace, name) = (&shop.cluster.namespace, &shop.name);
             let consequence = format!(
-                "{namespace}/{name} closes for some minutes, and gives up all orders, accounts and edits since {point}"
+                "{namespace}/{name} will be unavailable for several minutes, and will lose all orders, accounts and \
+                 edits since {point}"
             );
             confirm(&consequence, name).context(UNDECIDED)?;
         }
@@ -103,12 +114,14 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
         let holding = |kind| status.condition(kind).filter(|it| it.status == "True");
         let starts =
             holding(RECONCILING).is_some_and(|it| !it.message.contains(shop_plan::policy::rollout::IN_THE_WINDOW));
-        Ok((starts || holding(READY).is_none()).then(|| "the shop is starting; kubectl shop status tells more".into()))
+        Ok((starts || holding(READY).is_none())
+            .then(|| "the shop is starting; see kubectl shop status for details".into()))
     })
     .await?;
     let runbook = shop.runbook("ShopReconciliationViolation");
     Ok(format!(
-        "it sells. Whoever has paid since {point} waits for your decision: {runbook}#paid-orders-are-lost\n"
+        "the shop accepts orders again. Payments made since {point} require your decision: \
+         {runbook}#paid-orders-are-lost\n"
     ))
 }
 
@@ -120,7 +133,7 @@ async fn until(shop: &Shop, point: &str, wanted: &Restore, is_there: fn(&Restore
             is_accepted(&now)?;
             ensure!(
                 now.spec()["backup"]["restoreTo"] == point,
-                refuse("somebody has changed spec.backup.restoreTo, perhaps GitOps")
+                refuse("spec.backup.restoreTo was changed by another client, possibly a GitOps tool")
             );
         }
         let Some((found, told)) = found.zip(now.status.condition(RESTORED)) else {

@@ -22,34 +22,35 @@ const BLUR: SignedDuration = SignedDuration::from_secs(3);
 
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// The restore points in the store, oldest first
+    /// List the restore points in the backup store, oldest first
     List,
-    /// Begin a full backup of every database
+    /// Start a full backup of every database
     Now,
 }
 
 #[derive(clap::Args)]
 pub struct Restore {
-    /// Such as `20270101T120000Z`; or a time such as `2027-01-01T13:05+01:00`, for the last point before it
+    /// Restore point such as `20270101T120000Z`, or a time such as `2027-01-01T13:05+01:00` to use the last point
+    /// before that time
     #[arg(required_unless_present = "cancel", value_parser = point_or_time)]
     point: Option<(String, Timestamp)>,
-    /// Only the rows that this table has lost, such as `catalog.products`
+    /// Restore only the missing rows of this table, such as `catalog.products`
     #[arg(long, value_name = "DATABASE.TABLE", value_parser = rows::table)]
     table: Option<(String, String)>,
-    /// The rows that it still has get their former values in these columns
+    /// Also reset these columns of existing rows to their values at the restore point
     #[arg(long, value_name = "COLUMN", value_delimiter = ',', requires = "table")]
     overwrite: Vec<String>,
-    /// Only what this customer has lost: account, addresses, notifications, webhook and orders
+    /// Restore only this customer's missing data: account, addresses, notifications, webhook and orders
     #[arg(long, value_name = "ID", conflicts_with = "table")]
-    #[arg(value_parser = |text: &str| text.parse::<Uuid>().map_err(|_| "not the ID of an account: kubectl shop order tells it"))]
+    #[arg(value_parser = |text: &str| text.parse::<Uuid>().map_err(|_| "not an account ID: kubectl shop order shows the ID of an order's customer"))]
     customer: Option<Uuid>,
-    /// Call off going back, and discard what was loaded
+    /// Cancel the restore in progress and discard the data it has loaded
     #[arg(long, conflicts_with_all = ["point", "table", "customer"])]
     cancel: bool,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(short, long)]
     yes: bool,
-    /// For each step
+    /// Maximum time to wait for each step
     #[arg(long, default_value = "6h", value_parser = crate::duration)]
     timeout: SignedDuration,
 }
@@ -57,7 +58,7 @@ pub struct Restore {
 fn point_or_time(text: &str) -> Result<(String, Timestamp), &'static str> {
     let time = text
         .parse()
-        .map_err(|_| "neither a point nor a time with its zone, such as 2027-01-01T12:05Z")?;
+        .map_err(|_| "expected a restore point, or a time with a time zone such as 2027-01-01T12:05Z")?;
     Ok((text.into(), time))
 }
 
@@ -68,7 +69,11 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<String> {
     for shard in shards::serving(shop).await? {
         agent(shop, &shard, &["full"], ANSWERS_WITHIN).await?;
     }
-    Ok("requested: status.backup.lastBackup moves on when all are done, and later points begin with them\n".into())
+    Ok(
+        "backup requested: status.backup.lastBackup is updated when all databases are done, and later restore \
+         points use the new backups\n"
+            .into(),
+    )
 }
 
 pub async fn restore(shop: &Shop, wanted: &Restore) -> Result<String> {
@@ -77,7 +82,7 @@ pub async fn restore(shop: &Shop, wanted: &Restore) -> Result<String> {
     };
     let point = choose(&points(shop).await?, text, *time)?;
     if point != *text {
-        note(format!("the last point before that is {point}"));
+        note(format!("the last restore point before that time is {point}"));
     }
     match wanted.table.is_some() || wanted.customer.is_some() {
         true => rows::restore(shop, &point, wanted).await,
@@ -93,12 +98,15 @@ fn choose(points: &str, text: &str, time: Timestamp) -> Result<String> {
         .rfind(|it| if name == text { *it == name } else { **it <= *before });
     ensure!(
         time < Timestamp::now() || name == text,
-        refuse(format!("{time} is yet to come"))
+        refuse(format!("{time} is in the future"))
     );
     found.map(str::to_owned).ok_or_else(|| {
         refuse(match points.lines().next().zip(points.lines().last()) {
             Some((first, last)) => {
-                format!("there is no point for {text}: kubectl shop backup list has those from {first} to {last}")
+                format!(
+                    "there is no restore point for {text}: kubectl shop backup list shows points from {first} to \
+                     {last}"
+                )
             }
             None => "there is no restore point yet".into(),
         })
@@ -115,7 +123,7 @@ async fn agent(shop: &Shop, shard: &Shard, arguments: &[&str], limit: Duration) 
         told=$(shop-sentinel backup "$@" 2>&1); code=$?; kill $!; echo "$code $told""#;
     ensure!(
         shop.status.backup.is_some(),
-        refuse(format!("{} has no spec.backup in force", shop.name))
+        refuse(format!("{} has no spec.backup in effect", shop.name))
     );
     ensure!(!shop.is_suspended(), refuse(format!("shop {} is suspended", shop.name)));
     let primary = shard

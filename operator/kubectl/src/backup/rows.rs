@@ -17,13 +17,13 @@ pub fn table(text: &str) -> Result<(String, String), String> {
         |name: &str| !name.is_empty() && name.bytes().all(|it| matches!(it, b'a'..=b'z' | b'0'..=b'9' | b'_'));
     match text.split_once('.') {
         _ if HARMFUL.split(' ').any(|end| text.ends_with(end)) => {
-            Err("its former rows would do harm: only the whole shop can go back".into())
+            Err("restoring this table alone would make the data inconsistent: restore the whole shop instead".into())
         }
         Some((database, name)) if database::ALL.contains(&database) && is_name(name) => {
             Ok((database.into(), name.into()))
         }
         _ => Err(format!(
-            "not DATABASE.TABLE; the databases are {}",
+            "expected DATABASE.TABLE; the databases are {}",
             database::ALL.join(", ")
         )),
     }
@@ -48,34 +48,33 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
             .into_iter()
             .collect::<Result<String>>()
     };
-    note(format!("reading {point} beside the data of {place}"));
+    note(format!("loading {point} next to the live data of {place}"));
     let restored = async {
         step("load").await?;
         let found = step("count").await?;
         if found.is_empty() {
             let hint = if wanted.table.is_some() && overwrite.is_empty() {
-                "; --overwrite takes changes back"
+                "; use --overwrite to revert changed rows"
             } else {
                 ""
             };
-            return Ok(format!("nothing of {point} is missing{hint}\n"));
+            return Ok(format!("no rows from {point} are missing{hint}\n"));
         }
         if !wanted.yes {
             note(found);
             confirm(
-                "these rows come back, also if they were deleted or changed on purpose",
+                "these rows will be restored, even if they were deleted or changed on purpose",
                 &shop.name,
             )?;
         }
         let applied = step("apply").await;
-        Ok(
-            applied.map_err(|error| error.context("not all shards are done; this can be repeated safely"))?
-                + "they are back\n",
-        )
+        Ok(applied
+            .map_err(|error| error.context("some shards were not restored; it is safe to repeat this command"))?
+            + "the rows were restored\n")
     };
     let restored = restored.await;
     if let (Err(error), Ok(_)) = (step("discard").await, &restored) {
-        note(format!("warning: the schema shop_rows is left: {error:#}"));
+        note(format!("warning: cannot remove the schema shop_rows: {error:#}"));
     }
     restored
 }

@@ -27,23 +27,25 @@ use wait::{TAKEN_UP_WITHIN, begin, ends_within, follow, waits, when_begun};
 pub enum Command {
     /// Run a drill now
     Run(Box<Request>),
-    /// The shop's drills, each with its last run
+    /// List the shop's drills, each with its last run
     List(Format),
-    /// The runs of a drill, and the timeline of one
+    /// Show the runs of a drill, and the timeline of one run
     Show {
+        /// Name of the FailoverDrill
         #[arg(value_name = "DRILL")]
         name: String,
-        /// Its number [default: the last]
+        /// Number of the run to show [default: the last run]
         #[arg(long)]
         run: Option<u32>,
-        /// Follow a run that is under way, or about to begin
+        /// Follow a run that is in progress or about to start
         #[arg(short, long, conflicts_with = "run")]
         watch: bool,
         #[command(flatten)]
         format: Format,
     },
-    /// End the run under way and take its fault back; call off those that wait for their guards
+    /// Abort the current run and revert its fault; cancel runs that are waiting for their guards
     Abort {
+        /// Name of the FailoverDrill
         #[arg(value_name = "DRILL")]
         name: Option<String>,
     },
@@ -51,16 +53,16 @@ pub enum Command {
 
 #[derive(clap::Args)]
 pub struct Request {
-    /// The name of a FailoverDrill, or an action for which one is made: podKill, switchover, processHang, diskHang,
+    /// Name of a FailoverDrill, or an action to create one for: podKill, switchover, processHang, diskHang,
     /// slowNetwork, dependencyDown, nodeCut, nodeKill, restore, move
     #[arg(value_name = "DRILL|ACTION")]
     what: String,
     #[command(flatten)]
     spec: Spec,
-    /// Follow it, and end with 0 only if it passes
+    /// Follow the run, and exit with 0 only if it passes
     #[arg(short, long)]
     watch: bool,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]
@@ -113,10 +115,16 @@ fn notice(drill: &FailoverDrill) -> Option<String> {
     let (name, status) = (drill.name_any(), drill.status.as_ref()?);
     let is_scheduled = drill.spec.schedule.is_some() && !drill.spec.suspend;
     Some(match status.under_way() {
-        Some(run) if is_recent(run) => format!("{name} is under way: {}; kubectl shop drill abort ends it", run.fault),
-        Some(run) => format!("{name} has had no verdict since {}: its runner is gone", run.started_at),
+        Some(run) if is_recent(run) => format!(
+            "{name} is in progress: {}; to stop it, run kubectl shop drill abort",
+            run.fault
+        ),
+        Some(run) => format!(
+            "{name} started at {} and has no verdict: its runner is gone",
+            run.started_at
+        ),
         None if status.state == INVALID => format!("{name} is invalid: {}", status.message),
-        None if status.state == WAITING => format!("{name} is due, and waits: {}", status.message),
+        None if status.state == WAITING => format!("{name} is due, but is waiting: {}", status.message),
         None if status.message == UNSEEN && is_scheduled => format!("{name} will not run: {UNSEEN}"),
         None => return None,
     })
@@ -125,7 +133,7 @@ fn notice(drill: &FailoverDrill) -> Option<String> {
 /// Before a change that would add to a drill's fault, and count for its verdict.
 pub async fn confirm_if_under_way(shop: &Shop, only_warn: bool) -> Result<()> {
     let drills = within(OPTIONAL, all(shop)).await.unwrap_or_else(|error| {
-        note(format!("warning: a drill may be under way: {error:#}"));
+        note(format!("warning: a drill may be in progress: {error:#}"));
         Vec::new()
     });
     let Some(drill) = drills
@@ -134,7 +142,10 @@ pub async fn confirm_if_under_way(shop: &Shop, only_warn: bool) -> Result<()> {
     else {
         return Ok(());
     };
-    let warning = format!("drill {} is under way, and this adds to its fault", drill.name_any());
+    let warning = format!(
+        "drill {} is in progress, and this change would add to its fault",
+        drill.name_any()
+    );
     if !only_warn {
         return confirm(&warning, &shop.name);
     }
@@ -148,7 +159,7 @@ async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<Answer> {
     for drill in drills.iter().filter(|drill| waits(drill)) {
         let next = runs(drill).first().map_or(0, |run| run.number) + 1;
         annotate(shop, &drill.name_any(), json!({ABORT_ANNOTATION: next.to_string()})).await?;
-        told += &format!("run {next} of {} will not begin\n", drill.name_any());
+        told += &format!("run {next} of {} will not start\n", drill.name_any());
     }
     // However old: the clock of this machine may be wrong.
     let running = drills
@@ -161,7 +172,7 @@ async fn abort(shop: &Shop, drills: &[FailoverDrill]) -> Result<Answer> {
         Some((drill, last?))
     });
     let Some((drill, run)) = running.or(unrestored) else {
-        return Ok(Answer::from(told + "no run is under way\n"));
+        return Ok(Answer::from(told + "no run is in progress\n"));
     };
     let name = drill.name_any();
     annotate(shop, &name, json!({ABORT_ANNOTATION: run.number.to_string()})).await?;
@@ -229,7 +240,7 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
             );
             ensure!(
                 action != Action::Restore || spec.has_only_a_bound(),
-                "{action} takes only --bound"
+                "{action} supports only --bound"
             );
             let made = spec.drill(&shop.name, action);
             (
@@ -243,22 +254,25 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
             let drill = named(shop, drills, what).map_err(|why| refuse(format!("{why}; the actions are {actions}")))?;
             ensure!(
                 *spec == Spec::default(),
-                "{what} has a spec of its own: kubectl edit drill {what}"
+                "{what} is an existing drill; to change its spec, run kubectl edit drill {what}"
             );
             (what.clone(), drill.spec.target.action, None)
         }
     };
     if let Some(other) = drills.iter().find(|drill| under_way(drill).is_some()) {
-        return Err(refuse(format!("drill {} is under way", other.name_any())));
+        return Err(refuse(format!("drill {} is in progress", other.name_any())));
     }
     if !request.yes && action != Action::Restore {
         let others = if action.hits_node() {
-            ", and so do all pods of a node"
+            ", as well as all pods on one node"
         } else {
             ""
         };
         confirm(
-            &format!("the real customers of {} get this {action} too{others}", shop.name),
+            &format!(
+                "this {action} will also affect the real customers of {}{others}",
+                shop.name
+            ),
             &shop.name,
         )?;
     }
@@ -271,14 +285,14 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
                 applied => applied.map(|_| None),
             }
         };
-        ask(format!("make drill {name}"), applied)
+        ask(format!("create drill {name}"), applied)
             .await?
             .map_or(Ok(()), |why| Err(refuse(why)))?;
     }
     let run = begin(shop, &name).await?;
     if run.verdict == Some(Verdict::Refused) && named(shop, drills, &name).is_err() {
         note(format!(
-            "drill {name} was made for this; kubectl delete drill {name} removes it"
+            "drill {name} was created for this run; to remove it, run kubectl delete drill {name}"
         ));
     }
     answer_for_run(shop, &name, run, request.watch, *format).await
@@ -287,7 +301,7 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
 async fn answer_for_run(shop: &Shop, name: &str, mut run: Run, watch: bool, format: Format) -> Result<Answer> {
     if run.verdict.is_none() && watch {
         note(format!(
-            "run {} of {name}; it goes on without this command, until kubectl shop drill abort",
+            "run {} of {name}; the run continues if this command exits; to stop it, run kubectl shop drill abort",
             run.number
         ));
         let print = |moment: &Moment| {
@@ -300,7 +314,7 @@ async fn answer_for_run(shop: &Shop, name: &str, mut run: Run, watch: bool, form
     let text = format.print(&run, |screen| match run.verdict {
         None => screen.entry(
             "RUNNING",
-            &format!("{}; kubectl shop drill show {name} tells more", run.fault),
+            &format!("{}; see kubectl shop drill show {name} for details", run.fault),
         ),
         Some(_) => result(screen, &run),
     });

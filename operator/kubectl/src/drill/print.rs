@@ -14,7 +14,7 @@ use shop_api::drill::{Action, FailoverDrill, Moment, Run, Verdict};
 
 pub fn list(screen: &mut Screen, drills: &[FailoverDrill]) {
     if drills.is_empty() {
-        return screen.entry("none", "kubectl shop drill run podKill makes one");
+        return screen.entry("none", "create one with kubectl shop drill run podKill");
     }
     let row = |drill: &FailoverDrill| {
         let (target, status) = (&drill.spec.target, drill.status.clone().unwrap_or_default());
@@ -53,7 +53,7 @@ pub fn show(drill: &FailoverDrill, number: Option<u32>, format: Format) -> Resul
     let run = all.iter().find(|run| number.is_none_or(|number| run.number == number));
     let run = run.ok_or_else(|| match (number, &drill.status) {
         (None, Some(status)) => refuse(format!("drill {name}: {}", status.message)),
-        _ => refuse(format!("drill {name} keeps no such run")),
+        _ => refuse(format!("drill {name} has no record of this run")),
     })?;
     let text = format.print(run, |screen| among_others(screen, drill, run));
     Ok(Answer {
@@ -65,7 +65,7 @@ pub fn show(drill: &FailoverDrill, number: Option<u32>, format: Format) -> Resul
 pub fn among_others(screen: &mut Screen, drill: &FailoverDrill, run: &Run) {
     let name = drill.name_any();
     if let Some(why) = waits_because(drill) {
-        screen.entry("next run", &format!("is due, and waits: {why}"));
+        screen.entry("next run", &format!("is due, but is waiting: {why}"));
     }
     screen.entry(
         &format!("run {}", run.number),
@@ -111,17 +111,17 @@ pub fn result(screen: &mut Screen, run: &Run) {
     if let Some(measured) = &run.measured {
         let books = measured.books.map_or("not audited".into(), |books| {
             format!(
-                "{} lost, {} doubled, {} unpaid",
+                "{} lost, {} duplicated, {} unpaid",
                 books.lost_orders, books.doubled_orders, books.unpaid_orders
             )
         });
         let (acknowledged, failed) = (measured.acknowledged_orders, measured.failed_checkouts);
         screen.entry(
             "orders",
-            &format!("{acknowledged} acknowledged, {books}; {failed} checkouts failed at first"),
+            &format!("{acknowledged} acknowledged, {books}; {failed} checkouts failed on the first attempt"),
         );
         if let Some(writes) = measured.writes_of_second_primary {
-            screen.entry("primaries", &format!("{writes} writes of a second one"));
+            screen.entry("primaries", &format!("{writes} writes accepted by a second primary"));
         }
     }
     if let Some(report) = &run.report {

@@ -7,21 +7,21 @@ use shop_api::drill::Action;
 use shop_contract::database::ORDERS;
 
 #[derive(clap::Args, Default, PartialEq)]
-#[command(next_help_heading = "For an action")]
+#[command(next_help_heading = "Options for an action")]
 pub struct Spec {
-    /// Such as `orders-1`, `catalog`, `redis` or `gateway` [default: the next shard of orders]
+    /// Target component, such as `orders-1`, `catalog`, `redis` or `gateway` [default: the next shard of orders]
     #[arg(long, visible_alias = "shard", value_name = "PART")]
     pub on: Option<String>,
-    /// Of the recovery time [default: 10s; for restore 30m]
+    /// Maximum recovery time for the drill to pass [default: 10s; 30m for restore]
     #[arg(long, value_parser = duration)]
     bound: Option<SignedDuration>,
     /// How long the fault lasts [default: 10s longer than the bound]
     #[arg(long = "for", value_parser = duration)]
     lasts: Option<SignedDuration>,
-    /// Orders a second in every shard [default: 2]
+    /// Test orders per second in every shard [default: 2]
     #[arg(long)]
     rate: Option<u16>,
-    /// That must be left of the error budget; 0 for any [default: 20]
+    /// Minimum remaining error budget to start the drill; 0 disables the check [default: 20]
     #[arg(long, value_name = "PERCENT")]
     error_budget: Option<u8>,
 }

@@ -8,8 +8,8 @@ fn status_names_the_drills_that_run_and_those_that_cannot() {
         json!({"runs": [{"number": 1, "startedAt": time.to_string(), "fault": "podKill"}]})
     };
     for (suspend, status, told, is_under_way) in [
-        (true, begun(1), "weekly is under way", true),
-        (true, begun(20), "weekly has had no verdict", false),
+        (true, begun(1), "weekly is in progress", true),
+        (true, begun(20), "has no verdict", false),
         (true, json!({"state": INVALID}), "weekly is invalid", false),
         (false, json!({"message": UNSEEN}), "weekly will not run", false),
         (false, json!({"state": WAITING}), "weekly is due", false),
@@ -34,7 +34,7 @@ fn a_refusal_hides_neither_the_last_result_nor_a_run_that_waits() {
     let drill = json!({"metadata": {"name": "weekly"}, "spec": spec, "status": status});
     let (drill, mut screen) = (serde_json::from_value(drill).unwrap(), crate::terminal::Screen::new(80));
     print::among_others(&mut screen, &drill, &runs(&drill)[0]);
-    for wanted in ["waits: not well", "show weekly --run 3"] {
+    for wanted in ["is waiting: not well", "show weekly --run 3"] {
         assert!(screen.text.contains(wanted), "{}", screen.text);
     }
 }

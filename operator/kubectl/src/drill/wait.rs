@@ -48,15 +48,15 @@ pub fn waits_because(drill: &FailoverDrill) -> Option<&str> {
 /// Until then its last run is not the one that is meant.
 pub async fn when_begun(shop: &Shop, mut drill: FailoverDrill) -> Result<FailoverDrill> {
     let (name, begun) = (drill.name_any(), Instant::now());
-    let why = waits_because(&drill).unwrap_or("it has not been taken up yet");
-    note(format!("the next run of {name} waits: {why}"));
+    let why = waits_because(&drill).unwrap_or("no runner has picked it up yet");
+    note(format!("the next run of {name} is waiting: {why}"));
     let last = |drill: &FailoverDrill| runs(drill).first().map(|run| run.number);
     let before = last(&drill);
     while waits(&drill) {
         let is_guarded = waits_because(&drill).is_some();
         ensure!(
             begun.elapsed() < if is_guarded { BEGINS_WITHIN } else { TAKEN_UP_WITHIN },
-            "{name} does not begin: does its runner run?"
+            "{name} has not started: check that the drill runner is running"
         );
         tokio::time::sleep(LOOK_EVERY).await;
         if let Ok(now) = read(shop, &name).await {
@@ -65,7 +65,7 @@ pub async fn when_begun(shop: &Shop, mut drill: FailoverDrill) -> Result<Failove
     }
     ensure!(
         last(&drill) != before,
-        refuse(format!("the next run of {name} was called off"))
+        refuse(format!("the next run of {name} was cancelled"))
     );
     Ok(drill)
 }
@@ -112,11 +112,12 @@ pub async fn begin(shop: &Shop, name: &str) -> Result<Run> {
     }
     annotate(shop, name, json!({RUN_ANNOTATION: null})).await?;
     let why = if is_seen {
-        "no runner has taken it up: see the pods with the label app.kubernetes.io/name=shop-drill in the operator's namespace"
+        "no runner has picked it up: check the pods with the label app.kubernetes.io/name=shop-drill in the \
+         operator's namespace"
     } else {
         UNSEEN
     };
-    Err(refuse(format!("drill {name} does not run: {why}")))
+    Err(refuse(format!("drill {name} did not start: {why}")))
 }
 
 /// Until it has a verdict.
@@ -127,7 +128,7 @@ pub async fn follow(shop: &Shop, name: &str, number: u32, tell: impl Fn(&Moment)
             let run = drill
                 .as_ref()
                 .and_then(|drill| runs(drill).iter().find(|run| run.number == number));
-            let run = run.ok_or_else(|| refuse(format!("drill {name} was deleted, which takes its fault back")))?;
+            let run = run.ok_or_else(|| refuse(format!("drill {name} was deleted, which reverts its fault")))?;
             limit = ends_within(run);
             let mut news = Vec::from_iter(run.timeline.iter().filter(|moment| !told.contains(*moment)));
             news.sort_by_key(|moment| moment.milliseconds);
@@ -139,5 +140,5 @@ pub async fn follow(shop: &Shop, name: &str, number: u32, tell: impl Fn(&Moment)
         }
         tokio::time::sleep(LOOK_EVERY).await;
     }
-    anyhow::bail!("run {number} of {name} has no verdict: does its runner run?")
+    anyhow::bail!("run {number} of {name} has no verdict: check that the drill runner is running")
 }

@@ -27,24 +27,24 @@ const DEADLINE: Duration = Duration::from_secs(40);
 
 #[derive(clap::Args)]
 pub struct TraceArguments {
-    /// The id of an order or of a request (UUIDs with dashes), or of a trace (32 hexadecimal digits).
+    /// Order or request ID (a UUID with dashes), or trace ID (32 hexadecimal digits).
     #[arg(value_parser = id)]
     pub id: Id,
 }
 
 #[derive(clap::Args)]
 pub struct LogsArguments {
-    /// The id of an order, a request or a trace, or LogsQL such as `level:error part:payment` or `* | stats by (pod) count()`.
-    /// Without a log store: words, and `FIELD:VALUE`.
+    /// Order, request or trace ID, or LogsQL such as `level:error part:payment` or `* | stats by (pod) count()`.
+    /// Without a log store, only words and `FIELD:VALUE` are supported.
     #[arg(default_value = "*")]
     query: Vec<String>,
     /// How far to look back, such as `90s`, `2h` or `3d`.
     #[arg(long, default_value = "15m", value_parser = duration)]
     since: SignedDuration,
-    /// Print no more than this many lines, the latest ones.
+    /// Maximum number of lines to print; the latest lines are kept.
     #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u32).range(1..))]
     limit: u32,
-    /// Read the pods although there is a log store, as when that is down.
+    /// Read pod logs instead of the log store, for example when the store is down.
     #[arg(long)]
     from_pods: bool,
 }
@@ -58,7 +58,7 @@ pub enum Id {
 pub async fn trace(shop: &Shop, id: Id) -> anyhow::Result<String> {
     ensure!(
         shop.store(LOGS).is_some(),
-        "shop {} stores no traces: set spec.observability.mode to embedded, or ask your own store",
+        "shop {} stores no traces: set spec.observability.mode to embedded, or query your own trace store",
         shop.name
     );
     let filter = match id {
@@ -114,15 +114,17 @@ pub async fn logs(shop: &Shop, arguments: LogsArguments) -> anyhow::Result<Strin
     lines.drain(..lines.len().saturating_sub(limit as usize));
     if lines.is_empty() {
         note(format!(
-            "No line of the last {since:#} matches; --since looks further back. Case matters, and levels are in lower case."
+            "No line from the last {since:#} matches; use --since to search further back. Searches are \
+             case-sensitive, and levels are in lower case."
         ));
         if from_pods {
             note(
-                "Only the containers that run now were read; kubectl logs --previous has the last lines of one that crashed.",
+                "Only running containers were read; use kubectl logs --previous for the last lines of a crashed \
+                 container.",
             );
         }
     } else if lines.len() == limit as usize {
-        note(format!("These are the latest {limit} lines; --limit prints more."));
+        note(format!("Showing the latest {limit} lines; use --limit to show more."));
     }
     Ok(print::lines(&lines))
 }
@@ -138,11 +140,11 @@ async fn search(shop: &Shop, parameters: &[(&str, &str)]) -> anyhow::Result<Vec<
     };
     let (status, text) = answer
         .await
-        .context("the log store cannot be asked (logs --from-pods does without it)")?;
+        .context("cannot query the log store (logs --from-pods works without it)")?;
     match status.as_u16() {
-        200 => Record::from_lines(&text).context("the log store's answer is unreadable"),
+        200 => Record::from_lines(&text).context("the log store's response is unreadable"),
         400 | 422 => bail!("the log store refuses the query: {}", text.trim()),
-        _ => bail!("the log store answers {status}: {}", text.trim()),
+        _ => bail!("the log store responded with {status}: {}", text.trim()),
     }
 }
 
@@ -172,8 +174,6 @@ fn id(text: &str) -> Result<Id, &'static str> {
     match Uuid::try_parse(text) {
         Ok(id) if text.contains('-') && root_span(text).is_none() => Ok(Id::Order(id)),
         Ok(id) => Ok(Id::Trace(id.as_u128())),
-        Err(_) => {
-            Err("neither the id of an order or request (a UUID with dashes) nor of a trace (32 hexadecimal digits)")
-        }
+        Err(_) => Err("expected an order or request ID (a UUID with dashes) or a trace ID (32 hexadecimal digits)"),
     }
 }

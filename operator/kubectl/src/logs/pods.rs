@@ -27,7 +27,7 @@ impl Filter {
                 && !["or", "and", "not"].contains(&term.to_lowercase().as_str());
             ensure!(
                 is_plain,
-                "`{term}` takes a log store; the logs of pods are searched by words and FIELD:VALUE"
+                "`{term}` requires a log store; pod logs can only be searched by words and FIELD:VALUE"
             );
             Ok(term
                 .split_once(':')
@@ -71,7 +71,7 @@ pub async fn read(shop: &Shop, filter: &Filter, since: SignedDuration) -> Result
         let text = shop.cluster.log(stream.get("pod"), &wanted).await?;
         if text.lines().count() >= MAX_LINES as usize {
             note(format!(
-                "Of {} only the latest {MAX_LINES} lines were searched.",
+                "Only the latest {MAX_LINES} lines of {} were searched.",
                 stream.get("pod")
             ));
         }

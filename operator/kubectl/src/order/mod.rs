@@ -18,14 +18,15 @@ use shop_plan::component::postgres::{CONTAINER, READ_ONLY};
 use uuid::Uuid;
 
 const CLOCK_SKEW_MILLISECONDS: u128 = 10_000;
-const UNSEEN_ORDERS: &str = "synthetic orders, also of drills, are removed after ten minutes; months that were detached are not searched, \
-    nor the schemas shop_former_… that a restore leaves";
+const UNSEEN_ORDERS: &str = "synthetic orders, including those of drills, are removed after ten minutes; \
+    detached monthly partitions and the shop_former_… schemas left by a restore are not searched";
 
 #[derive(clap::Args)]
 pub struct Arguments {
-    #[arg(value_parser = |text: &str| text.parse::<Uuid>().map_err(|_| "not a UUID, as the ID of an order is"))]
+    /// ID of the order
+    #[arg(value_parser = |text: &str| text.parse::<Uuid>().map_err(|_| "an order ID must be a UUID"))]
     id: Uuid,
-    /// Leave out the trace and the log lines
+    /// Omit the trace and the log lines
     #[arg(long)]
     no_trace: bool,
     #[command(flatten)]
@@ -85,7 +86,7 @@ async fn query(shop: &Shop, shard: &Shard, id: Uuid) -> Result<Value> {
     };
     let synchronous = || shard.standbys().find(|member| member.role == shards::Role::Synchronous);
     let member = shard.primary().filter(|primary| primary.ready).or_else(synchronous);
-    let pod = &member.context("it has no primary that is ready")?.pod;
+    let pod = &member.context("it has no ready primary")?.pod;
     let login = format!(
         "dbname={} options='-c {READ_ONLY}=on -c statement_timeout=10s'",
         shard.database
@@ -195,7 +196,7 @@ fn print(screen: &mut Screen, all: &Order) {
         "stock",
         &all.stock.as_str().map_or_else(|| none(CATALOG), str::to_owned),
     );
-    all.not_asked.iter().for_each(|why| screen.entry("not asked", why));
+    all.not_asked.iter().for_each(|why| screen.entry("not queried", why));
     screen.text.push('\n');
     let rows = all
         .history

@@ -41,7 +41,7 @@ pub async fn read(shop: &Shop) -> Result<Metrics> {
             .await?
             .get(path, OPTIONAL)
             .await?;
-        ensure!(status.is_success(), "pod {pod} answers {status}");
+        ensure!(status.is_success(), "pod {pod} responded with {status}");
         Ok(serde_json::from_str::<Value>(&text)?)
     };
     let (series, alerts) = within(OPTIONAL, async {

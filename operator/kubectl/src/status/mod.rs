@@ -122,7 +122,7 @@ fn overview(shop: &Shop, operator: &Operator, metrics: Result<Metrics>, events: 
     let (state, since) = state(shop, operator, &problems);
     let mut not_shown = Vec::new();
     if let Operator::Unknown(why) = operator {
-        not_shown.push(format!("whether the operator runs: {why}"));
+        not_shown.push(format!("whether the operator is running: {why}"));
     }
     not_shown.extend(
         metrics

@@ -42,7 +42,7 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
         let slowest = slowest.unwrap_or_default();
         screen.entry(
             "traffic",
-            &format!("{requests:.1} req/s, {percent:.2} % fail{slowest} (last 5m)"),
+            &format!("{requests:.1} req/s, {percent:.2} % failed{slowest} (last 5m)"),
         );
     }
     list(screen, None, "rate limit", rate_limit(shop).map(str::to_owned));
@@ -66,7 +66,7 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
     let restored = status.restored_at.as_ref().and_then(|it| it.parse().ok());
     let restored = restored.filter(|it| now.duration_since(*it).as_hours() < 72).map(|it| {
         format!(
-            "{} ago; payments may wait for you: {}",
+            "{} ago; payments may require manual action: {}",
             age(it, now),
             shop.runbook("ShopReconciliationViolation")
         )
@@ -85,7 +85,7 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
     let under_way = status
         .condition(RECONCILING)
         .filter(|it| it.status == "True" || it.reason == "UpgradePending");
-    list(screen, None, "under way", under_way.map(|it| it.message.clone()));
+    list(screen, None, "in progress", under_way.map(|it| it.message.clone()));
     let events = overview.events.iter();
     list(
         screen,
@@ -103,7 +103,7 @@ fn rate_limit(shop: &Shop) -> Option<&'static str> {
     let programmed = shop.status.condition(PROGRAMMED);
     let is_in_force = shop.is_observed() && programmed.is_some_and(|it| it.status == "True");
     Some(match limit["shadowMode"].as_bool() {
-        _ if !is_in_force => "not known to be in force as written: see the condition Programmed",
+        _ if !is_in_force => "not confirmed to be active as configured: see the condition Programmed",
         Some(true) => "in shadow mode: nothing is refused",
         _ => "enforced",
     })

@@ -44,7 +44,7 @@ async fn a_degraded_shop_says_why_and_what_to_do() {
     print::overview(&mut screen, &shop, &overview, "2026-01-05T02:17:51Z".parse().unwrap());
     let wanted = "\
 DEGRADED     default/demo, since 2026-01-05T02:13:41Z (4m)
-traffic      200.0 req/s, 0.05 % fail, checkout p99 41 ms (last 5m)
+traffic      200.0 req/s, 0.05 % failed, checkout p99 41 ms (last 5m)
 gateway      2/2
 postgres     catalog 2/2, orders 3/4 DEGRADED
 release      VERSION+ab
@@ -63,7 +63,7 @@ async fn a_rate_limit_is_called_enforced_only_when_the_gateways_refuse() {
     for (is_shadow, programmed, told) in [
         (false, "True", "enforced"),
         (true, "True", "in shadow"),
-        (false, "False", "not known"),
+        (false, "False", "not confirmed"),
     ] {
         let spec = json!({"policies": {"rateLimit": {"shadowMode": is_shadow}}});
         let shop = shop(&spec, &[["Programmed", programmed, "", ""]], &json!([]));

@@ -155,7 +155,7 @@ async fn the_plugin_works_with_the_rights_of_its_page() {
 async fn grant(demo: &Shop) {
     let (roles, bindings): (Api<Role>, Api<RoleBinding>) =
         (demo.cluster.api(demo.namespace()), demo.cluster.api(demo.namespace()));
-    let (_, rights) = MANUAL.split_once("## Rights").expect("it has that section");
+    let (_, rights) = MANUAL.split_once("## RBAC permissions").expect("it has that section");
     for row in rights.lines().filter_map(|line| line.strip_prefix("| `")) {
         let cells = Vec::from_iter(row.split('|'));
         let name = user(cells[0].trim_end_matches(['`', ' ']));
