@@ -1,81 +1,107 @@
-# The operator's own image. Empty: the entry "shop-operator" of `images`.
+# The image of the operator. If empty, the chart uses `images.shop-operator`.
 image: ""
+# The image pull policy of the operator and the drill runner.
 imagePullPolicy: IfNotPresent
-# Secrets to pull images with, such as [{name: registry}], for the operator's pod and for the pods of all shops: each must
-# exist in the operator's namespace and in the namespace of each shop. A change replaces the pods of running shops, one
-# after the other as in every update.
+# The Secrets used to pull the images of the operator and of all shops, for example `[{name: registry}]`. Each Secret
+# must exist in the operator's namespace and in the namespace of every shop. Changing the list triggers a rolling
+# update of the running shops.
 imagePullSecrets: []
 
-# Images of what a shop consists of; a ShopDeployment may replace each. All are required:
-#   postgres, redis, rabbitmq, storage, observability, gateway, server (every built-in service)
-#   kafka and opensearch, if any shop has them
-# Drills need one more: drill. Moves of a database need mover, and PostgreSQL 18 needs postgres-18.
+# The default images of a shop's components. A ShopDeployment can override them. The entries `postgres`, `redis`,
+# `rabbitmq`, `storage`, `observability`, `gateway` and `server` are always required. The entries `kafka`,
+# `opensearch`, `drill`, `mover` and `postgres-18` are required only for the features that use them.
 images: {}
 
-# Processes of the operator: one leads, the others stand by.
+# The number of operator pods, up to 5. One pod is the elected leader and the others stand by. With more than one
+# pod, the chart also creates a PodDisruptionBudget.
 replicas: 1
 
-# Watch one namespace only, with a Role there instead of a ClusterRole. Empty: all namespaces.
+# Restricts the operator to one namespace, where it gets a Role instead of a ClusterRole. If empty, the operator
+# watches all namespaces.
 watchNamespace: ""
 
-# The price list as text, such as with `--set-file prices=examples/prices/azure.yaml`. Empty: files/prices.yaml. A change
-# restarts nothing.
+# The text of the price list for cost estimates, for example from `--set-file prices=examples/prices/azure.yaml`. If
+# empty, the chart uses its own `files/prices.yaml`. Changing the price list restarts no pods.
 prices: ""
 
-# What to log, such as "info" or "info,shop_operator=debug".
+# The log filter of the operator, for example `info` or `info,shop_operator=debug`.
 log: info
 
+# The resource requests and limits of the operator's container.
 resources:
   requests: {cpu: 100m, memory: 32Mi}
   limits: {memory: 128Mi}
 
-# For the Prometheus Operator: metrics of the operator, metrics of all shops, and alerts (the page of each is in runbooks/).
-# The labels are those your Prometheus selects by. They are left out where its CRDs are missing; `helm template` needs
+# A ServiceMonitor for the metrics of the operator. The chart skips the ServiceMonitor, the PodMonitor and the
+# PrometheusRule if the CRDs of the Prometheus Operator are not installed. To render them with `helm template`, pass
 # `--api-versions monitoring.coreos.com/v1`.
 serviceMonitor:
+  # Creates the ServiceMonitor.
   enabled: false
+  # The interval at which Prometheus scrapes the operator.
   interval: 30s
+  # The labels by which your Prometheus selects the ServiceMonitor.
   labels: {}
+# A PodMonitor for the metrics of all shops. It requires the Prometheus Operator.
 podMonitor:
+  # Creates the PodMonitor.
   enabled: false
+  # The interval at which Prometheus scrapes the pods of the shops.
   interval: 30s
+  # The labels by which your Prometheus selects the PodMonitor.
   labels: {}
+# A PrometheusRule with the alerts, each of which links to its runbook. It requires the Prometheus Operator.
 alerts:
+  # Creates the PrometheusRule.
   enabled: false
-  # Your Grafana, for the link in each alert.
+  # The URL of your Grafana, used for the dashboard link in each alert.
   dashboardsUrl: http://localhost:3000
-  # Where you have published the folder runbooks, for the links in alerts and dashboards.
+  # The URL at which you have published the `runbooks` directory, used for the links in alerts and dashboards.
   runbooksUrl: https://github.com/shop-operator/shop-operator/blob/main/runbooks
+  # The labels by which your Prometheus selects the PrometheusRule.
   labels: {}
 
-# A ConfigMap for each dashboard, with the label that Grafana's side-car looks for.
+# The Grafana dashboards, as ConfigMaps that Grafana's dashboard sidecar can load.
 dashboards:
+  # Creates one ConfigMap for each dashboard.
   enabled: false
+  # The labels by which the sidecar selects the ConfigMaps.
   labels: {grafana_dashboard: "1"}
+  # Annotations for the dashboard ConfigMaps.
   annotations: {}
 
-# FailoverDrills (docs/drills.md). Their runner is installed once a shop is named.
+# The drill runner, which executes FailoverDrills. The chart installs it only if `drills.shops` is not empty.
 drills:
-  # Those that may be drilled, such as [shops/acme]. Each namespace must exist.
+  # The shops that drills may target, as `namespace/name`, for example `[shops/acme]`. Each namespace must exist.
   shops: []
-  # Any of the others takes privileged pods in this namespace: processHang, diskHang, slowNetwork, dependencyDown, nodeCut,
-  # nodeKill. The last two hit all that runs on a node, whoever it belongs to.
-  # And restore, which takes none, rehearses a restore (docs/backups.md).
+  # The actions that drills may use. `processHang`, `diskHang`, `slowNetwork`, `dependencyDown`, `nodeCut` and
+  # `nodeKill` run privileged pods in the operator's namespace. `nodeCut` and `nodeKill` affect every workload on the
+  # node, including workloads that do not belong to a shop. `restore` runs a restore test, and requires an operator
+  # that watches all namespaces.
   actions: [podKill, switchover]
-  # For restore: the Secrets that spec.backup of these shops names. The runner may read them.
+  # For the `restore` action, the names of the Secrets that `spec.backup` of the listed shops refers to. The drill
+  # runner gets permission to read them.
   backupSecrets: []
-  # For restore: this chart creates it, and deletes it with all that is in it. Default: this namespace with "-rehearsals".
+  # For the `restore` action, the namespace in which restore tests run. The chart creates this namespace, and deletes
+  # it together with its contents. If empty, the name is the operator's namespace followed by `-rehearsals`.
   rehearsalNamespace: ""
 
-# Refuse the deletion of a ShopDeployment whose spec.deletionProtection is true.
+# Installs a ValidatingAdmissionPolicy that rejects the deletion of a ShopDeployment whose `spec.deletionProtection`
+# is true. The policy also rejects the deletion of the ShopDeployment CRD.
 deletionProtection: true
 
+# Additional labels for the pods of the operator and the drill runner.
 podLabels: {}
+# Additional annotations for the operator's pods.
 podAnnotations: {}
+# The node selector of the operator and the drill runner.
 nodeSelector: {}
-# After the loss of its node the operator starts elsewhere soon, not after Kubernetes' own five minutes.
+# The tolerations of the operator and the drill runner. The defaults evict these pods from a failed node after 30
+# seconds, instead of the five minutes that Kubernetes uses by default.
 tolerations:
   - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
   - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+# The affinity rules of the operator's pods.
 affinity: {}
+# The PriorityClass of the operator's pods.
 priorityClassName: ""
