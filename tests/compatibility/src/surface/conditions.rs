@@ -1,0 +1,88 @@
+//! Condition types and reasons. The types are constants of `shop-api`; most reasons are literals where they are set.
+
+use crate::{Lines, source};
+use anyhow::Result;
+use regex::Regex;
+use shop_api::condition;
+
+pub const TYPES: [&str; 12] = [
+    condition::READY,
+    condition::VALID,
+    condition::DEGRADED,
+    condition::RECONCILING,
+    condition::STALLED,
+    condition::REDUNDANT,
+    condition::RECOVERABLE,
+    condition::RESTORED,
+    condition::ENCRYPTED,
+    condition::PROGRAMMED,
+    condition::CAPACITY_SUFFICIENT,
+    condition::ACCEPTED,
+];
+
+/// Declares the types, and the reasons that several crates share.
+pub const CONSTANTS: &str = "operator/api/src/condition.rs";
+
+/// The code that chooses reasons.
+const SOURCES: [&str; 5] = [
+    "operator/plan/src/component/postgres/backup",
+    "operator/plan/src/decide.rs",
+    "operator/plan/src/policy/autoscale",
+    "operator/plan/src/report",
+    "operator/sentinel/src/backup/repository.rs",
+];
+
+/// Literals in that code that look like reasons, but belong to Kubernetes, S3 or pgBackRest.
+const FOREIGN: [&str; 17] = [
+    "AmbiguousSelector",
+    "AverageValue",
+    "CryptoError",
+    "Deployment",
+    "False",
+    "FormatError",
+    "HorizontalPodAutoscaler",
+    "NoSuchBucket",
+    "QuotaExceeded",
+    "Resource",
+    "ScalingActive",
+    "StatefulSet",
+    "StorageFull",
+    "TooManyReplicas",
+    "True",
+    "Unknown",
+    "Utilization",
+];
+
+pub fn lines() -> Result<Lines> {
+    let mut lines = Lines::from(TYPES.map(|name| format!("type {name}")));
+    lines.extend(reasons()?.iter().map(|name| format!("reason {name}")));
+    Ok(lines)
+}
+
+pub fn reasons() -> Result<Lines> {
+    let mut reasons = reasons_in(&source::production_code(CONSTANTS)?.concat())?;
+    reasons.retain(|name| !TYPES.contains(&name.as_str()));
+    for path in SOURCES {
+        reasons.extend(reasons_in(&source::production_code(path)?.concat())?);
+    }
+    Ok(reasons)
+}
+
+fn reasons_in(code: &str) -> Result<Lines> {
+    let mut found = source::captured(&Regex::new(r#""((?:[A-Z][a-z]+)+)""#)?, code);
+    found.retain(|name| !FOREIGN.contains(&name.as_str()));
+    Ok(Lines::from_iter(found))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::release::breaks;
+
+    #[test]
+    fn a_renamed_reason_is_rejected() {
+        let old = reasons_in(r#"set(REDUNDANT, "False", "SharedNode", "One node")"#).unwrap();
+        let new = reasons_in(r#"set(REDUNDANT, "True", "SameNode", "SharedNode is gone")"#).unwrap();
+        assert_eq!(breaks(&old, &new), ["missing: SharedNode"]);
+    }
+}
