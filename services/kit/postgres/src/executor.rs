@@ -12,7 +12,7 @@ use futures::stream::BoxStream;
 use futures::{FutureExt, StreamExt, TryStreamExt};
 use sqlx::postgres::{PgArguments, PgQueryResult, PgRow, PgStatement, PgTypeInfo};
 use sqlx::query::Query;
-use sqlx::{Describe, Either, Error, Execute, Executor, Postgres, SqlStr};
+use sqlx::{Either, Error, Execute, Executor, Postgres, SqlStr};
 
 /// With its parameters. Unlike a query of sqlx it can be sent more than once.
 type Statement = (SqlStr, Option<PgArguments>);
@@ -127,19 +127,6 @@ impl<'p> Executor<'p> for &'p Pool {
             let statement = connection.prepare_with(sql, parameters).await?;
             connection.release();
             Ok(statement)
-        }
-        .boxed()
-    }
-
-    fn describe<'e>(self, sql: SqlStr) -> BoxFuture<'e, Result<Describe<Postgres>, Error>>
-    where
-        'p: 'e,
-    {
-        async move {
-            let mut connection = self.acquire(&mut self.attempts()).await?;
-            let described = connection.describe(sql).await?;
-            connection.release();
-            Ok(described)
         }
         .boxed()
     }

@@ -49,6 +49,7 @@ impl Guard {
         command
             .args(with_null_device(server.account))
             .args(as_account(server.account))
+            .args(crate::shipped::prefix())
             .arg(server.program)
             .args(&server.arguments);
         clean_environment(&mut command, &folder);

@@ -8,6 +8,7 @@ mod place;
 mod postgres;
 mod rabbitmq;
 mod redis;
+mod shipped;
 mod wait;
 
 pub use postgres::Postgres;

@@ -64,7 +64,7 @@ pub(crate) fn account(name: &str) -> Result<Option<Account>> {
     let euid = own
         .lines()
         .find_map(|line| line.strip_prefix("Uid:")?.split_whitespace().nth(1));
-    if euid != Some("0") {
+    if euid != Some("0") || crate::shipped::root().is_some() {
         return Ok(None);
     }
     let passwd = std::fs::read_to_string("/etc/passwd").context("cannot read /etc/passwd")?;
@@ -116,7 +116,7 @@ fn own(path: &Path, account: Option<Account>) -> Result<()> {
 pub(crate) fn program(candidates: &[&str], package: &str) -> Result<PathBuf> {
     candidates
         .iter()
+        .find(|path| crate::shipped::outside(path).is_file())
         .map(PathBuf::from)
-        .find(|path| path.is_file())
         .with_context(|| format!("none of {candidates:?} exists: install the Debian package {package}"))
 }

@@ -132,8 +132,9 @@ impl Postgres {
 
 /// The programs of the newest version under Debian's folder.
 fn newest() -> Result<PathBuf> {
-    let base = Path::new("/usr/lib/postgresql");
-    let versions = std::fs::read_dir(base).into_iter().flatten().flatten();
+    const BASE: &str = "/usr/lib/postgresql";
+    let base = crate::shipped::outside(BASE);
+    let versions = std::fs::read_dir(&base).into_iter().flatten().flatten();
     let newest = versions
         .filter_map(|entry| {
             Some((
@@ -143,12 +144,14 @@ fn newest() -> Result<PathBuf> {
         })
         .filter(|(_, programs)| programs.join("initdb").is_file() && programs.join("postgres").is_file())
         .max();
-    newest.map(|(_, programs)| programs).with_context(|| {
-        format!(
-            "no Postgres server under {}: install the Debian package postgresql",
-            base.display()
-        )
-    })
+    newest
+        .map(|(version, _)| format!("{BASE}/{version}/bin").into())
+        .with_context(|| {
+            format!(
+                "no Postgres server under {}: install the Debian package postgresql",
+                base.display()
+            )
+        })
 }
 
 /// Durability is off: a test's data need not survive a power cut.
