@@ -1,7 +1,7 @@
 //! The program that builds images: buildah, else podman, else docker.
 //! In: a build context with its Containerfile. Out: an image in the builder's store, or in a registry.
-//! Must not know which images there are. Buildah keeps its store in our cache, plain copies of files: no mount is left
-//! behind by an interrupted build, and any file system will do.
+//! Must not know which images there are. Buildah keeps its store in our cache: on overlayfs, with a cache of layers, or
+//! as plain copies of files where the cache's file system cannot hold an overlay.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -17,7 +17,7 @@ const CERTIFICATES: &str = "/etc/ssl/certs/ca-certificates.crt";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Builder {
-    Buildah { store: PathBuf },
+    Buildah { store: PathBuf, has_overlay: bool },
     Podman,
     Docker,
 }
@@ -26,9 +26,13 @@ impl Builder {
     pub fn find(work: &Path) -> Result<Builder> {
         let works = |program: &str| command::succeeds(Command::new(program).arg("version"));
         if works("buildah") {
-            return Ok(Builder::Buildah {
-                store: work.join("store"),
-            });
+            let buildah = |folder: &str, has_overlay: bool| Builder::Buildah {
+                store: work.join(folder),
+                has_overlay,
+            };
+            let layered = buildah("layers", true);
+            let has_overlay = command::succeeds(layered.command().arg("images"));
+            return Ok(if has_overlay { layered } else { buildah("store", false) });
         }
         if works("podman") {
             return Ok(Builder::Podman);
@@ -59,13 +63,22 @@ impl Builder {
 
     fn command(&self) -> Command {
         let mut command = Command::new(self.name());
-        if let Builder::Buildah { store } = self {
+        if let Builder::Buildah { store, has_overlay } = self {
             command
                 .arg("--root")
                 .arg(store.join("root"))
                 .arg("--runroot")
                 .arg(store.join("run"));
-            command.args(["--storage-driver", "vfs"]);
+            if *has_overlay {
+                command.args([
+                    "--storage-driver",
+                    "overlay",
+                    "--storage-opt",
+                    "overlay.skip_mount_home=true",
+                ]);
+            } else {
+                command.args(["--storage-driver", "vfs"]);
+            }
         }
         command
     }
@@ -114,18 +127,28 @@ impl Builder {
     }
 
     pub fn build(&self, context: &Path, reference: &str, version: Option<&str>, log: &Path) -> Result<()> {
-        command::logged(&mut self.build_command(context, reference, version), log)
+        command::logged(&mut self.build_command(context, ["--tag", reference], version), log)
     }
 
-    fn build_command(&self, context: &Path, reference: &str, version: Option<&str>) -> Command {
+    /// Builds the stage `packages` into the cache of layers, if the Containerfile and the builder have them.
+    pub fn build_packages(&self, context: &Path, version: Option<&str>, log: &Path) -> Result<()> {
+        let recipe = std::fs::read_to_string(context.join("Containerfile"))?;
+        if matches!(self, Builder::Buildah { has_overlay: false, .. }) || !recipe.contains(" AS packages\n") {
+            return Ok(());
+        }
+        command::logged(&mut self.build_command(context, ["--target", "packages"], version), log)
+    }
+
+    fn build_command(&self, context: &Path, goal: [&str; 2], version: Option<&str>) -> Command {
         let mut command = self.command();
         command
             .arg("build")
             .args(version.map(|it| format!("--build-arg=VERSION={it}")));
         match self {
-            Builder::Buildah { .. } => {
-                // No network or process namespaces are needed, and layers of single steps are not kept.
+            Builder::Buildah { has_overlay, .. } => {
+                // No network or process namespaces are needed.
                 command.args(["--isolation", "chroot", "--format", "oci"]);
+                command.arg(format!("--layers={has_overlay}"));
                 if self.has(&self.base_reference()) {
                     command.arg("--pull=never");
                 }
@@ -143,7 +166,7 @@ impl Builder {
         command
             .arg("--file")
             .arg(context.join("Containerfile"))
-            .args(["--tag", reference])
+            .args(goal)
             .arg(context);
         command
     }
@@ -157,7 +180,8 @@ impl Builder {
         let mut command = self.command();
         command.args(["push", "--quiet"]);
         if plain_http {
-            command.arg("--tls-verify=false");
+            // The embedded nodes read zstd, which takes a fraction of the CPU time of gzip.
+            command.args(["--tls-verify=false", "--compression-format=zstd"]);
         }
         command::logged(command.arg(local).arg(format!("docker://{remote}")), log)
     }
@@ -178,7 +202,7 @@ mod tests {
     fn each_builder_is_told_file_name_and_folder() {
         let context = Path::new("images/redis");
         for builder in [Builder::Podman, Builder::Docker] {
-            let words = words(&builder.build_command(context, "localhost/shop/redis:k", None));
+            let words = words(&builder.build_command(context, ["--tag", "localhost/shop/redis:k"], None));
             assert_eq!(words[0], "build");
             let end = [
                 "--file",
@@ -195,6 +219,7 @@ mod tests {
     fn buildah_keeps_its_store_where_it_is_told() {
         let builder = Builder::Buildah {
             store: PathBuf::from("cache/images/store"),
+            has_overlay: false,
         };
         let words = words(&builder.command());
         assert_eq!(words[..2], ["--root", "cache/images/store/root"]);

@@ -14,8 +14,8 @@ use crate::command;
 
 pub const NAME: &str = "debian:trixie-slim";
 
-const RELEASE: &str = "trixie";
-const KEYRING: &str = "/usr/share/keyrings/debian-archive-keyring.gpg";
+pub const RELEASE: &str = "trixie";
+pub const KEYRING: &str = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
 /// What the published slim image leaves out as well.
 const LEFT_OUT: &[&str] = &[
@@ -31,12 +31,12 @@ const LEFT_OUT: &[&str] = &[
 const NOT_OURS: &str = r#"rm -f "$1/etc/resolv.conf" "$1/etc/hostname""#;
 
 /// Makes the base unless the store has one made the same way.
-pub fn ensure(builder: &Builder, work: &Path, log: &Path) -> Result<()> {
+pub(super) fn ensure(builder: &Builder, work: &Path, log: &Path) -> Result<()> {
     if !Path::new(KEYRING).is_file() || !command::succeeds(Command::new("mmdebstrap").arg("--version")) {
         return Ok(());
     }
     let mark = work.join("base-made");
-    let wanted = Hash::new().text(&recipe_text()).text(builder.name()).short();
+    let wanted = Hash::new().text(&recipe_text()).text(&format!("{builder:?}")).short();
     let made = std::fs::read_to_string(&mark).is_ok_and(|text| text == wanted);
     if made && builder.has(&builder.base_reference()) {
         return Ok(());

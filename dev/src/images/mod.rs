@@ -4,7 +4,7 @@
 //! the others.
 
 mod builder;
-mod debian;
+pub mod debian;
 pub mod program;
 mod recipe;
 mod registry;
@@ -22,7 +22,7 @@ use recipe::{Content, Program, Recipe};
 use registry::Manifest;
 
 use crate::command;
-use crate::place::{Build, Place};
+use crate::place::Place;
 use crate::tools;
 use crate::user;
 
@@ -30,6 +30,8 @@ pub struct Request<'a> {
     pub place: &'a Place,
     /// Host, and path if wanted: `registry.example.com/team`. Without it images are built and pushed nowhere.
     pub registry: Option<&'a str>,
+    /// Images that are not needed yet. Their references are returned all the same.
+    pub skipped: &'a [&'a str],
     /// For the embedded registry only.
     pub plain_http: bool,
     /// All output of child processes; cargo writes to `programs.log` beside it, for it runs at the same time.
@@ -56,8 +58,7 @@ pub fn names() -> impl Iterator<Item = &'static str> {
     recipe::ALL.iter().map(|recipe| recipe.name)
 }
 
-/// A program of the workspace for this machine: compiled with all others, unless it is there already. One that only
-/// `./shop up --debug` has made will do: an optimised one takes long to compile.
+/// A program of the workspace for this machine: compiled with all others, unless it is there already.
 pub fn program(place: &Place, binary: &str, log: &Path) -> Result<PathBuf> {
     let (checkout, cache, build) = (&place.checkout, &place.cache, place.build);
     let wanted: Vec<Program> = recipe::programs().collect();
@@ -70,12 +71,7 @@ pub fn program(place: &Place, binary: &str, log: &Path) -> Result<PathBuf> {
         if let Some(file) = kept(&keys) {
             return Ok(file);
         }
-        if let Some(file) = kept(&source::program_keys(checkout, Build::Tested, &wanted)?) {
-            return Ok(file);
-        }
-        if build != Build::Tested {
-            eprintln!("shop: compiling the programs (log in .shop/logs/programs.log)");
-        }
+        eprintln!("shop: compiling the binaries (log in .shop/logs/programs.log)");
         if let Some(programs) = program::ensure(checkout, cache, build, &wanted, &keys, log)? {
             return programs
                 .get(binary)
@@ -98,7 +94,12 @@ pub fn build_and_push(request: &Request<'_>) -> Result<Built> {
     for _ in 0..TRIES {
         let keys = source::program_keys(&request.place.checkout, request.place.build, &wanted)?;
         let mut items = items(request, &keys)?;
-        let missing: Vec<&Item> = items.iter().filter(|item| item.manifest.is_none()).collect();
+        let is_wanted = |item: &&Item| !request.skipped.contains(&item.recipe.name);
+        let missing: Vec<&Item> = items
+            .iter()
+            .filter(is_wanted)
+            .filter(|item| item.manifest.is_none())
+            .collect();
         if missing.is_empty() || make(request, &work, &missing, &wanted, &keys)? {
             return Ok(built(request, &mut items));
         }
@@ -160,7 +161,9 @@ fn make(
     std::thread::scope(|scope| {
         let compiling = (!compiled.is_empty())
             .then(|| scope.spawn(|| program::ensure(checkout, cache, *build, wanted, keys, &cargo_log)));
-        if let Err(error) = without_cargo(request, &builder, work, &others) {
+        let prepared =
+            without_cargo(request, &builder, work, &others).and_then(|()| package_layers(request, &builder, &compiled));
+        if let Err(error) = prepared {
             (request.progress)("failed; waiting for the compiler to end");
             return Err(error);
         }
@@ -198,12 +201,28 @@ fn without_cargo(request: &Request<'_>, builder: &Builder, work: &Path, items: &
             one(request, builder, item, &item.recipe.context(&place.checkout))?;
             continue;
         };
-        for tool in tools::missing(place, wanted)? {
-            (request.progress)(&format!("compiling {}", tool.name));
-            tools::build(place, tool, request.log)?;
-        }
+        tools::ensure(place, wanted, request.log, request.progress)?;
         let programs: Result<Vec<PathBuf>> = wanted.iter().map(|tool| tools::path(place, tool)).collect();
         with_programs(request, builder, item, &programs?)?;
+    }
+    Ok(())
+}
+
+/// The layers below the binaries, and the storefront. The builder's cache has them when the binaries are compiled.
+fn package_layers(request: &Request<'_>, builder: &Builder, items: &[&Item]) -> Result<()> {
+    for item in items {
+        let context = item.recipe.context(&request.place.checkout);
+        (request.progress)(&format!(
+            "compiling operator and services; packages of {}",
+            item.recipe.name
+        ));
+        retry_once(request.log, || {
+            builder.build_packages(&context, item.recipe.version(), request.log)
+        })
+        .with_context(|| format!("image {} cannot be built", item.recipe.name))?;
+        if item.recipe.has_storefront() {
+            tools::web::Web::ensure(request.place, request.progress)?;
+        }
     }
     Ok(())
 }
@@ -211,11 +230,7 @@ fn without_cargo(request: &Request<'_>, builder: &Builder, work: &Path, items: &
 /// Builds one image unless the builder still has it, and pushes it.
 fn one(request: &Request<'_>, builder: &Builder, item: &Item, context: &Path) -> Result<()> {
     let name = item.recipe.name;
-    let position = recipe::wanted()
-        .position(|recipe| recipe.name == name)
-        .unwrap_or_default()
-        + 1;
-    (request.progress)(&format!("{name} {position}/{}", recipe::wanted().count()));
+    (request.progress)(&format!("building the image {name}"));
     let local = recipe::reference(None, name, &item.key);
     if !builder.has(&local) {
         retry_once(request.log, || {

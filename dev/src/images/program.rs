@@ -56,23 +56,22 @@ pub fn kept(cache: &Path, key: &str, binary: &str) -> PathBuf {
 
 /// All programs, always: a subset would resolve features differently and compile the dependencies again.
 fn cargo_build(workspace: &Workspace, build: Build, programs: &[Program]) -> Command {
-    let profile = match build {
-        Build::Release => "release",
-        Build::Quick => "quick",
-        Build::Tested => return everything(workspace),
+    let binaries = programs.iter().flat_map(|program| ["--bin", program.binary]);
+    let mut cargo = match build {
+        Build::Release => {
+            let mut cargo = workspace.cargo();
+            cargo.args(["build", "--release", "--locked"]);
+            cargo.args(programs.iter().flat_map(|program| ["--package", program.package]));
+            cargo
+        }
+        Build::Quick => {
+            // With one small test, cargo resolves the features as it does for all tests, which then reuse this build.
+            let mut cargo = workspace.quick("build");
+            cargo.args(["--test", "crd"]);
+            cargo
+        }
     };
-    let mut cargo = workspace.cargo();
-    cargo.args(["build", "--profile", profile, "--locked"]);
-    for program in programs {
-        cargo.args(["--package", program.package, "--bin", program.binary]);
-    }
-    cargo
-}
-
-/// Lints, tests and programs of all crates, in one run.
-pub fn everything(workspace: &Workspace) -> Command {
-    let mut cargo = workspace.tested();
-    cargo.args(["build", "--workspace", "--all-targets", "--locked"]);
+    cargo.args(binaries);
     cargo
 }
 

@@ -234,7 +234,11 @@ mod tests {
         for recipe in ALL {
             for line in containerfile(recipe).lines().filter(|line| line.starts_with("FROM ")) {
                 let from = line.split_whitespace().nth(1).unwrap_or_default();
-                assert!([debian::NAME, "scratch"].contains(&from), "{}: {line}", recipe.name);
+                assert!(
+                    [debian::NAME, "packages", "scratch"].contains(&from),
+                    "{}: {line}",
+                    recipe.name
+                );
             }
         }
     }
