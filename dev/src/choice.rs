@@ -9,8 +9,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::cluster::address::Family;
 use crate::failure::Failure;
-use crate::place::Place;
-use crate::verbs::up::{Size, Switch};
+use crate::place::{Build, Place};
+use crate::tools::kubernetes::{HAS_PACKAGES, Kubernetes};
+use crate::user;
+use crate::verbs::up::{Size, Switch, Up};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choice {
@@ -21,6 +23,18 @@ pub struct Choice {
     /// `None`: by the size of the machine.
     #[serde(default)]
     pub engines: Option<Switch>,
+    /// A cluster that was created before this field existed was compiled from source.
+    #[serde(default = "from_source")]
+    pub kubernetes: Kubernetes,
+    #[serde(default)]
+    pub is_release: bool,
+    /// The demo shop has not been given its storefront pictures and observability yet.
+    #[serde(default)]
+    pub is_minimal: bool,
+}
+
+fn from_source() -> Kubernetes {
+    Kubernetes::FromSource
 }
 
 const DEFAULT: Choice = Choice {
@@ -28,12 +42,30 @@ const DEFAULT: Choice = Choice {
     size: Size::Small,
     family: Family::Ipv4,
     engines: None,
+    kubernetes: Kubernetes::DEFAULT,
+    is_release: false,
+    is_minimal: true,
 };
 
 impl Choice {
     /// What is asked for, else what was kept, else the usual.
-    pub fn make(place: &Place, nodes: Option<u8>, size: Option<Size>, ipv6: bool) -> Result<Choice> {
-        Ok(choose(kept(place), nodes, size, ipv6)?)
+    pub fn make(place: &Place, flags: &Up) -> Result<Choice> {
+        let kept = kept(place);
+        let chosen = choose(kept, flags.nodes, flags.size, flags.ipv6)?;
+        // The data of etcd and containerd belong to their versions.
+        let created = kept
+            .filter(|_| place.state().join("etcd").exists())
+            .map(|it| it.kubernetes);
+        Ok(Choice {
+            engines: flags.engines.or(chosen.engines),
+            kubernetes: choose_version(created, flags.kubernetes.unwrap_or(chosen.kubernetes))?,
+            is_release: flags.release,
+            ..chosen
+        })
+    }
+
+    pub fn build(&self) -> Build {
+        if self.is_release { Build::Release } else { Build::Quick }
     }
 
     /// Why the demo has neither Kafka nor OpenSearch; `None`: it has both.
@@ -61,7 +93,8 @@ impl Choice {
     }
 
     pub fn keep(&self, place: &Place) -> Result<()> {
-        std::fs::write(file(place), serde_json::to_vec(self)?).context("cannot note what was chosen")
+        user::make_folder(&place.state())?;
+        user::write_private(&file(place), &serde_json::to_vec(self)?).context("cannot note what was chosen")
     }
 }
 
@@ -77,6 +110,30 @@ fn kept(place: &Place) -> Option<Choice> {
 /// What addresses this checkout's cluster has.
 pub fn family(place: &Place) -> Family {
     kept(place).unwrap_or(DEFAULT).family
+}
+
+/// The version of Kubernetes that this checkout's cluster has or will have.
+pub fn kubernetes(place: &Place) -> Kubernetes {
+    kept(place).unwrap_or(DEFAULT).kubernetes
+}
+
+/// How the binaries in this checkout's cluster were compiled.
+pub fn build(place: &Place) -> Build {
+    kept(place).unwrap_or(DEFAULT).build()
+}
+
+fn choose_version(created: Option<Kubernetes>, asked: Kubernetes) -> Result<Kubernetes, Failure> {
+    if !HAS_PACKAGES && asked != Kubernetes::FromSource {
+        let what = format!("Kubernetes {} is available for x86-64 only", asked.name());
+        return Err(Failure::new(what).way_out("leave out --kubernetes"));
+    }
+    match created.filter(|it| *it != asked) {
+        Some(created) => Err(only_anew(
+            &format!("Kubernetes {}, but {} was requested", created.name(), asked.name()),
+            &format!("--kubernetes {}", asked.name()),
+        )),
+        None => Ok(asked),
+    }
 }
 
 fn choose(kept: Option<Choice>, nodes: Option<u8>, size: Option<Size>, ipv6: bool) -> Result<Choice, Failure> {
@@ -104,8 +161,8 @@ fn choose(kept: Option<Choice>, nodes: Option<u8>, size: Option<Size>, ipv6: boo
     Ok(Choice {
         nodes,
         size: size.unwrap_or(before.size),
-        engines: before.engines,
         family: if ipv6 { Family::Ipv6 } else { before.family },
+        ..before
     })
 }
 
@@ -119,13 +176,13 @@ fn only_anew(what: &str, flag: &str) -> Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::place::Build;
 
     const KEPT: Choice = Choice {
         nodes: 5,
         size: Size::Tiny,
         family: Family::Ipv6,
         engines: Some(Switch::On),
+        ..DEFAULT
     };
 
     #[test]
@@ -164,9 +221,21 @@ mod tests {
     }
 
     #[test]
+    fn a_cluster_keeps_its_version_of_kubernetes() {
+        let refused = choose_version(Some(Kubernetes::Usual), Kubernetes::FromSource).unwrap_err();
+        assert!(refused.way_out.unwrap().contains("./shop up --kubernetes 1.37"));
+        assert!(choose_version(None, Kubernetes::FromSource).is_ok());
+    }
+
+    #[test]
     fn a_choice_of_before_there_was_ipv6_is_still_read() {
         let kept: Choice = serde_json::from_str(r#"{"nodes":3,"size":"small"}"#).unwrap();
-        assert_eq!(kept, DEFAULT);
+        let expected = Choice {
+            kubernetes: Kubernetes::FromSource,
+            is_minimal: false,
+            ..DEFAULT
+        };
+        assert_eq!(kept, expected);
     }
 
     #[test]
@@ -179,7 +248,7 @@ mod tests {
         };
         std::fs::create_dir(place.state()).unwrap();
         KEPT.keep(&place).unwrap();
-        assert_eq!(Choice::make(&place, None, None, false).unwrap(), KEPT);
+        assert_eq!(Choice::make(&place, &Up::default()).unwrap(), KEPT);
         assert_eq!(family(&place), Family::Ipv6);
     }
 }

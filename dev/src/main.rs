@@ -62,7 +62,7 @@ enum Verb {
     Up(up::Up),
     /// Stop it; nothing is left running
     Down(down::Down),
-    /// Say what runs
+    /// Show what is running
     Status,
     /// Print exports for KUBECONFIG and PATH: eval "$(./shop env)"
     Env,
@@ -72,11 +72,11 @@ enum Verb {
     Images(images_verb::Images),
     /// Run every check: format, lints, tests, charts, cluster, end to end
     Test(suite::Test),
-    /// Load with random faults and an audit, and the random promises, again and again with printed seeds
+    /// Load with random faults and an audit, and the long end-to-end tests, in rounds with printed seeds
     Soak(soak::Soak),
     /// Fill the demo shop: products with stock to sell
     Seed(seed::Seed),
-    /// Let customers loose on the running shop; ./shop load -- --help lists the settings
+    /// Generate customer load on the running shop; ./shop load -- --help lists the settings
     Load(load::ShopLoadArgs),
     /// Compare what the shop acknowledged under load with its orders, stock, payments and mails
     Audit(load::ShopLoadArgs),
@@ -114,7 +114,11 @@ fn main() -> ExitCode {
 }
 
 fn run(cli: &Cli) -> anyhow::Result<()> {
-    let place = Place::find()?;
+    let found = Place::find()?;
+    let place = Place {
+        build: choice::build(&found),
+        ..found
+    };
     match &cli.verb {
         Verb::Up(flags) => up::run(&place, flags),
         Verb::Down(flags) => down::run(&place, flags),

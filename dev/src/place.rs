@@ -29,10 +29,8 @@ pub struct Place {
 pub enum Build {
     /// Optimised, for clusters and users elsewhere.
     Release,
-    /// Optimised a little, for the embedded cluster: compiled in less time.
+    /// Mostly unoptimised, for the tests and the embedded cluster.
     Quick,
-    /// Unoptimised, in the same run of cargo as the tests: soon there after an edit.
-    Tested,
 }
 
 impl Place {

@@ -11,6 +11,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result};
 
+use crate::command;
 use crate::place::Build;
 use crate::user;
 
@@ -49,18 +50,17 @@ impl Workspace {
         let folder = match build {
             Build::Release => "release",
             Build::Quick => "quick",
-            Build::Tested => "debug",
         };
         self.target.join(folder).join(binary)
     }
 
-    /// For all that is tested: clippy compiles it, so that one run gives lints, tests and programs.
-    pub fn tested(&self) -> Command {
+    /// A cargo command for the profile `quick`. Clippy is the compiler, so that one run gives lints, tests and binaries.
+    pub fn quick(&self, verb: &str) -> Command {
         let mut cargo = self.cargo();
-        cargo
-            .env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver")
-            .env("CARGO_PROFILE_DEV_DEBUG", "none")
-            .env("CARGO_PROFILE_DEV_STRIP", "debuginfo");
+        cargo.args([verb, "--profile", "quick", "--workspace", "--locked"]);
+        if command::succeeds(user::command("clippy-driver").arg("--version")) {
+            cargo.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
+        }
         cargo
     }
 

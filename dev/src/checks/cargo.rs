@@ -1,5 +1,4 @@
-//! Runs of cargo, each with its own log. Lints and tests are compiled once, by clippy. Tests get a second chance, and the text
-//! says so when it was needed.
+//! Runs of cargo, each with its own log. Lints, tests and binaries are compiled once, by clippy. No test is retried.
 
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
@@ -8,18 +7,18 @@ use std::time::Duration;
 use anyhow::Result;
 
 use super::outcome::{self, Outcome};
+use super::tally::Tally;
 use super::wreck;
 use crate::command;
 use crate::failure::Failure;
-use crate::images::program;
 use crate::place::Place;
 use crate::screen::Step;
-use crate::tools::python;
+use crate::tools::{python, servers};
+use crate::user;
 use crate::workspace::Workspace;
 
-/// All packages and targets, always: with fewer, cargo would resolve features differently and compile dependencies again.
-const EVERYTHING: [&str; 4] = ["test", "--workspace", "--all-targets", "--locked"];
-pub const PROMISES: [&str; 5] = ["test", "--workspace", "--locked", "--test", "promises"];
+/// The arguments of `cargo test` that select the end-to-end tests.
+pub const END_TO_END: [&str; 2] = ["--test", "promises"];
 
 /// What hangs is ended: no run of tests takes as long, on the slowest machine seen.
 const LIMIT: Duration = Duration::from_secs(45 * 60);
@@ -47,11 +46,16 @@ pub fn compile(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     step.say("lints and tests");
     let log = fresh_log(place, "test-compile");
     let workspace = Workspace::of(&place.checkout, &place.cache)?;
-    command::logged(&mut program::everything(&workspace), &log)
+    if !command::succeeds(user::command("clippy-driver").arg("--version")) {
+        return Err(Failure::new("clippy is not installed")
+            .way_out("rustup component add clippy")
+            .into());
+    }
+    command::logged(workspace.quick("build").arg("--all-targets"), &log)
         .map_err(|_| Failure::new("it does not compile").log(&log))?;
     let warnings = outcome::warnings(&String::from_utf8_lossy(&std::fs::read(&log)?));
     if !warnings.is_empty() {
-        let mut failure = Failure::new("clippy has something to say").log(&log);
+        let mut failure = Failure::new("clippy reports warnings").log(&log);
         for line in warnings {
             failure = failure.detail(line);
         }
@@ -60,16 +64,27 @@ pub fn compile(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     Ok(((), "no warning".into()))
 }
 
-/// Unit, snapshot, property, story and datastore tests; the promises are skipped without a cluster.
-pub fn unit(place: &Place, step: &Step<'_>) -> Result<((), String)> {
-    step.say("running");
+/// Unit, snapshot, property, story and datastore tests: all that need no cluster.
+pub fn unit(place: &Place, step: &Step<'_>, tally: &Tally) -> Result<((), String)> {
+    step.say("installing the servers that the tests start");
     // Twice what cargo would take: they mostly wait for their servers.
     let threads = 2 * std::thread::available_parallelism().map_or(1, NonZero::get);
-    let envs = [stand_ins(place)?, ("RUST_TEST_THREADS", threads.to_string().into())];
-    let args = [&EVERYTHING[..], &["--no-fail-fast"]].concat();
-    let first = run(place, &args, &envs, &fresh_log(place, "test-unit"))?;
-    let again = [&EVERYTHING[..], &["--no-fail-fast", "--", "--exact"]].concat();
-    second_chance(place, step, first, &again, &envs[..1], "test-unit")
+    let mut envs = vec![stand_ins(place)?, ("RUST_TEST_THREADS", threads.to_string().into())];
+    let servers = servers::ensure(place, &place.log("servers"))?;
+    let note = match servers {
+        Some(_) => "",
+        None => ", on this machine's own datastore versions (the shipped ones need mmdebstrap and user namespaces)",
+    };
+    envs.extend(servers.map(|root| ("SHOP_TEST_SERVERS", root)));
+    step.say("running");
+    let log = fresh_log(place, "test-unit");
+    let all = ["--all-targets", "--no-fail-fast"];
+    let mut outcome = run(place, &all, &envs, &log)?;
+    // A plain `cargo test` ignores these, because it does not build the binaries that they run.
+    let others = fresh_log(place, "test-binaries");
+    let args = [&all[..], &["--", "--ignored", "with_binaries::"]].concat();
+    outcome.add(run(place, &args, &envs, &others)?);
+    verdict(&outcome, tally, &log).map(|((), text)| ((), text + note))
 }
 
 /// Installs them, and gives the variable by which the stories find them.
@@ -125,96 +140,38 @@ const ON_TINY_SHOPS: [&str; 11] = [
     "refused_pods",
     "two_installations",
 ];
-/// Of those. More are no accident, and each would wait for all of its time again.
-const MOST_ACCIDENTS: usize = 2;
 
-pub fn on_tiny_shops(place: &Place, step: &Step<'_>) -> Result<((), String)> {
-    promises(place, step, &ON_TINY_SHOPS, "test-tiny-shops", |first| {
-        if first.failed.len() <= MOST_ACCIDENTS {
-            return Ok(());
-        }
-        Err(wreck::describe(place, told("failed", first)).into())
-    })
+pub fn on_tiny_shops(place: &Place, step: &Step<'_>, tally: &Tally) -> Result<((), String)> {
+    end_to_end(place, step, tally, &ON_TINY_SHOPS, "test-tiny-shops")
 }
 
-pub fn on_the_demo_shop(place: &Place, step: &Step<'_>) -> Result<((), String)> {
+pub fn on_the_demo_shop(place: &Place, step: &Step<'_>, tally: &Tally) -> Result<((), String)> {
     let others = ON_TINY_SHOPS.map(|name| ["--skip", name]).concat();
-    promises(place, step, &others, "test-e2e", |first| {
-        wreck::rule_out(place, told("the demo shop is broken after", first))
-    })
+    end_to_end(place, step, tally, &others, "test-e2e")
 }
 
-fn told(what: &str, outcome: &Outcome) -> Failure {
-    let failure = Failure::new(format!("{what}: {}", outcome::names(&outcome.failed)));
-    outcome.words.iter().fold(failure, Failure::detail)
-}
-
-/// `before_second_try` fails when that would be of no use.
-fn promises(
-    place: &Place,
-    step: &Step<'_>,
-    filters: &[&str],
-    log: &str,
-    before_second_try: impl FnOnce(&Outcome) -> Result<()>,
-) -> Result<((), String)> {
+fn end_to_end(place: &Place, step: &Step<'_>, tally: &Tally, filters: &[&str], log: &str) -> Result<((), String)> {
     step.say("running");
     let envs = [
         ("KUBECONFIG", place.kubeconfig()),
         ("SHOP_CHECKOUT", place.checkout.clone()),
     ];
-    let all = [&PROMISES[..], &["--", "--include-ignored", ALL_AT_ONCE]].concat();
+    let all = [&END_TO_END[..], &["--", "--include-ignored", ALL_AT_ONCE]].concat();
     let args = [&all, &LONG.map(|name| ["--skip", name]).concat(), filters].concat();
-    let first = run(place, &args, &envs, &fresh_log(place, log))?;
-    if !first.failed.is_empty() {
-        before_second_try(&first)?;
-    }
-    second_chance(place, step, first, &[&all[..], &["--exact"]].concat(), &envs, log)
+    let log = fresh_log(place, log);
+    verdict(&run(place, &args, &envs, &log)?, tally, &log).map_err(|error| wreck::explain(place, &error))
 }
 
-/// Those that failed run once more, alone.
-fn second_chance(
-    place: &Place,
-    step: &Step<'_>,
-    first: Outcome,
-    args: &[&str],
-    envs: &[(&str, PathBuf)],
-    log: &str,
-) -> Result<((), String)> {
-    if first.broken {
-        return Err(Failure::new("the tests do not run to their end")
-            .log(place.log(log))
-            .into());
-    }
-    if first.failed.is_empty() {
-        return Ok(((), format!("{} passed", first.passed)));
-    }
-    step.say(&format!("a second try, alone: {}", outcome::names(&first.failed)));
-    let log = fresh_log(place, &format!("{log}-again"));
-    let failed = first.failed.iter().map(String::as_str);
-    let args: Vec<&str> = args.iter().copied().chain(failed).collect();
-    let second = run(place, &args, envs, &log)?;
-    verdict(&first, &second, &log)
-}
-
-fn verdict(first: &Outcome, second: &Outcome, log: &Path) -> Result<((), String)> {
-    if second.failed.is_empty() && !second.broken {
-        let (passed, late) = (first.passed + second.passed, outcome::names(&first.failed));
-        return Ok(((), format!("{passed} passed, these at the second try: {late}")));
-    }
-    let what = if second.failed.is_empty() {
-        "the second try does not run to its end".to_owned()
-    } else {
-        format!("failed twice: {}", outcome::names(&second.failed))
+fn verdict(outcome: &Outcome, tally: &Tally, log: &Path) -> Result<((), String)> {
+    tally.count_tests(outcome);
+    let what = match () {
+        () if !outcome.failed.is_empty() => format!("failed: {}", outcome::names(&outcome.failed)),
+        () if outcome.broken => "the tests did not run to their end".into(),
+        () if outcome.passed == 0 => "no test was run".into(),
+        () => return Ok(((), format!("{} passed", outcome.passed))),
     };
-    let mut failure = Failure::new(what).log(log);
-    for line in &second.words {
-        failure = failure.detail(line);
-    }
-    let once: Vec<_> = first.failed.difference(&second.failed).map(String::as_str).collect();
-    if !once.is_empty() {
-        failure = failure.detail(format!("passed at the second try: {}", once.join(", ")));
-    }
-    Err(failure.into())
+    let failure = Failure::new(what).log(log);
+    Err(outcome.words.iter().fold(failure, Failure::detail).into())
 }
 
 /// One run of `cargo test`; a failing test is an outcome, not an error.
@@ -230,7 +187,7 @@ pub fn run_within(
     log: &Path,
 ) -> Result<Outcome> {
     let workspace = Workspace::of(&place.checkout, &place.cache)?;
-    let mut command = workspace.tested();
+    let mut command = workspace.quick("test");
     // A backtrace of a failed assertion says nothing that its message does not.
     command.args(args).env("RUST_BACKTRACE", "0");
     command.envs(envs.iter().map(|(name, value)| (name, value)));

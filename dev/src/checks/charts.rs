@@ -21,10 +21,7 @@ const OPTIONAL: &[&str] = &["serviceMonitor", "podMonitor", "alerts", "dashboard
 pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     let log = place.log("test-charts");
     let _ = std::fs::remove_file(&log);
-    if !tools::missing(place, &[&list::HELM])?.is_empty() {
-        step.say("building helm");
-        tools::build(place, &list::HELM, &place.log("tools"))?;
-    }
+    tools::ensure(place, &[&list::HELM], &place.log("tools"), &|text| step.say(text))?;
     let helm = tools::path(place, &list::HELM)?;
     let images: serde_json::Map<_, _> = images::names()
         .map(|name| (name.to_string(), format!("registry.example.com/shop/{name}:1").into()))

@@ -4,7 +4,9 @@
 pub mod cargo;
 pub mod charts;
 pub mod dashboards;
+mod lint;
 pub mod outcome;
 pub mod soak;
 pub mod suite;
+mod tally;
 mod wreck;

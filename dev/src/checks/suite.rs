@@ -1,161 +1,239 @@
-//! `./shop test`: which checks run, in which order, and what a failing one leaves worth running.
-
-use std::thread::JoinHandle;
+//! `./shop test`: which steps run, in which order, and which are still worth running after a failure.
 
 use anyhow::Result;
+use clap::builder::PossibleValuesParser;
 
 use super::soak::{self, RoundKind};
-use super::{cargo, charts, dashboards, wreck};
+use super::tally::Tally;
+use super::{cargo, charts, dashboards, lint, wreck};
+use crate::choice::Choice;
 use crate::failure::Failure;
 use crate::owner;
-use crate::place::Place;
-use crate::screen::{self, AlreadyPrinted, Screen};
+use crate::place::{Build, Place};
+use crate::screen::{self, AlreadyPrinted, Screen, Step};
+use crate::tools::kubernetes::Kubernetes;
 use crate::verbs::dashboards::Target;
+use crate::verbs::up::embedded::Platform;
 use crate::verbs::{browser, down, fuzz, up};
+
+const WITHOUT_CLUSTER: [&str; 7] = [
+    "format",
+    "compile",
+    "lint",
+    "tests",
+    "charts",
+    "dashboards",
+    "storefront",
+];
+const ON_CLUSTER: [&str; 12] = [
+    "cluster",
+    "tiny-shops",
+    "demo-shop",
+    "browser",
+    "isolation",
+    "end-to-end",
+    "drills",
+    "fuzz",
+    "panels",
+    "alerts",
+    "failover",
+    "power-cut",
+];
 
 #[derive(clap::Args, Debug)]
 pub struct Test {
-    /// Only what needs no cluster
+    /// Run only the steps that need no cluster
     #[arg(long)]
     pub fast: bool,
+    /// Run only this step and those it depends on; may be repeated
+    #[arg(long = "step", value_name = "STEP", conflicts_with = "fast")]
+    #[arg(value_parser = PossibleValuesParser::new([&WITHOUT_CLUSTER[..], &ON_CLUSTER].concat()))]
+    pub steps: Vec<String>,
+    /// Version of Kubernetes in the embedded cluster [default: what the cluster has, at first 1.34 on x86-64]
+    #[arg(long, value_enum, conflicts_with = "fast")]
+    pub kubernetes: Option<Kubernetes>,
     /// Stop another checkout's cluster first (does so by itself when CI=true)
     #[arg(long)]
     pub take_over: bool,
 }
 
-/// What became of one step.
-type Verdict = (&'static str, bool);
+struct Run<'a> {
+    place: &'a Place,
+    chosen: Vec<&'static str>,
+    screen: Screen<'a>,
+    tally: Tally,
+}
 
 /// `ci`: nobody is watching, so another checkout's cluster is stopped and ours is not kept.
 pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
-    let screen = Screen::new(if flags.fast { 6 } else { 18 });
-    let mut verdicts: Vec<Verdict> = vec![
-        ("format", screen.step("format", |_| cargo::format(place)).is_ok()),
-        (
-            "compile",
-            screen.step("compile", |step| cargo::compile(place, step)).is_ok(),
-        ),
-    ];
-    // Tests mostly wait for their servers.
-    let preparing = (!flags.fast).then(|| up::prepare(place));
-    verdicts.push(("tests", screen.step("tests", |step| cargo::unit(place, step)).is_ok()));
-    let charts = screen.step("charts", |step| {
-        step.say("the tools of the cluster are being built");
-        // Whatever went wrong goes wrong again where it is needed, and is told there.
-        let _ = preparing.map(JoinHandle::join);
-        charts::check(place, step)
-    });
-    verdicts.push(("charts", charts.is_ok()));
-    let linted = screen.step("dashboards", |step| dashboards::source(place, step));
-    verdicts.push(("dashboards", linted.is_ok()));
-    let typed = screen.step("storefront", |step| browser::source(place, &|text| step.say(text)));
-    verdicts.push(("storefront", typed.is_ok()));
-    if !flags.fast {
-        verdicts.extend(on_the_cluster(place, &screen, flags.take_over || ci, ci)?);
+    let place = &Place {
+        build: Build::Quick,
+        ..place.clone()
+    };
+    let chosen = choose(flags.fast, &flags.steps);
+    let run = Run {
+        place,
+        screen: Screen::new(chosen.len()),
+        chosen,
+        tally: Tally::default(),
+    };
+    if run.without_cluster() && run.chosen.contains(&"cluster") {
+        let take_over = flags.take_over || ci;
+        let _lock = owner::lock(place, take_over)?;
+        owner::make_room(place, take_over)?;
+        run.on_cluster(flags.kubernetes);
+        if ci {
+            down::stop(place)?;
+        }
     }
-    summary(&verdicts, &screen)
+    run.summary()
 }
 
-/// The promises need a cluster with a shop; without one they are not tried.
-fn on_the_cluster(place: &Place, screen: &Screen<'_>, take_over: bool, ci: bool) -> Result<Vec<Verdict>> {
-    let _lock = owner::lock(place, take_over)?;
-    owner::make_room(place, take_over)?;
-    let log = place.log("test-up");
-    let _ = std::fs::remove_file(&log);
-    let fails = |_| Failure::new("./shop up fails").log(&log);
-    let platform = screen.step("cluster", |step| {
-        let flags = up::Up {
-            nodes: None,
-            // What the promises are written for.
-            size: Some(up::Size::Small),
-            engines: Some(up::Switch::Off),
-            ipv6: false,
-            context: None,
-            registry: None,
-            take_over,
-            debug: false,
-        };
-        let platform = up::embedded(place, &flags, &Screen::within(4, step, log.clone())).map_err(fails)?;
-        Ok((platform, "the operator runs".into()))
-    });
-    let mut verdicts = vec![("cluster", platform.is_ok())];
-    let mut has_shop = false;
-    if let Ok(platform) = platform {
+/// The named steps and those they depend on, in the order of a whole run.
+fn choose(is_fast: bool, named: &[String]) -> Vec<&'static str> {
+    let is_named = |step: &&str| named.iter().any(|name| name == step);
+    let is_needed = |step: &&str| match *step {
+        "compile" => is_named(&"tests") || is_named(&"tiny-shops") || is_named(&"end-to-end"),
+        "cluster" => ON_CLUSTER.iter().any(is_named),
+        "demo-shop" => ON_CLUSTER[3..].iter().any(is_named),
+        _ => false,
+    };
+    let all = WITHOUT_CLUSTER
+        .into_iter()
+        .chain(ON_CLUSTER.into_iter().filter(|_| !is_fast));
+    all.filter(|step| named.is_empty() || is_named(step) || is_needed(step))
+        .collect()
+}
+
+impl Run<'_> {
+    /// Returns nothing if the step failed or was not chosen.
+    fn step<T>(&self, name: &'static str, work: impl FnOnce(&Step<'_>) -> Result<(T, String)>) -> Option<T> {
+        if !self.chosen.contains(&name) {
+            return None;
+        }
+        let result = self.screen.step(name, work);
+        self.tally.end_step(name, result.is_ok());
+        result.ok()
+    }
+
+    fn has_failed(&self, name: &str) -> bool {
+        self.tally.failed_steps().contains(&name)
+    }
+
+    /// Returns false if the workspace does not compile cleanly, which ends the run.
+    fn without_cluster(&self) -> bool {
+        let place = self.place;
+        self.step("format", |_| cargo::format(place));
+        self.step("compile", |step| cargo::compile(place, step));
+        if self.has_failed("compile") {
+            return false;
+        }
+        self.step("lint", |step| lint::check(place, step));
+        self.step("tests", |step| cargo::unit(place, step, &self.tally));
+        self.step("charts", |step| charts::check(place, step));
+        self.step("dashboards", |step| dashboards::source(place, step));
+        self.step("storefront", |step| browser::source(place, &|text| step.say(text)));
+        true
+    }
+
+    fn on_cluster(&self, kubernetes: Option<Kubernetes>) {
+        let (place, log) = (self.place, self.place.log("test-up"));
+        let _ = std::fs::remove_file(&log);
+        let fails = |_| Failure::new("./shop up fails").log(&log);
+        let platform = self.step("cluster", |step| {
+            // The demo shop that the end-to-end tests are written for.
+            let flags = up::Up {
+                size: Some(up::Size::Small),
+                engines: Some(up::Switch::Off),
+                kubernetes,
+                ..up::Up::default()
+            };
+            let choice = Choice {
+                is_minimal: false,
+                ..Choice::make(place, &flags)?
+            };
+            let platform = Platform::start(place, choice, &[], &Screen::within(4, step, log.clone())).map_err(fails)?;
+            Ok((
+                platform,
+                format!("the operator runs on Kubernetes {}", choice.kubernetes.name()),
+            ))
+        });
+        let Some(platform) = platform else { return };
         // First: the demo shop at rest takes most of two slow cores, and beside it every start takes several times as long.
-        let kept = screen.step("tiny shops", |step| cargo::on_tiny_shops(place, step));
-        verdicts.push(("tiny shops", kept.is_ok()));
-        let opened = screen.step("demo shop", |step| {
+        self.step("tiny-shops", |step| cargo::on_tiny_shops(place, step, &self.tally));
+        let opened = self.step("demo-shop", |step| {
             platform
                 .open_shop(place, &Screen::within(2, step, log.clone()))
                 .map_err(fails)?;
             Ok(((), "it is Ready and took an order".into()))
         });
-        has_shop = opened.is_ok();
-        verdicts.push(("demo shop", has_shop));
+        if opened.is_some() {
+            self.on_demo_shop();
+        }
     }
-    if has_shop {
-        let bought = screen.step("browser", |_| browser::check(place));
-        verdicts.push(("browser", bought.is_ok()));
-        let closed = screen.step("isolation", |step| soak::check(place, step, RoundKind::Isolation, &[]));
-        verdicts.push(("isolation", closed.is_ok()));
-        let kept = screen.step("promises", |step| cargo::on_the_demo_shop(place, step));
-        verdicts.push(("promises", kept.is_ok()));
-        has_shop = kept.is_ok() || wreck::is_settled(place);
-    }
-    if has_shop {
+
+    fn on_demo_shop(&self) {
+        let place = self.place;
+        self.step("browser", |_| browser::check(place));
+        self.step("isolation", |step| soak::check(place, step, RoundKind::Isolation, &[]));
+        self.step("end-to-end", |step| cargo::on_the_demo_shop(place, step, &self.tally));
+        if self.has_failed("end-to-end") && !wreck::settles(place) {
+            screen_line!("The demo shop does not recover, so the remaining steps are not run.");
+            return;
+        }
         let drills = &soak::drills::IN_EVERY_TEST;
-        let drilled = screen.step("drills", |step| soak::check(place, step, RoundKind::Drills, drills));
-        verdicts.push(("drills", drilled.is_ok()));
-        verdicts.extend(beside_rehearsals(place, screen));
+        self.step("drills", |step| soak::check(place, step, RoundKind::Drills, drills));
+        self.beside_alert_tests();
         let fault = &[soak::failover::IN_EVERY_TEST];
-        let fenced = screen.step("failover", |step| soak::check(place, step, RoundKind::Failover, fault));
-        verdicts.push(("failover", fenced.is_ok()));
-        let back = screen.step("power cut", |step| soak::check(place, step, RoundKind::Power, &[]));
-        verdicts.push(("power cut", back.is_ok()));
+        self.step("failover", |step| soak::check(place, step, RoundKind::Failover, fault));
+        self.step("power-cut", |step| soak::check(place, step, RoundKind::Power, &[]));
     }
-    if ci {
-        down::stop(place)?;
-    }
-    Ok(verdicts)
-}
 
-/// Rehearsals mostly wait for the next scrape, so they run while other checks work.
-fn beside_rehearsals(place: &Place, screen: &Screen<'_>) -> [Verdict; 3] {
-    std::thread::scope(|scope| {
-        let rehearsals = scope.spawn(|| soak::alerts::check(place, u64::from(std::process::id())));
-        let fuzzed = screen.step("fuzz", |step| fuzz::check(place, step));
-        let drawn = screen.step("panels", |step| dashboards::pages(place, step, &Target::demo(), None));
-        let rehearsed = screen.step("alerts", |step| {
-            step.say("three faults, each ended by its runbook");
-            let rehearsed = rehearsals
-                .join()
-                .map_err(|_| anyhow::anyhow!("the rehearsals panicked"))?;
-            rehearsed.map_err(|error| wreck::explain(place, &error))
+    /// Alert tests mostly wait for the next scrape, so they run while other steps work.
+    fn beside_alert_tests(&self) {
+        let place = self.place;
+        std::thread::scope(|scope| {
+            let fire = || soak::alerts::check(place, u64::from(std::process::id()));
+            let alerts = self.chosen.contains(&"alerts").then(|| scope.spawn(fire));
+            self.step("fuzz", |step| fuzz::check(place, step));
+            self.step("panels", |step| dashboards::pages(place, step, &Target::demo(), None));
+            let Some(alerts) = alerts else { return };
+            self.step("alerts", |step| {
+                step.say("three faults, each ended by its runbook");
+                let fired = alerts.join().map_err(|_| anyhow::anyhow!("the alert tests panicked"))?;
+                fired.map_err(|error| wreck::explain(place, &error))
+            });
         });
-        [
-            ("fuzz", fuzzed.is_ok()),
-            ("panels", drawn.is_ok()),
-            ("alerts", rehearsed.is_ok()),
-        ]
-    })
+    }
+
+    fn summary(&self) -> Result<()> {
+        let (failed, time) = (self.tally.failed_steps(), screen::human(self.screen.elapsed()));
+        screen_line!("\nThe run took {time}.");
+        if !failed.is_empty() {
+            screen_line!(
+                "To repeat the failed steps: ./shop test --step {}",
+                failed.join(" --step ")
+            );
+        }
+        screen_line!("{}", self.tally.line());
+        if failed.is_empty() {
+            return Ok(());
+        }
+        Err(anyhow::anyhow!("checks failed").context(AlreadyPrinted))
+    }
 }
 
-fn summary(verdicts: &[Verdict], screen: &Screen<'_>) -> Result<()> {
-    let failed: Vec<&str> = verdicts
-        .iter()
-        .filter(|(_, passed)| !passed)
-        .map(|(name, _)| *name)
-        .collect();
-    let time = screen::human(screen.elapsed());
-    if failed.is_empty() {
-        screen_line!("\nall {} passed ({time})", verdicts.len());
-        return Ok(());
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_brings_those_it_depends_on() {
+        let named = |name: &str| choose(false, &[name.to_owned()]);
+        assert_eq!(named("charts"), ["charts"]);
+        assert_eq!(named("tiny-shops"), ["compile", "cluster", "tiny-shops"]);
+        assert_eq!(named("failover"), ["cluster", "demo-shop", "failover"]);
+        assert_eq!(choose(true, &[]), WITHOUT_CLUSTER);
+        assert_eq!(choose(false, &[]), [&WITHOUT_CLUSTER[..], &ON_CLUSTER].concat());
     }
-    screen_line!(
-        "\n{} of {} failed: {} ({time})",
-        failed.len(),
-        verdicts.len(),
-        failed.join(", ")
-    );
-    Err(anyhow::anyhow!("checks failed").context(AlreadyPrinted))
 }

@@ -10,22 +10,15 @@ use crate::failure::Failure;
 use crate::kube::{self, Kube};
 use crate::place::Place;
 use crate::shop::act::Admin;
-use crate::shop::{demo, progress};
 
 /// Of each kind of line.
 const SHOWN: usize = 6;
 const COLUMNS: usize = 300;
 
-pub fn is_settled(place: &Place) -> bool {
-    let shop = Cluster::kube(place).and_then(|kube| demo::get(&kube));
-    shop.is_ok_and(|shop| shop.is_some_and(|shop| progress::unsettled(&shop).is_none()))
-}
-
-/// Gives the shop some minutes to settle, and fails with `failure` if it does not.
-pub fn rule_out(place: &Place, failure: Failure) -> Result<()> {
-    let kube = Cluster::kube(place)?;
-    let settled = Admin::new(place, &kube, 0).and_then(|admin| admin.wait_until_settled());
-    settled.map_err(|why| describe(place, failure).detail(format!("{why:#}")).into())
+/// Gives the demo shop some minutes to settle.
+pub fn settles(place: &Place) -> bool {
+    let settle = |kube: Kube| Admin::new(place, &kube, 0)?.wait_until_settled();
+    Cluster::kube(place).and_then(settle).is_ok()
 }
 
 /// The error, with what is wrong in the cluster.

@@ -31,14 +31,14 @@ impl AddonImages {
         })
     }
 
-    /// Builds and pushes what the registry does not have.
-    pub fn ensure(place: &Place, log: &Path) -> Result<AddonImages> {
-        for tool in [&list::PAUSE, &list::COREDNS, &list::METRICS_SERVER] {
+    /// Builds and pushes those that the registry does not have.
+    pub fn ensure(place: &Place, tools: &[&Tool], log: &Path) -> Result<()> {
+        for tool in tools {
             if !registry::has(&name(tool), &tag(place, tool)?) {
                 push(place, tool, log).with_context(|| format!("the image of {} cannot be made", tool.name))?;
             }
         }
-        Self::references(place)
+        Ok(())
     }
 }
 

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
@@ -16,21 +17,38 @@ use crate::kube::{self, Kube};
 use crate::place::Place;
 use crate::wait::{self, Look};
 
-const MANIFESTS: &[&str] = &[
-    include_str!("manifests/coredns.yaml"),
-    include_str!("manifests/metrics-server.yaml"),
-    include_str!("manifests/storage-class.yaml"),
-];
+/// Manifests that are applied together, and the Deployment in `kube-system` that they create.
+pub struct Addon {
+    pub deployment: &'static str,
+    manifests: &'static [&'static str],
+}
 
-const DEPLOYMENTS: &[(&str, &str)] = &[("kube-system", "coredns"), ("kube-system", "metrics-server")];
+pub const DNS_AND_STORAGE: Addon = Addon {
+    deployment: "coredns",
+    manifests: &[
+        include_str!("manifests/coredns.yaml"),
+        include_str!("manifests/storage-class.yaml"),
+    ],
+};
+
+pub const METRICS: Addon = Addon {
+    deployment: "metrics-server",
+    manifests: &[include_str!("manifests/metrics-server.yaml")],
+};
+
+impl Addon {
+    fn marker(&self, place: &Place) -> PathBuf {
+        place.state().join(format!("{}.digest", self.deployment))
+    }
+}
 
 /// Applies them unless the very same were applied to this cluster before.
-pub fn ensure(place: &Place, kube: &Kube, images: &AddonImages, family: Family) -> Result<()> {
-    let objects = objects(place, images, family)?;
+pub fn ensure(place: &Place, kube: &Kube, addon: &Addon, images: &AddonImages, family: Family) -> Result<()> {
+    let objects = objects(place, addon, images, family)?;
     let mut hasher = DefaultHasher::new();
     serde_json::to_string(&objects)?.hash(&mut hasher);
     let digest = format!("{:016x}", hasher.finish());
-    let marker = place.state().join("addons.digest");
+    let marker = addon.marker(place);
     if std::fs::read_to_string(&marker).is_ok_and(|before| before == digest) {
         return Ok(());
     }
@@ -38,13 +56,13 @@ pub fn ensure(place: &Place, kube: &Kube, images: &AddonImages, family: Family) 
     std::fs::write(&marker, digest).context("cannot note what was applied")
 }
 
-pub fn wait_until_available(place: &Place, kube: &Kube) -> Result<()> {
+pub fn wait_until_available(place: &Place, kube: &Kube, addon: &Addon) -> Result<()> {
     let look = || {
-        let waiting = unavailable(kube)?;
-        Ok(if waiting.is_empty() {
+        let found = kube.get("kube-system", "deployment", addon.deployment)?;
+        Ok(if found.is_some_and(|found| kube::is_true(&found, "Available")) {
             Look::Ready(())
         } else {
-            Look::NotYet(waiting.join(", "))
+            Look::NotYet(format!("{} is not available", addon.deployment))
         })
     };
     wait::until(
@@ -54,33 +72,20 @@ pub fn wait_until_available(place: &Place, kube: &Kube) -> Result<()> {
         look,
     )
     .map_err(|error| {
-        let _ = std::fs::remove_file(place.state().join("addons.digest"));
+        let _ = std::fs::remove_file(addon.marker(place));
         let mut failure = Failure::new(error.to_string()).way_out("kubectl -n kube-system describe pods says more");
         failure.details = crate::failure::explain(&error, 0);
         failure.into()
     })
 }
 
-fn unavailable(kube: &Kube) -> Result<Vec<String>> {
-    let deployments = kube.items(&["get", "deployments", "--all-namespaces"])?;
-    let available: Vec<(&str, &str)> = deployments
-        .iter()
-        .filter(|found| kube::is_true(found, "Available"))
-        .filter_map(|found| {
-            Some((
-                found["metadata"]["namespace"].as_str()?,
-                found["metadata"]["name"].as_str()?,
-            ))
-        })
-        .collect();
-    let missing = DEPLOYMENTS.iter().filter(|wanted| !available.contains(wanted));
-    Ok(missing.map(|(_, name)| format!("{name} is not available")).collect())
-}
-
-fn objects(place: &Place, images: &AddonImages, family: Family) -> Result<Vec<Value>> {
+fn objects(place: &Place, addon: &Addon, images: &AddonImages, family: Family) -> Result<Vec<Value>> {
     let by_name = BTreeMap::from([("coredns", &images.coredns), ("metrics-server", &images.metrics_server)]);
-    let mut objects = vec![certificate(place)?];
-    for manifest in MANIFESTS {
+    let mut objects = Vec::new();
+    if addon.deployment == METRICS.deployment {
+        objects.push(certificate(place)?);
+    }
+    for manifest in addon.manifests {
         objects.extend(kube::parse_documents(manifest)?);
     }
     let authority = pki::base64(&place.pki().join("ca.crt"))?;
@@ -148,7 +153,9 @@ mod tests {
             coredns: image("coredns"),
             metrics_server: image("metrics-server"),
         };
-        let objects = objects(&place, &images, Family::Ipv6).unwrap();
+        let objects = [DNS_AND_STORAGE, METRICS]
+            .map(|addon| objects(&place, &addon, &images, Family::Ipv6).unwrap())
+            .concat();
         let used: Vec<_> = objects
             .iter()
             .filter_map(|object| object.pointer("/spec/template/spec/containers/0/image")?.as_str())

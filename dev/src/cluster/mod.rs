@@ -30,6 +30,7 @@ use crate::process::{self, Daemon, Record, Records};
 use crate::tools::{self, list, list::Tool};
 use crate::wait::{self, Look};
 use addon_images::AddonImages;
+use addons::Addon;
 use address::{
     API_PORT, CONTROLLER_MANAGER_PORT, ETCD_CLIENT, ETCD_PORT, Family, Node, REGISTRY_PORT, SCHEDULER_PORT, VOLUME_PORT,
 };
@@ -134,12 +135,17 @@ impl<'a> Cluster<'a> {
         self.wait_until_ready(&[node], &kube, &nodes, restarted.then_some(since.as_str()), &|_| ())
     }
 
-    /// DNS, metrics and the StorageClass.
-    pub fn start_services(&self, progress: &dyn Fn(&str)) -> Result<()> {
-        progress("cluster services");
+    pub fn start_addon(&self, addon: &Addon, progress: &dyn Fn(&str)) -> Result<()> {
+        progress(&format!("starting {}", addon.deployment));
         let kube = Self::kube(self.place)?;
-        addons::ensure(self.place, &kube, &AddonImages::references(self.place)?, self.family)?;
-        addons::wait_until_available(self.place, &kube)
+        addons::ensure(
+            self.place,
+            &kube,
+            addon,
+            &AddonImages::references(self.place)?,
+            self.family,
+        )?;
+        addons::wait_until_available(self.place, &kube, addon)
     }
 
     pub fn nodes(&self) -> Result<Nodes<'_>> {

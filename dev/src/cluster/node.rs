@@ -37,6 +37,8 @@ impl Nodes<'_> {
             resolv_conf: resolv_conf(),
             pause_image: self.pause_image.clone(),
             machine: self.machine,
+            kubernetes: crate::choice::kubernetes(self.place),
+            plugins: cni_plugins(),
         }
     }
 
@@ -182,6 +184,13 @@ fn write_files(setup: &Setup) -> Result<String> {
     }
     std::fs::create_dir_all(&setup.runtime)?;
     Ok(containerd + &hosts)
+}
+
+/// Distributions install them in different places.
+fn cni_plugins() -> PathBuf {
+    let folders = ["/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni"].map(Path::new);
+    let found = folders.into_iter().find(|folder| folder.join("bridge").is_file());
+    found.unwrap_or(folders[0]).to_path_buf()
 }
 
 /// systemd-resolved's stub address means something else inside a pod; its full list does not.

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use serde_json::{Value, json};
 
 use super::address::{Family, Node, REGISTRY};
+use crate::tools::kubernetes::Kubernetes;
 
 /// Everything a node's configuration is made of.
 pub struct Setup {
@@ -20,6 +21,9 @@ pub struct Setup {
     pub resolv_conf: PathBuf,
     pub pause_image: String,
     pub machine: Machine,
+    pub kubernetes: Kubernetes,
+    /// The directory of the CNI plugins.
+    pub plugins: PathBuf,
 }
 
 /// What the machine has.
@@ -48,34 +52,56 @@ impl Setup {
 
     pub fn containerd(&self) -> String {
         let quoted = |path: PathBuf| json!(path).to_string();
+        let (pause, plugins) = (json!(self.pause_image), quoted(self.plugins.clone()));
+        // Debian's containerd 1.7 has one plugin for what containerd 2 has split in two, and other names for some settings.
+        let (version, images, runtime, own, plugins) = if self.kubernetes == Kubernetes::FromSource {
+            // By default every container is asked every second, for figures that the kubelet takes from the kernel itself.
+            let own = format!(
+                "stats_collect_period = \"1m\"\nstats_retention_period = \"5m\"\n\
+                 [plugins.'io.containerd.cri.v1.images'.pinned_images]\nsandbox = {pause}"
+            );
+            let plugins = format!("bin_dirs = [{plugins}]");
+            (
+                3,
+                "io.containerd.cri.v1.images",
+                "io.containerd.cri.v1.runtime",
+                own,
+                plugins,
+            )
+        } else {
+            let own = format!("stats_collect_period = 60\nsandbox_image = {pause}");
+            let plugins = format!("bin_dir = {plugins}");
+            (
+                2,
+                "io.containerd.grpc.v1.cri",
+                "io.containerd.grpc.v1.cri",
+                own,
+                plugins,
+            )
+        };
         format!(
-            r#"version = 3
+            r#"version = {version}
 root = {root}
 state = {state}
 disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.internal.v1.tracing", "io.containerd.tracing.processor.v1.otlp", "io.containerd.nri.v1.nri"]
 [grpc]
 address = {socket}
-[plugins.'io.containerd.cri.v1.images'.pinned_images]
-sandbox = {pause}
-[plugins.'io.containerd.cri.v1.images'.registry]
-config_path = {registries}
-[plugins.'io.containerd.cri.v1.runtime']
+[plugins.'{runtime}']
 restrict_oom_score_adj = true
 netns_mounts_under_state_dir = true
 tolerate_missing_hugetlb_controller = true
-# By default every container is asked every second, for figures that this kubelet takes from the kernel itself.
-stats_collect_period = "1m"
-stats_retention_period = "5m"
-[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
+{own}
+[plugins.'{images}'.registry]
+config_path = {registries}
+[plugins.'{runtime}'.containerd.runtimes.runc]
 runtime_type = "io.containerd.runc.v2"
-[plugins.'io.containerd.cri.v1.runtime'.cni]
-bin_dirs = ["/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni"]
+[plugins.'{runtime}'.cni]
+{plugins}
 conf_dir = {cni}
 "#,
             root = quoted(self.root.join("containerd")),
             state = quoted(self.runtime.join("containerd")),
             socket = quoted(self.socket()),
-            pause = json!(self.pause_image),
             registries = quoted(self.root.join("registries")),
             cni = quoted(self.root.join("cni")),
         )
@@ -143,10 +169,15 @@ conf_dir = {cni}
     }
 
     pub fn kube_proxy(&self) -> Value {
+        let gates = match self.kubernetes {
+            Kubernetes::Oldest => json!({"NFTablesProxyMode": true}),
+            _ => json!({}),
+        };
         json!({
             "apiVersion": "kubeproxy.config.k8s.io/v1alpha1",
             "kind": "KubeProxyConfiguration",
             "mode": "nftables",
+            "featureGates": gates,
             "clientConnection": {"kubeconfig": self.pki.join("proxy.conf")},
             "clusterCIDR": self.family.pods(),
             "hostnameOverride": self.node.name(),
@@ -192,6 +223,8 @@ mod tests {
             pki: "/pki".into(),
             resolv_conf: "/etc/resolv.conf".into(),
             pause_image: "r/pause:1".into(),
+            kubernetes: Kubernetes::Usual,
+            plugins: "/usr/lib/cni".into(),
             machine: Machine {
                 cpus: 2,
                 memory_bytes: 1 << 34,

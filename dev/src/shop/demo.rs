@@ -14,6 +14,8 @@ pub const NAME: &str = "demo";
 pub const NAMESPACE: &str = "default";
 /// The sections that `--engines` switches.
 pub const ENGINES: [&str; 2] = ["kafka", "opensearch"];
+/// Components without which a shop is Ready, but the demo is not complete.
+pub const OPTIONAL: [&str; 3] = ["kafka", "opensearch", "storage"];
 pub const NODE_PORT: u16 = 30080;
 
 /// Where customers find it on the embedded cluster.
@@ -22,8 +24,35 @@ pub fn gateway(place: &Place) -> String {
     format!("http://{}", host_port(&node, NODE_PORT))
 }
 
-/// Applies it; `node_port` only where the nodes' addresses can be reached from here.
-pub fn apply(place: &Place, kube: &Kube, size: Size, has_engines: bool, node_port: bool) -> Result<()> {
+/// Which variant of the demo shop to run.
+#[derive(Clone, Copy, Debug)]
+pub struct Demo {
+    pub size: Size,
+    /// Only what an order needs: no object storage, no observability, no engines.
+    pub is_minimal: bool,
+    pub has_engines: bool,
+    /// Only where the nodes' addresses can be reached from here.
+    pub has_node_port: bool,
+}
+
+impl Demo {
+    /// The images that this variant does not start.
+    pub fn unused_images(self) -> Vec<&'static str> {
+        match (self.is_minimal, self.has_engines) {
+            (true, _) => [ENGINES, ["storage", "observability"]].concat(),
+            (false, false) => ENGINES.to_vec(),
+            (false, true) => Vec::new(),
+        }
+    }
+}
+
+pub fn apply(place: &Place, kube: &Kube, demo: Demo) -> Result<()> {
+    kube.apply(&manifests(place, demo)?)
+}
+
+/// The ShopDeployment and its drill.
+fn manifests(place: &Place, demo: Demo) -> Result<[Value; 2]> {
+    let size = demo.size;
     let name = match size {
         Size::Tiny => "tiny",
         Size::Lean | Size::Small => "small",
@@ -35,20 +64,24 @@ pub fn apply(place: &Place, kube: &Kube, size: Size, has_engines: bool, node_por
     drill["spec"]["guards"]["errorBudgetLeft"] = json!(0);
     // Two processors have little to spare.
     drill["spec"]["ordersPerSecond"] = json!(1);
-    let mut shop = as_demo(example(place, name)?, node_port);
+    let mut shop = as_demo(example(place, name)?, demo.has_node_port);
     if size == Size::Lean {
         shop["spec"]["observability"]["mode"] = json!("none");
         shop["spec"]["postgres"]["orders"]["shards"] = json!(1);
         shop["spec"]["redis"] = json!({"shards": 1, "replicas": 0});
     }
     let spec = shop["spec"].as_object_mut().context("the example has no spec")?;
+    if demo.is_minimal {
+        spec.remove("storage");
+        spec["observability"]["mode"] = json!("none");
+    }
     for name in ENGINES {
-        match has_engines {
+        match demo.has_engines && !demo.is_minimal {
             true => spec.insert(name.into(), json!({})),
             false => spec.remove(name),
         };
     }
-    kube.apply(&[shop, drill])
+    Ok([shop, drill])
 }
 
 fn example(place: &Place, name: &str) -> Result<Value> {
@@ -114,6 +147,33 @@ pub fn is_one_process(kube: &Kube) -> Result<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_minimal_demo_starts_nothing_whose_image_is_not_built() {
+        let place = Place {
+            checkout: concat!(env!("CARGO_MANIFEST_DIR"), "/..").into(),
+            cache: "/nowhere".into(),
+            build: crate::place::Build::Quick,
+        };
+        for (is_minimal, has_engines) in [(true, true), (false, true), (false, false)] {
+            let demo = Demo {
+                size: Size::Small,
+                is_minimal,
+                has_engines,
+                has_node_port: true,
+            };
+            let [shop, _] = manifests(&place, demo).unwrap();
+            for image in ["kafka", "opensearch", "storage", "observability"] {
+                let section = &shop["spec"][image];
+                let is_started = section.is_object() && section["mode"] != "none";
+                assert_eq!(
+                    is_started,
+                    !demo.unused_images().contains(&image),
+                    "{image} in {demo:?}"
+                );
+            }
+        }
+    }
 
     #[test]
     fn the_example_stays_as_it_is_but_for_name_address_and_requests() {

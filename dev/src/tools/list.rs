@@ -1,4 +1,4 @@
-//! Which programs are built. A table: nothing is decided here.
+//! Which programs are needed, and the Go package that each can be compiled from. A table: nothing is decided here.
 
 /// A program of a Go module in this repository, or of one that it pins.
 #[derive(Debug, PartialEq, Eq)]
@@ -118,8 +118,8 @@ pub static VICTORIA: &[&Tool] = &[
 /// What `--context` needs: someone else runs the cluster.
 pub static CLIENTS: &[&Tool] = &[&KUBECTL, &HELM];
 
-/// What the embedded cluster needs, the quick ones first.
-pub static ALL: &[&Tool] = &[
+/// What the embedded cluster needs before a shop can sell. Autoscaling also needs [`METRICS_SERVER`].
+pub static CLUSTER: &[&Tool] = &[
     &PAUSE,
     &ETCD,
     &SHIM,
@@ -133,6 +133,5 @@ pub static ALL: &[&Tool] = &[
     &API_SERVER,
     &HELM,
     &VOLUME,
-    &METRICS_SERVER,
     &COREDNS,
 ];

@@ -36,7 +36,7 @@ pub fn run(place: &Place, flags: &Browser) -> Result<()> {
 
 /// A step of `./shop test`.
 pub fn check(place: &Place) -> Result<((), String)> {
-    suite(place, SUITES[0]).or_else(|_| suite(place, SUITES[0]).map(|((), told)| ((), told + ", at the second try")))
+    suite(place, SUITES[0])
 }
 
 /// Tells how many tests have passed, and what they have measured.

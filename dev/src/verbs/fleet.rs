@@ -56,9 +56,7 @@ pub fn run(place: &Place, flags: &Fleet) -> Result<()> {
         &list::SCHEDULER,
         &list::KUBECTL,
     ];
-    for tool in tools::missing(place, &needed)? {
-        tools::build(place, tool, &place.log("fleet"))?;
-    }
+    tools::ensure(place, &needed, &place.log("fleet"), &|_| ())?;
     for tool in needed {
         given[tool.name] = json!(tools::path(place, tool)?);
     }

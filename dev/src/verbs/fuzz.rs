@@ -84,32 +84,23 @@ pub fn run(place: &Place, flags: &Fuzz) -> Result<()> {
 }
 
 /// A step of `./shop test`: every service once, as the first of its roles, with few examples and always the same seed.
-/// So what a request causes fails at the second try too, and a wait in vain on a saturated machine does not.
 pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     const EXAMPLES: u32 = 5;
     const SEED: u64 = 1;
     step.say("accounts and a product");
-    let (mut all, mut late) = (Sent::default(), String::new());
-    let mut fuzz = at_most_twice(&mut late, || Session::begin(place, EXAMPLES, SEED))?;
+    let mut all = Sent::default();
+    let mut fuzz = Session::begin(place, EXAMPLES, SEED)?;
     for (name, committed) in &documented(place)? {
-        let sent = at_most_twice(&mut late, || fuzz.service(name, committed, &roles(name)[..1], step))?;
+        let sent = fuzz.service(name, committed, &roles(name)[..1], step)?;
         all.operations += sent.operations;
         all.requests += sent.requests;
     }
-    at_most_twice(&mut late, || fuzz.clean())?;
+    fuzz.clean()?;
     let (operations, requests) = (all.operations, all.requests);
     Ok((
         (),
-        format!("{operations} operations, {requests} requests, all answers documented{late}"),
+        format!("{operations} operations, {requests} requests, all answers documented"),
     ))
-}
-
-/// Adds to `told` why the first try failed.
-fn at_most_twice<T>(told: &mut String, mut work: impl FnMut() -> Result<T>) -> Result<T> {
-    work().or_else(|first| {
-        *told += &format!("; at the second try, after {first}");
-        work()
-    })
 }
 
 fn line(sent: Sent, roles: &[&str]) -> String {
@@ -153,8 +144,7 @@ impl<'a> Session<'a> {
         let folder = place.state().join("fuzz");
         user::make_folder(&folder)?;
         let merchant = Account::new(&kube, &gateway, "merchant")?;
-        // The same merchant gets the same product again, so none is left without stock.
-        let product = at_most_twice(&mut String::new(), || product(&gateway, &merchant.token(&gateway)?))?;
+        let product = product(&gateway, &merchant.token(&gateway)?)?;
         let fuzzer = Fuzzer {
             bin,
             settings,

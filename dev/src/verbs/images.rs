@@ -29,7 +29,7 @@ pub fn run(place: &Place, flags: &Images) -> Result<()> {
     };
     let place = &Place { build, ..place.clone() };
     let built = Screen::new(1).step("images", |step| {
-        let built = self::build(place, registry, &|text| step.say(text))?;
+        let built = self::build(place, registry, &[], &|text| step.say(text))?;
         let text = format!("{} images, {}", built.references.len(), screen::size(built.bytes));
         Ok((built, text))
     })?;
@@ -44,13 +44,14 @@ pub fn run(place: &Place, flags: &Images) -> Result<()> {
 }
 
 /// The log starts anew, so that its end belongs to this run.
-pub fn build(place: &Place, registry: Option<&str>, progress: &dyn Fn(&str)) -> Result<Built> {
+pub fn build(place: &Place, registry: Option<&str>, skipped: &[&str], progress: &dyn Fn(&str)) -> Result<Built> {
     let log = place.log("images");
     let _ = std::fs::remove_file(&log);
     let own = crate::cluster::address::REGISTRY;
     let request = Request {
         place,
         registry,
+        skipped,
         plain_http: registry.is_some_and(|registry| registry == own || registry.starts_with(&format!("{own}/"))),
         log: &log,
         progress,

@@ -12,7 +12,7 @@ use crate::cluster::address::host_port;
 use crate::images;
 use crate::kube::Kube;
 use crate::owner;
-use crate::place::Place;
+use crate::place::{Build, Place};
 use crate::shop::{datastores, demo};
 use crate::user;
 
@@ -45,6 +45,7 @@ pub fn run(place: &Place, verb: &str, passed: &ShopLoadArgs) -> Result<()> {
             !demo::has_engines(&Cluster::kube(place)?)?,
             "benches measure the shop without Kafka and OpenSearch: ./shop up --engines off"
         );
+        warn_of_quick_build(place);
         let pods = demo::pods(&Cluster::kube(place)?)?;
         command.env(
             "SHOP_LOAD_PODS",
@@ -67,6 +68,15 @@ pub fn run(place: &Place, verb: &str, passed: &ShopLoadArgs) -> Result<()> {
         std::process::exit(ended.code().unwrap_or(1));
     }
     Ok(())
+}
+
+/// Figures of mostly unoptimised binaries say nothing about a release.
+pub fn warn_of_quick_build(place: &Place) {
+    if place.build != Build::Release {
+        eprintln!(
+            "shop: this cluster runs unoptimised binaries; for meaningful figures, first run ./shop up --release"
+        );
+    }
 }
 
 /// As the capacity model names it: `order-work`, `orders`, `orders-standby`, `orders-pooler`.

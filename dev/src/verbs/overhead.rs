@@ -38,6 +38,7 @@ pub fn run(place: &Place, flags: &Overhead) -> Result<()> {
         return load::run(place, "overhead", passed);
     }
     owner::running(place)?;
+    load::warn_of_quick_build(place);
     let (kube, program) = (Cluster::kube(place)?, load::program(place)?);
     if flags.gateway {
         return gateway::compare(place, &kube, &program, passed);

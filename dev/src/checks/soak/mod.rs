@@ -23,6 +23,7 @@ use clap::builder::PossibleValuesParser;
 
 use super::{cargo, outcome, wreck};
 use crate::cluster::Cluster;
+use crate::cluster::address::REGISTRY;
 use crate::command;
 use crate::failure::Failure;
 use crate::kube::Kube;
@@ -31,7 +32,7 @@ use crate::place::Place;
 use crate::screen::{self, Step};
 use crate::shop::act;
 use crate::shop::fault::Injected;
-use crate::verbs::browser;
+use crate::verbs::{browser, images};
 
 #[derive(clap::Args, Debug)]
 pub struct Soak {
@@ -72,7 +73,7 @@ pub struct Soak {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum RoundKind {
-    /// Load, faults, audit, and the random promises
+    /// Load, faults, audit, and the long end-to-end tests
     All,
     /// Load, faults, audit
     Faults,
@@ -84,7 +85,7 @@ pub enum RoundKind {
     Drills,
     /// Load, two acts of ordinary administration, audit
     Week,
-    /// The random promises of the end-to-end tests
+    /// The long and the random end-to-end tests
     Promises,
     /// For each alert a fault that makes it fire, and its runbook; goes on where the last run stopped
     Alerts,
@@ -92,7 +93,7 @@ pub enum RoundKind {
     Stores,
     /// Load and faults until every metric of the dashboards has moved
     Panels,
-    /// Load while NetworkPolicies are enforced, then every port of every part is tried from every other
+    /// Load while NetworkPolicies are enforced, then every port of every component is tried from every other
     Isolation,
     /// Customers and staff in Chromium: all of ./shop browser
     Browser,
@@ -259,6 +260,8 @@ impl RoundKind {
 }
 
 fn promises(round: &Round<'_>) -> Result<String> {
+    // `./shop up` builds only the images that the demo starts.
+    images::build(round.place, Some(REGISTRY), &[], &|_| ())?;
     let envs = [
         ("KUBECONFIG", round.place.kubeconfig()),
         ("SHOP_E2E_SEED", round.seed.to_string().into()),
@@ -267,7 +270,7 @@ fn promises(round: &Round<'_>) -> Result<String> {
         ("SHOP_E2E_MINUTES", MINUTES.to_string().into()),
     ];
     let args = [
-        &cargo::PROMISES[..],
+        &cargo::END_TO_END[..],
         // A shop that starts beside a fault in another saturates two processors.
         &["--", "--include-ignored", "--test-threads=1"],
         &cargo::LONG,
@@ -279,10 +282,10 @@ fn promises(round: &Round<'_>) -> Result<String> {
     let outcome = cargo::run_within(limit, round.place, &args, &envs, &round.log)?;
     anyhow::ensure!(
         !outcome.broken && outcome.failed.is_empty(),
-        "promises broken: {}",
+        "end-to-end tests failed: {}",
         outcome::names(&outcome.failed)
     );
-    Ok(format!("{} promises kept", outcome.passed))
+    Ok(format!("{} end-to-end tests passed", outcome.passed))
 }
 
 /// A number with s, m or h.

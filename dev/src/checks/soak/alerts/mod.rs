@@ -97,9 +97,7 @@ pub fn check(place: &Place, seed: u64) -> Result<((), String)> {
 }
 
 fn prepare(round: &Round<'_>) -> Result<()> {
-    for tool in tools::missing(round.place, &[&VMALERT])? {
-        tools::build(round.place, tool, &round.place.log("tools"))?;
-    }
+    tools::ensure(round.place, &[&VMALERT], &round.place.log("tools"), &|_| ())?;
     Ok(())
 }
 

@@ -1,0 +1,141 @@
+//! `./shop up`: from nothing to a shop that has taken an order. Each step does only what is missing, so an interrupted run
+//! continues where it stopped.
+
+pub mod embedded;
+mod foreign;
+mod steps;
+
+use anyhow::Result;
+use serde::{Deserialize, Serialize};
+
+use crate::choice::Choice;
+use crate::cluster::address::MOST_NODES;
+use crate::owner;
+use crate::place::{Build, Place};
+use crate::screen::{self, Screen};
+use crate::shop::demo;
+use crate::tools::kubernetes::Kubernetes;
+
+#[derive(clap::Args, Debug, Clone, Default)]
+pub struct Up {
+    /// Nodes of the embedded cluster [default: as many as it had last, at first 3]
+    #[arg(long, value_parser = clap::value_parser!(u8).range(1..=i64::from(MOST_NODES)))]
+    pub nodes: Option<u8>,
+    /// Size of the demo shop [default: what it was last on the embedded cluster, at first small]
+    #[arg(long, value_enum)]
+    pub size: Option<Size>,
+    /// Kafka and OpenSearch in the demo [default: as last asked, else on from 4 processors and 12 GiB; off with --context]
+    #[arg(long, value_enum)]
+    pub engines: Option<Switch>,
+    /// Give nodes, pods and Services IPv6 addresses only [default: what the cluster has, at first IPv4]
+    #[arg(long, conflicts_with = "context")]
+    pub ipv6: bool,
+    /// Use this context of your kubeconfig instead of the embedded cluster
+    #[arg(long, requires = "registry")]
+    pub context: Option<String>,
+    /// Push the images there, e.g. registry.example.com/team; goes with --context
+    #[arg(long, requires = "context")]
+    pub registry: Option<String>,
+    /// Stop another checkout's cluster first
+    #[arg(long)]
+    pub take_over: bool,
+    /// Version of Kubernetes in the embedded cluster [default: what the cluster has, at first 1.34 on x86-64]
+    #[arg(long, value_enum, conflicts_with = "context")]
+    pub kubernetes: Option<Kubernetes>,
+    /// Run optimised binaries, as benchmarks require. They take much longer to compile [default with --context]
+    #[arg(long, conflicts_with = "debug")]
+    pub release: bool,
+    /// Run mostly unoptimised binaries, as the tests do [default on the embedded cluster]
+    #[arg(long)]
+    pub debug: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Size {
+    Tiny,
+    /// Small with one shard, one Redis and no observability, for measuring failovers on a slow machine
+    Lean,
+    Small,
+    Medium,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Switch {
+    On,
+    Off,
+}
+
+pub fn run(place: &Place, flags: &Up) -> Result<()> {
+    let with = |build: Build| Place { build, ..place.clone() };
+    let elapsed = match &flags.context {
+        Some(context) => {
+            let screen = Screen::new(foreign::STEPS);
+            let build = if flags.debug { Build::Quick } else { Build::Release };
+            foreign::run(&with(build), flags, context, &screen)?;
+            screen.elapsed()
+        }
+        None => {
+            let _lock = owner::lock(place, flags.take_over)?;
+            owner::make_room(place, flags.take_over)?;
+            let choice = Choice::make(place, flags)?;
+            let screen = Screen::new(embedded::steps(&choice));
+            embedded::run(&with(choice.build()), choice, &screen)?;
+            if let Some(why) = choice.without_engines() {
+                screen_line!("\nKafka and OpenSearch were not built: {why}. ./shop up --engines on adds them.");
+            }
+            screen.elapsed()
+        }
+    };
+    let time = screen::human(elapsed);
+    screen_line!("\nshop {} is Ready ({time}).  Try:", demo::NAME);
+    for (what, why) in hints(flags.context.as_deref(), &demo::gateway(place)) {
+        screen_line!("{}", format!("  {what:<55}{why}").trim_end());
+    }
+    Ok(())
+}
+
+/// What to try next, on the cluster the shop is on, with a word why where it is not plain. `gateway` is that of the
+/// embedded one.
+fn hints(context: Option<&str>, gateway: &str) -> Vec<(String, &'static str)> {
+    let storefront = |url: &str| (url.to_owned(), "the storefront, in your browser");
+    match context {
+        Some(context) => {
+            let kubectl = format!("kubectl --context {context}");
+            vec![
+                (format!("{kubectl} get shop -o wide"), ""),
+                (
+                    format!("{kubectl} port-forward service/{}-gateway 8080:80 &", demo::NAME),
+                    "",
+                ),
+                storefront("http://127.0.0.1:8080"),
+            ]
+        }
+        None => vec![
+            (
+                r#"eval "$(./shop env)""#.to_string(),
+                "kubectl, its plugin and helm on your PATH",
+            ),
+            ("kubectl shop status".to_string(), ""),
+            ("./shop dashboards".to_string(), "dashboards, alerts, traces and logs"),
+            ("./shop down".to_string(), ""),
+            storefront(gateway),
+        ],
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hints_for_somebody_elses_cluster_name_it() {
+        let hints = hints(Some("prod"), "");
+        assert!(
+            hints
+                .iter()
+                .all(|(what, _)| what.contains("--context prod") || what.contains("127.0.0.1"))
+        );
+    }
+}
