@@ -45,8 +45,7 @@ impl Wish<'_> {
         problems: &mut Problems,
         build: impl Fn(Layout, Storage, &mut Problems) -> Database,
     ) -> Database {
-        let mut layouts = self.layouts();
-        let foreign = self.remove_foreign(&mut layouts);
+        let (mut layouts, foreign) = self.own_layouts();
         let Some(last) = layouts.pop_last() else {
             let storage = Storage {
                 size: self.size.unwrap_or(new.1),
@@ -119,7 +118,10 @@ impl Wish<'_> {
             return Err(None);
         }
         let status = self.context.status;
-        if !self.has_servers(from) && !status.is_some_and(|it| it.has_sold()) {
+        let has_servers = self
+            .scopes(from)
+            .any(|it| self.context.shape.stateful_sets.contains_key(&it));
+        if !has_servers && !status.is_some_and(|it| it.has_sold()) {
             for (field, is, written) in differences {
                 problems.add(
                     self.field(field),
@@ -300,7 +302,7 @@ impl Wish<'_> {
     }
 
     /// By StatefulSets, claims and the order of a move that is under way.
-    fn layouts(&self) -> BTreeSet<Layout> {
+    pub(super) fn layouts(&self, ignored: &[Layout]) -> BTreeSet<Layout> {
         let (shape, prefix) = (self.context.shape, format!("{}-{}-", self.context.shop, self.name));
         let own = |all: &BTreeMap<String, Shape>| {
             let found = all
@@ -308,7 +310,8 @@ impl Wish<'_> {
                 .filter_map(|(set, it)| Some((set.strip_prefix(&prefix)?.parse::<u16>().ok()?, it.layout)));
             Vec::from_iter(found)
         };
-        let (sets, claims) = (own(&shape.stateful_sets), own(&shape.claims));
+        let (sets, mut claims) = (own(&shape.stateful_sets), own(&shape.claims));
+        claims.retain(|(_, layout)| layout.is_none_or(|it| !ignored.contains(&it)));
         let told = claims.iter().chain(&sets).filter_map(|(_, layout)| *layout);
         let ordered = shape.moves.get(self.name).filter(|it| !it.has_ended());
         let all = told.chain(ordered.into_iter().flat_map(|it| [it.order.from, it.order.to]));

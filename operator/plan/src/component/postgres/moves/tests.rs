@@ -157,14 +157,14 @@ fn a_cancelled_move_leaves_nothing_and_its_names_are_not_used_again() {
     assert_eq!(world.settle("{orders: {storage: {className: fast}}}"), ["0145", "01"]);
 }
 
-/// Adds the claim of a server that an earlier shop had moved `payments` to.
-fn restore_a_claim(world: &mut World) {
+/// Adds a claim of an earlier shop, whose database had been moved to the given indexes.
+fn restore_a_claim(world: &mut World, database: &str, index: u16, (first, shards): (u16, u16)) {
     let mut claims = world.seen.claims.known().unwrap().clone();
-    let own = claims
-        .iter()
-        .find(|it| it.metadata.uid.as_deref() == Some("demo-payments-0"));
-    let mut claim: Value = serde_json::from_str(&json!(own).to_string().replace("payments-0", "payments-1")).unwrap();
-    let layout = json!({"first": 1, "shards": 1, "version": 17, "revision": 0});
+    let (own, restored) = (format!("demo-{database}-0"), format!("demo-{database}-{index}"));
+    let model = json!(claims.iter().find(|it| it.metadata.uid.as_ref() == Some(&own))).to_string();
+    let text = model.replace(&own["demo-".len()..], &restored["demo-".len()..]);
+    let mut claim: Value = serde_json::from_str(&text).unwrap();
+    let layout = json!({"first": first, "shards": shards, "version": 17, "revision": 0});
     claim["metadata"]["annotations"] = json!({crate::names::LAYOUT_ANNOTATION: layout.to_string()});
     claims.push(from_value(claim).unwrap());
     world.seen.claims = Seen::Known(claims);
@@ -172,35 +172,42 @@ fn restore_a_claim(world: &mut World) {
 
 #[test]
 fn claims_that_no_move_of_this_shop_has_created_are_kept() {
-    let mut world = World::new();
-    world.settle("{}");
-    restore_a_claim(&mut world);
-    let (sets, claims) = (world.seen.stateful_sets.clone(), world.volumes());
-    for _ in 0..3 {
-        let refused = refusal(&world.pass("{}").unwrap()).unwrap();
-        assert!(
-            refused.contains("demo-payments-1 were not created by this shop"),
-            "{refused}"
-        );
-        assert!(world.seen.moves.is_empty() && world.seen.stateful_sets == sets && world.volumes() == claims);
-        assert!(
-            !world
-                .plan
-                .tasks
-                .iter()
-                .any(|it| matches!(it, Task::DeleteVolume { .. }))
-        );
+    // The second layout shares an index with the two shards that serve.
+    for (database, index, layout) in [("payments", 1, (1, 1)), ("orders", 2, (1, 2))] {
+        let mut world = World::new();
+        world.settle("{}");
+        restore_a_claim(&mut world, database, index, layout);
+        let (sets, claims) = (world.seen.stateful_sets.clone(), world.volumes());
+        for _ in 0..3 {
+            let refused = refusal(&world.pass("{}").unwrap()).unwrap();
+            let expected = format!("claims of demo-{database}-{index} were not created by this shop");
+            assert!(refused.contains(&expected), "{refused}");
+            assert!(world.seen.moves.is_empty() && world.seen.stateful_sets == sets && world.volumes() == claims);
+            assert!(
+                !world
+                    .plan
+                    .tasks
+                    .iter()
+                    .any(|it| matches!(it, Task::DeleteVolume { .. }))
+            );
+        }
     }
 }
 
 #[test]
-fn a_shop_that_is_created_over_two_layouts_tells_its_mover_that_they_are_adopted() {
+fn the_mover_is_told_of_volumes_that_existed_before_its_order() {
     let mut world = World::new();
     world.settle(FOUR);
     assert!(!world.seen.moves["orders"].order.is_adopted);
-    restore_a_claim(&mut world);
-    world.seen.stateful_sets = Seen::Known(Vec::new());
+
+    // The StatefulSets were restored together with their claims.
     world.seen.moves.clear();
+    world.settle(FOUR);
+    assert!(world.seen.moves["orders"].order.is_adopted);
+
+    // The shop is created again over its volumes.
+    restore_a_claim(&mut world, "payments", 1, (1, 1));
+    world.seen.stateful_sets = Seen::Known(Vec::new());
     world.settle(FOUR);
     assert!(world.seen.moves["payments"].order.is_adopted);
 }
