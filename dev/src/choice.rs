@@ -59,7 +59,7 @@ impl Choice {
         Ok(Choice {
             engines: flags.engines.or(chosen.engines),
             kubernetes: choose_version(created, flags.kubernetes.unwrap_or(chosen.kubernetes))?,
-            is_release: flags.release,
+            is_release: flags.release || (chosen.is_release && !flags.debug),
             ..chosen
         })
     }

@@ -146,6 +146,7 @@ impl Run<'_> {
                 size: Some(up::Size::Small),
                 engines: Some(up::Switch::Off),
                 kubernetes,
+                debug: true,
                 ..up::Up::default()
             };
             let choice = Choice {

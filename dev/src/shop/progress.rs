@@ -43,6 +43,12 @@ pub fn unsettled(shop: &Value) -> Option<String> {
     })
 }
 
+/// The change that the operator is still rolling out, if any.
+pub fn rollout(shop: &Value) -> Option<String> {
+    let reconciling = kube::condition_of(shop, "Reconciling");
+    reconciling.filter(|it| it["status"] == "True").map(said)
+}
+
 /// How many pods run an image that was one of ours and is none any more.
 pub fn with_old_images(pods: &[Value], images: &BTreeMap<String, String>) -> usize {
     let ours = |image: &str| {

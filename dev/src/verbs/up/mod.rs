@@ -42,10 +42,10 @@ pub struct Up {
     /// Version of Kubernetes in the embedded cluster [default: what the cluster has, at first 1.34 on x86-64]
     #[arg(long, value_enum, conflicts_with = "context")]
     pub kubernetes: Option<Kubernetes>,
-    /// Run optimised binaries, as benchmarks require. They take much longer to compile [default with --context]
+    /// Run optimised binaries, as benchmarks require. They take much longer to compile [default: as last asked; on with --context]
     #[arg(long, conflicts_with = "debug")]
     pub release: bool,
-    /// Run mostly unoptimised binaries, as the tests do [default on the embedded cluster]
+    /// Run mostly unoptimised binaries, as the tests do
     #[arg(long)]
     pub debug: bool,
 }

@@ -74,7 +74,10 @@ pub fn operator(place: &Place, screen: &Screen<'_>, kube: &Kube, images: &Refere
 /// Applies the demo shop and waits until it runs as the spec says.
 pub fn shop(place: &Place, screen: &Screen<'_>, kube: &Kube, images: &References, demo: Demo) -> Result<()> {
     screen.step("shop", |step| {
+        let generation = || Ok::<_, anyhow::Error>(demo::get(kube)?.map(|shop| shop["metadata"]["generation"].clone()));
+        let before = generation()?;
         demo::apply(place, kube, demo)?;
+        let has_changed = before.is_some() && before != generation()?;
         let look = || {
             let shop = demo::get(kube)?.context("the ShopDeployment is gone")?;
             let line = progress::line(&shop);
@@ -92,6 +95,11 @@ pub fn shop(place: &Place, screen: &Screen<'_>, kube: &Kube, images: &References
                 let line = format!("{old} pods still have the images of before");
                 step.say(&line);
                 return Ok(Look::NotYet(line));
+            }
+            // An edit, such as the one that adds the bucket for pictures, also replaces pods.
+            if has_changed && let Some(rollout) = progress::rollout(&shop) {
+                step.say(&rollout);
+                return Ok(Look::NotYet(rollout));
             }
             Ok(Look::Ready(line))
         };
