@@ -57,25 +57,44 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "A whole shop: databases, cache, broker, gateway and services, made, repaired and reported by the operator."
+        description: "ShopDeployment describes an e-commerce platform: its databases, cache, broker, gateway and services."
         properties:
           spec:
-            description: "A whole shop: databases, cache, broker, gateway and services, made, repaired and reported by the operator."
+            description: |-
+              The desired state of the shop: its databases, cache, message broker, gateway and services. The operator creates and
+              repairs these components and reports their state in `status`.
             properties:
               audience:
                 default: {}
                 description: |-
-                  Who the shop is for. It sizes everything that is not written below; whatever is written below wins.
-                  The sizes, by daily active users (default: small):
-                  tiny, up to 10k: one of everything, no standby, and all built-in services in one process (unless one of them is
-                  named in `services`). From small on, customers go on buying when any one node is lost. Small, up to 100k: orders
-                  2 shards of 1+1, catalog and payments 1+1, Redis 3×(1+1), RabbitMQ 3, and 2 pods of the gateway and of whatever
-                  an order needs. Medium, up to 1M: orders 4 shards of 1+2, catalog 1+3, payments 1+1. Large, up
-                  to 10M: orders 16 shards of 1+2, Redis 6×(1+1), RabbitMQ 5. Huge, above: orders 64 shards, Redis 12×(1+2).
-                  Pods, CPU and volumes follow from the capacity model: `kubectl shop capacity` shows each with its formula.
+                  The expected load of the shop. The operator derives every size from it that is not set explicitly elsewhere in
+                  the spec; an explicit value always takes precedence. Pod counts, CPU and volume sizes come from the capacity
+                  model, and `kubectl shop capacity` shows each figure with its formula.
+
+                  The number of daily active users selects one of five sizes, by default `small`. Below, 1+2 means one primary
+                  with two standbys or replicas.
+
+                  `tiny` (up to 10k users) runs one instance of each component, without standbys, and runs all built-in services
+                  in one process unless one of them is listed in `services`. All larger sizes stay available when any single node
+                  is lost.
+
+                  `small` (up to 100k) has 2 `orders` shards of 1+1, `catalog` and `payments` of 1+1, 3 Redis shards of 1+1, 3
+                  RabbitMQ nodes, and 2 pods each of the gateway and of every component that an order needs.
+
+                  `medium` (up to 1M) has 4 `orders` shards of 1+2, `catalog` of 1+3 and `payments` of 1+1.
+
+                  `large` (up to 10M) has 16 `orders` shards of 1+2, 6 Redis shards of 1+1 and 5 RabbitMQ nodes.
+
+                  `huge` (above 10M) has 64 `orders` shards and 12 Redis shards of 1+2.
+
+                  Changing the audience triggers a rolling restart of the components whose size changes. The shards, volumes and
+                  RabbitMQ nodes of an existing shop change only when they are set explicitly. Standbys and memory do follow the
+                  audience: lowering it to `tiny` removes the database standbys unless `replicas` is set.
                 properties:
                   dailyActiveUsers:
-                    description: "People who visit on one day, up to 1G: `250000` or `250k`; default 100k. Chooses the size."
+                    description: |-
+                      The number of people who visit the shop per day, such as `250000` or `250k`, up to `1G`. It selects the size of
+                      the shop. Defaults to `100k`.
                     maxLength: 24
                     minimum: 1.0
                     pattern: ^[1-9][0-9]{0,8}[kKMG]?$
@@ -85,8 +104,9 @@ spec:
                       rule: "type(self) == int ? self <= 1000000000 : !isQuantity(self) || quantity(self).compareTo(quantity('1G')) <= 0"
                   growthPercentPerYear:
                     description: |-
-                      By how much requests and orders will have grown a year from now, 0 to 1000; default 0. Sizes the volumes, and tells when
-                      a part will be too small. The other figures are today's: keep them up to date.
+                      The expected growth of requests and orders over the next year, in percent, from 0 to 1000. It is used to size
+                      volumes and to predict when a component will become too small. Defaults to 0. The other audience fields describe
+                      the current load and should be kept up to date.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -95,8 +115,8 @@ spec:
                       rule: self >= 0 && self <= 1000
                   ordersPerDay:
                     description: |-
-                      Orders placed on one day, up to 100M; default: 3 % of the daily users. Sizes most of the CPU and the volumes. Raises the
-                      size when it is more than the daily users.
+                      The number of orders placed per day, up to `100M`. It determines most of the CPU and volume sizes. Defaults to
+                      3% of the daily active users. A value above the number of daily active users raises the size of the shop.
                     maxLength: 24
                     minimum: 1.0
                     pattern: ^[1-9][0-9]{0,8}[kKMG]?$
@@ -106,8 +126,8 @@ spec:
                       rule: "type(self) == int ? self <= 100000000 : !isQuantity(self) || quantity(self).compareTo(quantity('100M')) <= 0"
                   peakRequestsPerSecond:
                     description: |-
-                      Requests to the API in the busiest second, up to 1M; default: 7 for 10,000 daily users. Raises the size when it is more
-                      than a hundredth of the daily users.
+                      The number of API requests in the busiest second, up to `1M`. Defaults to 7 per 10,000 daily active users. A
+                      value above one hundredth of the daily active users raises the size of the shop.
                     maxLength: 24
                     minimum: 1.0
                     pattern: ^[1-9][0-9]{0,8}[kKMG]?$
@@ -116,7 +136,9 @@ spec:
                     - message: must be at most 1M
                       rule: "type(self) == int ? self <= 1000000 : !isQuantity(self) || quantity(self).compareTo(quantity('1M')) <= 0"
                   products:
-                    description: "Products in the catalogue, up to 2G; default: a tenth of the daily users. Sizes the cache and the volume of `catalog`."
+                    description: |-
+                      The number of products in the catalogue, up to `2G`. It determines the size of the cache and of the `catalog`
+                      volumes. Defaults to one tenth of the daily active users.
                     maxLength: 24
                     minimum: 1.0
                     pattern: ^[1-9][0-9]{0,8}[kKMG]?$
@@ -126,37 +148,44 @@ spec:
                       rule: "type(self) == int ? self <= 2000000000 : !isQuantity(self) || quantity(self).compareTo(quantity('2G')) <= 0"
                 type: object
               backup:
-                description: "Backups of the databases; default: none. Adding or removing it, or naming another Secret, restarts them one at a time."
+                description: |-
+                  Enables encrypted backups and WAL archiving for all databases, with a restore point for the whole shop every two
+                  minutes. By default, no backups are taken. Adding or removing this field, or changing one of its Secret
+                  references, triggers a rolling restart of the databases.
                 properties:
                   bucket:
-                    description: In `store` it has to exist.
+                    description: >-
+                      The name of the bucket that holds the backups. If `store` is set, the bucket
+                      must already exist.
                     maxLength: 63
                     minLength: 3
                     pattern: ^[a-z0-9][a-z0-9.-]*[a-z0-9]$
                     type: string
                   fullSchedule:
-                    description: When all data are copied, as in cron, in UTC; default `0 2 * * Sun`.
+                    description: >-
+                      The schedule of full backups, in cron format and in UTC. Defaults to `0 2 * *
+                      Sun`.
                     maxLength: 100
                     type: string
                   incrementalSchedule:
-                    description: >-
-                      When what has changed is copied; default `0 2 * * *`. A restore replays the WAL
-                      since then.
+                    description: |-
+                      The schedule of incremental backups, in cron format and in UTC. A restore replays the WAL written since the
+                      preceding backup. Defaults to `0 2 * * *`.
                     maxLength: 100
                     type: string
                   keyIsKeptElsewhere:
                     default: false
-                    description: >-
-                      Say true once the encryption key is also kept outside this cluster; until then
-                      `Recoverable` is false.
+                    description: |-
+                      Set this to true once a copy of the encryption key is stored outside this cluster. Until then, the `Recoverable`
+                      condition is false. Defaults to false.
                     type: boolean
                   keySecretRef:
                     description: |-
-                      A Secret of the shop's namespace with a long random `encryption-key`. Nothing can be restored without that, and
-                      another key needs another `path`.
+                      A Secret in the shop's namespace whose `encryption-key` entry contains a long random key. The backups cannot be
+                      restored without this key. Using a different key requires a different `path`.
                     properties:
                       name:
-                        description: Name of the Secret.
+                        description: The name of the Secret.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -165,49 +194,57 @@ spec:
                     - name
                     type: object
                   path:
-                    description: >-
-                      A folder in the bucket, for one shop alone; default `/<namespace>/<name>` of
+                    description: |-
+                      The directory of the backups in the bucket. Only one shop may write to it. Defaults to `/<namespace>/<name>` of
                       this shop.
                     maxLength: 200
                     pattern: ^(/[A-Za-z0-9][A-Za-z0-9._-]*)+$
                     type: string
                   restoreTo:
                     description: |-
-                      A point that this shop is to go back to, such as `20270101T120000Z`. It is loaded beside the data while the shop sells,
-                      and nothing more happens until somebody confirms it as the condition `Restored` says. Removing it calls that off.
+                      Requests an in-place point-in-time recovery (PITR) of this shop to a restore point, such as `20270101T120000Z`.
+                      The restore point is loaded alongside the live data while the shop stays available. The restore then waits until
+                      you confirm it as described in the `Restored` condition. Removing the field cancels the restore, unless it has
+                      reached the `Switching` phase.
                     maxLength: 16
                     pattern: ^[0-9]{8}T[0-9]{6}Z$
                     type: string
                   retentionDays:
-                    description: >-
-                      For how many days a point can be restored, 1 to 90; default 14. What is older
-                      is deleted.
+                    description: |-
+                      The number of days for which a restore point remains available, from 1 to 90. Older backups and WAL are deleted.
+                      Defaults to 14.
                     maximum: 90.0
                     minimum: 1.0
                     type: integer
                   store:
-                    description: "A store with the S3 API over HTTPS; default: that of `spec.storage`, which has to name the bucket."
+                    description: |-
+                      The S3-compatible object store that holds the backups. It must use HTTPS. Defaults to the store in
+                      `spec.storage`, which must then list the bucket.
                     properties:
                       endpoint:
-                        description: Its address without a bucket, such as `https://s3.eu-central-1.amazonaws.com`.
+                        description: >-
+                          The URL of the object store without a bucket name, such as
+                          `https://s3.eu-central-1.amazonaws.com`.
                         maxLength: 253
                         minLength: 8
                         pattern: ^https?://[A-Za-z0-9.:\[\]-]+$
                         type: string
                       region:
-                        description: "Default: us-east-1, which most stores other than Amazon's accept."
+                        description: >-
+                          The region of the object store. Defaults to `us-east-1`, which most stores
+                          other than Amazon S3 accept.
                         maxLength: 63
                         minLength: 1
                         pattern: ^[a-z0-9-]+$
                         type: string
                       secretRef:
                         description: |-
-                          A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
-                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones; for
-                          backups, instead of them.
+                          A Secret in the shop's namespace with the keys `access-key` and `secret-key`, which must be valid for all
+                          buckets. The optional key `ca.crt` contains PEM-encoded CA certificates for verifying the endpoint. They are
+                          trusted in addition to the public CAs, except for backups, where they replace the public CAs.
                         properties:
                           name:
-                            description: Name of the Secret.
+                            description: The name of the Secret.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -225,29 +262,33 @@ spec:
                 type: object
               deletionProtection:
                 default: true
-                description: >-
-                  Refuse deletion of this resource while true; default true. Restarts nothing.
-                  Volumes are kept in any case.
+                description: |-
+                  If true, requests to delete this ShopDeployment are rejected. Volumes are retained on deletion regardless of
+                  this setting. Defaults to true. Changing it does not restart any pods.
                 type: boolean
               email:
-                description: "The mail server for mails to customers; default: none, mails are then kept and marked as not sent."
+                description: |-
+                  The SMTP server that sends email to customers. If unset, messages are stored and marked as not sent. Changing it
+                  triggers a rolling update of the `user` service.
                 properties:
                   from:
-                    description: >-
-                      The sender of every mail, such as `Shop <orders@example.com>`. Mails call the
-                      shop by this name.
+                    description: |-
+                      The sender of all email, such as `Shop <orders@example.com>`. Messages use its display name as the name of the
+                      shop.
                     maxLength: 320
                     minLength: 3
                     pattern: ^[^@\r\n]*[^@\s<]@[^@\s]+$
                     type: string
                   host:
-                    description: Its name or address, such as `smtp.example.com`.
+                    description: The host name or IP address of the SMTP server, such as `smtp.example.com`.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[A-Za-z0-9]([A-Za-z0-9.:-]*[A-Za-z0-9])?$
                     type: string
                   port:
-                    description: "1 to 65535; default: 587 with `starttls`, 465 with `tls`, 25 with `none`."
+                    description: |-
+                      The port of the SMTP server, from 1 to 65535. The default depends on `tls`: 587 for `starttls`, 465 for `tls`
+                      and 25 for `none`.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -256,12 +297,12 @@ spec:
                       rule: self >= 1 && self <= 65535
                   secretRef:
                     description: |-
-                      A Secret of the shop's namespace with the keys `user` and `password`; default: the server asks for none. Its key
-                      `ca.crt`, if there, names the authorities (PEM) the server's certificate may be from, besides the public ones. New
-                      values in it are read when pods of `user` start.
+                      A Secret in the shop's namespace with the keys `user` and `password`. If unset, the shop does not authenticate
+                      to the server. The optional key `ca.crt` contains PEM-encoded CA certificates to trust in addition to the public
+                      CAs. Updated values are read when the pods of the `user` service start.
                     properties:
                       name:
-                        description: Name of the Secret.
+                        description: The name of the Secret.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -271,16 +312,17 @@ spec:
                     type: object
                   storefrontUrl:
                     description: |-
-                      Where links in mails lead, such as `https://shop.example.com`; default: none, and a mail shows a token to be copied,
-                      which the storefront asks for.
+                      The base URL for links in email, such as `https://shop.example.com`. If unset, messages contain a token instead,
+                      which the customer copies into the storefront.
                     maxLength: 512
                     pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                     type: string
                   tls:
                     default: starttls
                     description: |-
-                      `starttls` (default): begins in clear text and must become encrypted before anything is said; `tls`: encrypted from
-                      the first byte; `none`: in clear text, for a server inside the cluster.
+                      How the connection is encrypted. `starttls` connects in clear text and requires an upgrade to TLS before any
+                      mail or credentials are sent. `tls` uses TLS from the start. `none` uses no encryption and is intended for a
+                      server inside the cluster. Defaults to `starttls`.
                     enum:
                     - none
                     - starttls
@@ -302,12 +344,12 @@ spec:
                     requests: {}
                   serviceType: ClusterIP
                   tls: {}
-                description: The public entry point.
+                description: Configures the gateway, which is the public entry point of the shop.
                 properties:
                   aliases:
                     description: |-
-                      Further names beside `hostname`, such as `www.example.com`. The certificate has to be for all of them. A change
-                      restarts nothing.
+                      Up to 32 host names in addition to `hostname`, such as `www.example.com`. The certificate must be valid for all
+                      of them. Changing them does not restart any pods.
                     items:
                       maxLength: 253
                       minLength: 1
@@ -317,12 +359,15 @@ spec:
                     type: array
                   authorization:
                     description: |-
-                      Paths that need an access token, beside those of the built-in services. A request has to meet every rule that it
-                      matches. A change restarts nothing.
+                      Up to 64 rules that require an access token for certain paths, in addition to the rules of the built-in
+                      services. A request must satisfy every rule that it matches. Changing them does not restart any pods.
                     items:
+                      description: A rule that requires an access token for matching requests.
                       properties:
                         methods:
-                          description: "Default: all. `GET` includes `HEAD`."
+                          description: >-
+                            The HTTP methods that the rule matches. `GET` includes `HEAD`. Defaults to all
+                            methods.
                           items:
                             enum:
                             - GET
@@ -335,15 +380,17 @@ spec:
                           minItems: 1
                           type: array
                         path:
-                          description: >-
-                            This path and all below it, in any spelling, such as `/api/v1/products` or
-                            `/reviews/moderation`. No wildcards.
+                          description: |-
+                            The path to protect, such as `/api/v1/products` or `/reviews/moderation`. The rule matches this path and every
+                            path below it, in any spelling. Wildcards are not supported.
                           maxLength: 128
                           minLength: 2
                           pattern: ^(/[A-Za-z0-9_.-]*[A-Za-z0-9_-])+$
                           type: string
                         roles:
-                          description: "The token has to have one of these, or `admin`; default: any."
+                          description: |-
+                            The roles that are allowed. The access token must have one of these roles or the role `admin`. By default, any
+                            role is allowed.
                           items:
                             enum:
                             - customer
@@ -361,21 +408,23 @@ spec:
                     type: array
                   autoscaling:
                     description: |-
-                      Let a HorizontalPodAutoscaler choose the number of pods, up to 100; default: a fixed number. A pod's share of a rate limit
-                      is then that of `minReplicas`. Not together with `replicas`.
+                      Scales the gateway with a HorizontalPodAutoscaler, up to 100 pods. Each pod's share of a rate limit is then
+                      calculated from `minReplicas`. It cannot be combined with `replicas`. By default, the number of pods is fixed.
                     properties:
                       behavior:
-                        description: As in a HorizontalPodAutoscaler.
+                        description: The scaling behavior in each direction, as in a HorizontalPodAutoscaler.
                         properties:
                           scaleDown:
-                            description: "Default: to the most that were needed in the last 900 s."
+                            description: >-
+                              The rules for scaling down. By default, the highest number of pods needed in
+                              the last 900 seconds is kept.
                             properties:
                               policies:
-                                description: Limits of the speed; at most 8.
+                                description: Limits on the rate of scaling. At most 8 are allowed.
                                 items:
                                   properties:
                                     periodSeconds:
-                                      description: 1 to 1800.
+                                      description: The length of the period in seconds, from 1 to 1800.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -383,13 +432,13 @@ spec:
                                       - message: must be between 1 and 1800
                                         rule: self >= 1 && self <= 1800
                                     type:
-                                      description: The unit of `value`.
+                                      description: "The unit of `value`: `Pods` or `Percent`."
                                       enum:
                                       - Pods
                                       - Percent
                                       type: string
                                     value:
-                                      description: The largest change in a period, 1 to 10000.
+                                      description: The largest change allowed in one period, from 1 to 10000.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -405,14 +454,18 @@ spec:
                                 type: array
                               selectPolicy:
                                 default: Max
-                                description: "Which of `policies` counts: `Max` (default), `Min`, or `Disabled` for no change in this direction."
+                                description: |-
+                                  Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction. Defaults
+                                  to `Max`.
                                 enum:
                                 - Max
                                 - Min
                                 - Disabled
                                 type: string
                               stabilizationWindowSeconds:
-                                description: For how long a change has to be called for before it is made, 0 to 3600.
+                                description: >-
+                                  How long a change must be recommended before it is applied, in seconds, from 0
+                                  to 3600.
                                 maximum: 65535.0
                                 minimum: 0.0
                                 type: integer
@@ -421,20 +474,22 @@ spec:
                                   rule: self >= 0 && self <= 3600
                               tolerance:
                                 description: |-
-                                  How far the CPU may be from its target without a change, such as `"0.05"`; default: the cluster's, usually 0.1. Needs
-                                  Kubernetes 1.35.
+                                  The fraction by which CPU usage can deviate from its target without scaling, such as `"0.05"`. Defaults to the
+                                  cluster's setting, usually 0.1. It requires Kubernetes 1.35.
                                 pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                 type: string
                             type: object
                           scaleUp:
-                            description: "Default: at once, to twice the pods or four more in 15 s."
+                            description: |-
+                              The rules for scaling up. By default, scaling starts immediately and can double the pods or add four every 15
+                              seconds.
                             properties:
                               policies:
-                                description: Limits of the speed; at most 8.
+                                description: Limits on the rate of scaling. At most 8 are allowed.
                                 items:
                                   properties:
                                     periodSeconds:
-                                      description: 1 to 1800.
+                                      description: The length of the period in seconds, from 1 to 1800.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -442,13 +497,13 @@ spec:
                                       - message: must be between 1 and 1800
                                         rule: self >= 1 && self <= 1800
                                     type:
-                                      description: The unit of `value`.
+                                      description: "The unit of `value`: `Pods` or `Percent`."
                                       enum:
                                       - Pods
                                       - Percent
                                       type: string
                                     value:
-                                      description: The largest change in a period, 1 to 10000.
+                                      description: The largest change allowed in one period, from 1 to 10000.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -464,14 +519,18 @@ spec:
                                 type: array
                               selectPolicy:
                                 default: Max
-                                description: "Which of `policies` counts: `Max` (default), `Min`, or `Disabled` for no change in this direction."
+                                description: |-
+                                  Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction. Defaults
+                                  to `Max`.
                                 enum:
                                 - Max
                                 - Min
                                 - Disabled
                                 type: string
                               stabilizationWindowSeconds:
-                                description: For how long a change has to be called for before it is made, 0 to 3600.
+                                description: >-
+                                  How long a change must be recommended before it is applied, in seconds, from 0
+                                  to 3600.
                                 maximum: 65535.0
                                 minimum: 0.0
                                 type: integer
@@ -480,19 +539,22 @@ spec:
                                   rule: self >= 0 && self <= 3600
                               tolerance:
                                 description: |-
-                                  How far the CPU may be from its target without a change, such as `"0.05"`; default: the cluster's, usually 0.1. Needs
-                                  Kubernetes 1.35.
+                                  The fraction by which CPU usage can deviate from its target without scaling, such as `"0.05"`. Defaults to the
+                                  cluster's setting, usually 0.1. It requires Kubernetes 1.35.
                                 pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                 type: string
                             type: object
                         type: object
                       external:
                         description: |-
-                          You scale the Deployment yourself, with KEDA, an autoscaler of your own or `kubectl scale`: the operator makes no
-                          autoscaler and leaves the number alone. Needs `maxReplicas`, the most that you will run. Default false.
+                          If true, you scale the Deployment yourself, for example with KEDA, your own autoscaler or `kubectl scale`. The
+                          operator then creates no autoscaler and does not change the number of pods. You must set `maxReplicas` to the
+                          most pods that you will run. Defaults to false.
                         type: boolean
                       maxReplicas:
-                        description: "Pods at most, 1 to 1000; default: those for twice the audience's peak. The connection budget counts with this number."
+                        description: |-
+                          The maximum number of pods, from 1 to 1000. The database connection budget is based on this number. Defaults to
+                          enough pods for twice the peak load of the audience.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -500,7 +562,9 @@ spec:
                         - message: must be between 1 and 1000
                           rule: self >= 1 && self <= 1000
                       minReplicas:
-                        description: "Pods at least, 1 to 1000; default: those for the audience's mean load, and enough to lose a node."
+                        description: |-
+                          The minimum number of pods, from 1 to 1000. Defaults to enough pods to serve the average load of the audience
+                          and to tolerate the loss of a node.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -509,8 +573,8 @@ spec:
                           rule: self >= 1 && self <= 1000
                       targetCpuUtilization:
                         description: |-
-                          Percent of the requested CPU, 1 to 100; default 70. With `overcommit`, of what would be requested without it; in the
-                          size tiny, of 100m.
+                          The target CPU usage as a percentage of the CPU request, from 1 to 100. With `overcommit`, it refers to the
+                          unreduced request, and for the size `tiny`, to `100m`. Defaults to 70.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -523,20 +587,24 @@ spec:
                       message: must not be less than minReplicas
                       rule: "!has(self.maxReplicas) || !has(self.minReplicas) || self.maxReplicas >= self.minReplicas"
                     - message: >-
-                        external needs maxReplicas, for the connection budget, and takes neither
-                        targetCpuUtilization nor behavior
+                        external requires maxReplicas for the connection budget, and does not allow
+                        targetCpuUtilization or behavior
                       rule: "!has(self.external) || !self.external || has(self.maxReplicas) && !has(self.targetCpuUtilization) && !has(self.behavior)"
                   clientAddress:
-                    description: "Who may tell the gateway a customer's address; default: nobody. A change restarts nothing."
+                    description: |-
+                      Specifies which proxies are trusted to report the client's IP address. By default, none is trusted. Changing it
+                      does not restart any pods.
                     properties:
                       proxyProtocol:
                         default: false
                         description: |-
-                          Whether a connection may begin with the PROXY protocol, version 1 or 2; default false. It is believed from anybody, so
-                          customers must come only through a load balancer that sends it.
+                          Whether connections can start with a PROXY protocol header of version 1 or 2. The header is trusted from any
+                          client, so the gateway must be reachable only through a load balancer that sends it. Defaults to false.
                         type: boolean
                       trustedProxies:
-                        description: "Networks of your load balancers, Ingress and CDN, such as `10.1.0.0/24`: their `X-Forwarded-For` is believed."
+                        description: |-
+                          The networks of your load balancers, Ingress controller and CDN, in CIDR notation, such as `10.1.0.0/24`. The
+                          gateway trusts the `X-Forwarded-For` header from these networks. At most 256 are allowed.
                         items:
                           format: cidr
                           maxLength: 49
@@ -548,14 +616,20 @@ spec:
                         type: array
                     type: object
                   cors:
-                    description: "Which web pages of other origins may call the shop from a browser; default: none. A change restarts nothing."
+                    description: |-
+                      The cross-origin resource sharing (CORS) policy, which lets web pages from other origins call the shop. By
+                      default, no other origin is allowed. Changing it does not restart any pods.
                     properties:
                       allowCredentials:
                         default: false
-                        description: Whether pages may send cookies; default false. The built-in services use none.
+                        description: |-
+                          Whether pages can send cookies. The built-in services do not use cookies. It cannot be true if `allowOrigins`
+                          contains `*`. Defaults to false.
                         type: boolean
                       allowHeaders:
-                        description: Headers that pages may send, beside those of the built-in services.
+                        description: >-
+                          Up to 64 request headers that pages can send, in addition to those that the
+                          built-in services use.
                         items:
                           maxLength: 128
                           minLength: 1
@@ -565,8 +639,9 @@ spec:
                         type: array
                       allowOrigins:
                         description: |-
-                          Scheme, host and port, without a path: `https://www.example.com`, `http://localhost:5173`, `https://*.example.com` for
-                          every name below one, or `*` for all.
+                          The 1 to 64 origins that are allowed. Each consists of a scheme, a host and an optional port, without a path,
+                          such as `https://www.example.com` or `http://localhost:5173`. Use `https://*.example.com` to allow all
+                          subdomains, or `*` to allow all origins.
                         items:
                           maxLength: 253
                           minLength: 1
@@ -577,7 +652,9 @@ spec:
                         minItems: 1
                         type: array
                       exposeHeaders:
-                        description: Headers that pages may read, beside those of the built-in services.
+                        description: >-
+                          Up to 64 response headers that pages can read, in addition to those that the
+                          built-in services use.
                         items:
                           maxLength: 128
                           minLength: 1
@@ -594,8 +671,10 @@ spec:
                       rule: "!self.allowCredentials || !('*' in self.allowOrigins)"
                   externalTrafficPolicy:
                     description: |-
-                      `Cluster` (default): every node passes customers on, and the gateway sees that node's address. `Local`: only nodes with
-                      a gateway do, and it sees the customer's. A change replaces the gateway's pods gradually.
+                      The external traffic policy of the gateway's Service. With `Cluster`, every node forwards traffic, and the
+                      gateway sees the node's IP address. With `Local`, only nodes that run a gateway pod accept traffic, and the
+                      gateway sees the client's IP address. It requires the `serviceType` `NodePort` or `LoadBalancer`. Defaults to
+                      `Cluster`. Changing it triggers a rolling update of the gateway.
                     enum:
                     - Cluster
                     - Local
@@ -603,36 +682,40 @@ spec:
                     type: string
                   hostname:
                     description: |-
-                      The name customers call the shop by, such as `shop.example.com`; default: any name is answered. A change restarts
-                      nothing.
+                      The public host name of the shop, such as `shop.example.com`. By default, the gateway accepts requests for any
+                      host name. Changing it does not restart any pods.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                     type: string
                   image:
                     description: |-
-                      Image with Envoy 1.40 or newer (`/usr/bin/envoy`), `shop-gateway-agent` and a shell; default: the one the operator was
-                      installed with. A change replaces the gateway's pods gradually.
+                      The container image of the gateway. It must contain Envoy 1.40 or later at `/usr/bin/envoy`,
+                      `shop-gateway-agent` and a shell. Defaults to the image that the operator was installed with. Changing it
+                      triggers a rolling update of the gateway.
                     maxLength: 512
                     minLength: 1
                     type: string
                   ipFamilyPolicy:
                     default: SingleStack
                     description: |-
-                      `SingleStack` (default): customers come by the cluster's first address family. `PreferDualStack` and
-                      `RequireDualStack`: by IPv4 and IPv6, if the cluster has both. A change restarts nothing.
+                      The IP family policy of the gateway's Service. `SingleStack` uses the cluster's primary IP family.
+                      `PreferDualStack` and `RequireDualStack` use both IPv4 and IPv6 if the cluster supports both. Defaults to
+                      `SingleStack`. Changing it does not restart any pods.
                     enum:
                     - SingleStack
                     - PreferDualStack
                     - RequireDualStack
                     type: string
                   limits:
-                    description: What one client may take. A change restarts nothing.
+                    description: >-
+                      Limits on the size and duration of client requests and connections. Changing
+                      them does not restart any pods.
                     properties:
                       idleTimeout:
                         description: |-
-                          A connection without requests is closed after this: from `1s` to `1h`; default `2m`. It has to be longer than your load
-                          balancer keeps one, or a request is lost now and then.
+                          How long a connection without requests stays open, from `1s` to `1h`. It must be longer than the idle timeout of
+                          your load balancer, or requests will occasionally be lost. Defaults to `2m`.
                         maxLength: 12
                         minLength: 2
                         pattern: >-
@@ -643,8 +726,9 @@ spec:
                           rule: duration(self) >= duration('1s') && duration(self) <= duration('1h')
                       maxRequestBody:
                         description: |-
-                          A larger body gets 413: from `64Ki` to `16Mi`; default `1Mi`. The gateway holds each in its memory. The built-in
-                          services take `64Ki`, but for a file of products.
+                          The maximum size of a request body, from `64Ki` to `16Mi`. Larger requests are rejected with HTTP 413. The
+                          gateway buffers each body in memory. The built-in services accept at most `64Ki`, except for product import
+                          files. Defaults to `1Mi`.
                         maxLength: 24
                         minimum: 0.0
                         pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -653,7 +737,9 @@ spec:
                         - message: must be between 64Ki and 16Mi
                           rule: "!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('64Ki')) >= 0 && quantity(string(self)).compareTo(quantity('16Mi')) <= 0"
                       requestReceivedTimeout:
-                        description: "A request that has not arrived whole after this gets 408: from `1s` to `1h`; default `1m`."
+                        description: |-
+                          The time limit for receiving a complete request, from `1s` to `1h`. Slower requests are rejected with HTTP 408.
+                          Defaults to `1m`.
                         maxLength: 12
                         minLength: 2
                         pattern: >-
@@ -664,7 +750,9 @@ spec:
                           rule: duration(self) >= duration('1s') && duration(self) <= duration('1h')
                     type: object
                   nodePort:
-                    description: "Port on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing."
+                    description: |-
+                      The node port for HTTP, from 30000 to 32767. It requires the `serviceType` `NodePort` or `LoadBalancer`. By
+                      default, the cluster allocates a port. Changing it does not restart any pods.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -672,14 +760,14 @@ spec:
                     - message: must be between 30000 and 32767
                       rule: self >= 30000 && self <= 32767
                   pods:
-                    description: >-
-                      Beside what `spec.pods` says of all. A change replaces the gateway's pods
-                      gradually.
+                    description: |-
+                      Scheduling constraints, labels and annotations for the gateway pods, merged with `spec.pods`. Changing them
+                      triggers a rolling update of the gateway.
                     properties:
                       affinity:
                         description: >-
-                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                          the nodes is up to the operator.
+                          Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                          how pods are spread across nodes.
                         properties:
                           nodeAffinity:
                             description: Node affinity is a group of node affinity scheduling rules.
@@ -777,22 +865,24 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: At most 32.
+                        description: Up to 32 additional pod annotations.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: annotations starting with shop-operator.io/ are set by the operator
+                        - message: annotations starting with shop-operator.io/ are reserved for the operator
                           rule: self.all(key, !key.startsWith('shop-operator.io/'))
                       labels:
                         additionalProperties:
                           type: string
-                        description: At most 32. Those by which the operator finds its pods are refused.
+                        description: >-
+                          Up to 32 additional pod labels. Labels that the operator uses to select its
+                          pods are rejected.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                            must not contain a label reserved for the operator or Kubernetes
+                            (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                           rule: >-
                             self.all(key, !key.startsWith('app.kubernetes.io/') &&
                             !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -801,18 +891,18 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                          cannot leave it: see to it that this node matches.
+                          Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                          another node, so make sure that its node matches.
                         maxProperties: 32
                         type: object
                       priorityClassName:
-                        description: An existing PriorityClass.
+                        description: The name of an existing PriorityClass for the pods.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                         type: string
                       tolerations:
-                        description: Taints of nodes that the pods tolerate.
+                        description: Up to 32 tolerations for node taints, as in a Pod spec.
                         items:
                           properties:
                             effect:
@@ -831,7 +921,9 @@ spec:
                         type: array
                     type: object
                   replicas:
-                    description: Pods, 1 to 100; sized by the audience. A change starts or stops pods.
+                    description: |-
+                      The number of gateway pods, from 1 to 100. The default is derived from `spec.audience`. Changing it adds or
+                      removes pods.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -842,20 +934,24 @@ spec:
                     default:
                       limits: {}
                       requests: {}
-                    description: Of each pod.
+                    description: |-
+                      The compute resources of each gateway pod. Unset values are derived from `spec.audience`. Changing them triggers
+                      a rolling restart.
                     properties:
                       limits:
                         default: {}
-                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                        description: |-
+                          The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                          memory limit defaults to the request.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -863,16 +959,16 @@ spec:
                         type: object
                       requests:
                         default: {}
-                        description: What the scheduler reserves.
+                        description: The resources that the scheduler reserves.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -882,31 +978,36 @@ spec:
                   serviceAnnotations:
                     additionalProperties:
                       type: string
-                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    description: |-
+                      Up to 32 additional annotations for Kubernetes Services, such as
+                      `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                      `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations starting with shop-operator.io/ are set by the operator
+                    - message: annotations starting with shop-operator.io/ are reserved for the operator
                       rule: self.all(key, !key.startsWith('shop-operator.io/'))
                   serviceLabels:
                     additionalProperties:
                       type: string
-                    description: >-
-                      Labels of its Kubernetes Services, at most 32. A section's are added to the
-                      shop's, and win. A change restarts nothing.
+                    description: |-
+                      Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                      and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
                     - message: >-
-                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        must not contain a label reserved for the operator or Kubernetes
+                        (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                       rule: >-
                         self.all(key, !key.startsWith('app.kubernetes.io/') &&
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                         'role']))
                   serviceType:
                     default: ClusterIP
-                    description: "How the gateway's Service is reached: `ClusterIP` (default), `NodePort` or `LoadBalancer`. A change restarts nothing."
+                    description: |-
+                      The type of the gateway's Service: `ClusterIP`, `NodePort` or `LoadBalancer`. Defaults to `ClusterIP`. Changing
+                      it does not restart any pods.
                     enum:
                     - ClusterIP
                     - NodePort
@@ -914,14 +1015,15 @@ spec:
                     type: string
                   tls:
                     default: {}
-                    description: >-
-                      HTTPS for customers, at port 443 of its Service. Ignored while the shop speaks
-                      clear text (`spec.tls`).
+                    description: |-
+                      Configures HTTPS for customers on port 443 of the gateway's Service. It is ignored while TLS is disabled for the
+                      shop (see `spec.tls`).
                     properties:
                       http:
                         description: |-
-                          What customers get at port 80: `Redirect` to HTTPS (default with a LoadBalancer), or `Serve` (default otherwise), for
-                          an Ingress or a load balancer that has ended TLS. A change restarts nothing.
+                          How the gateway handles plain HTTP on port 80. `Redirect` redirects clients to HTTPS. `Serve` serves the
+                          request, which suits an Ingress or load balancer that terminates TLS. Defaults to `Redirect` if `serviceType` is
+                          `LoadBalancer`, and to `Serve` otherwise. Changing it does not restart any pods.
                         enum:
                         - Serve
                         - Redirect
@@ -929,23 +1031,25 @@ spec:
                         type: string
                       issuerRef:
                         description: |-
-                          Instead of `secretRef`: an issuer of cert-manager, which is asked for a certificate for `hostname` and `aliases`.
-                          A change restarts nothing.
+                          A cert-manager issuer from which a certificate for `hostname` and `aliases` is requested. It is an alternative
+                          to `secretRef`. Changing it does not restart any pods.
                         properties:
                           group:
                             default: cert-manager.io
-                            description: API group of that kind; default `cert-manager.io`.
+                            description: The API group of the issuer. Defaults to `cert-manager.io`.
                             maxLength: 253
                             minLength: 1
                             type: string
                           kind:
                             default: Issuer
-                            description: "`Issuer` (default), in the shop's namespace; `ClusterIssuer`; or the kind of an external issuer."
+                            description: |-
+                              The kind of the issuer: `Issuer`, `ClusterIssuer` or the kind of an external issuer. An `Issuer` must be in the
+                              shop's namespace. Defaults to `Issuer`.
                             maxLength: 63
                             minLength: 1
                             type: string
                           name:
-                            description: Name of the issuer.
+                            description: The name of the issuer.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -954,7 +1058,9 @@ spec:
                         - name
                         type: object
                       nodePort:
-                        description: "Port for HTTPS on every node, 30000 to 32767; default: chosen by the cluster. A change restarts nothing."
+                        description: |-
+                          The node port for HTTPS, from 30000 to 32767. By default, the cluster allocates a port. Changing it does not
+                          restart any pods.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -963,11 +1069,12 @@ spec:
                           rule: self >= 30000 && self <= 32767
                       secretRef:
                         description: |-
-                          A Secret in the shop's namespace with `tls.crt` and `tls.key`, such as cert-manager writes; default: a certificate of
-                          the shop's own authority. New content is in force within two minutes. A change restarts nothing.
+                          A Secret in the shop's namespace with the keys `tls.crt` and `tls.key`, such as one written by cert-manager.
+                          Updated contents take effect within two minutes. By default, the gateway uses a certificate from the shop's own
+                          CA. Changing it does not restart any pods.
                         properties:
                           name:
-                            description: Name of the Secret.
+                            description: The name of the Secret.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -991,16 +1098,21 @@ spec:
                   rule: "!(has(self.replicas) && has(self.autoscaling))"
               kafka:
                 description: |-
-                  The event stream, from which recommendations learn and to which your systems may subscribe; `{}` for the defaults. Default: none.
-                  Adding or removing it replaces the pods of the services gradually. Its volumes are kept.
+                  Enables Kafka, the event stream that recommendations learn from and that your own systems can subscribe to. Set
+                  it to `{}` to use the default settings. By default, Kafka is not deployed. Adding or removing it triggers a
+                  rolling update of the services. Its volumes are retained when it is removed.
                 properties:
                   image:
-                    description: "Built on the operator's own; default: the one the operator was installed with. A change restarts every node, one at a time."
+                    description: |-
+                      The container image, which must be built on the default image. Defaults to the image that the operator was
+                      installed with. Changing it triggers a rolling restart of the nodes.
                     maxLength: 512
                     minLength: 1
                     type: string
                   nodes:
-                    description: "1 or 3; default at creation: 3 from medium on. Raising it restarts nothing. Cannot be lowered."
+                    description: |-
+                      The number of nodes: 1 or 3. The default is chosen at creation: 3 for the size `medium` and above, and 1
+                      otherwise. Increasing it does not restart any pods. It cannot be decreased.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -1008,14 +1120,14 @@ spec:
                     - message: must be one of 1, 3
                       rule: self in [1, 3]
                   pods:
-                    description: >-
-                      Beside what `spec.pods` says of all. A change restarts every node, one at a
-                      time.
+                    description: |-
+                      Scheduling constraints, labels and annotations for the pods of this component, merged with `spec.pods`. Changing
+                      them triggers a rolling restart of these pods.
                     properties:
                       affinity:
                         description: >-
-                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                          the nodes is up to the operator.
+                          Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                          how pods are spread across nodes.
                         properties:
                           nodeAffinity:
                             description: Node affinity is a group of node affinity scheduling rules.
@@ -1113,22 +1225,24 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: At most 32.
+                        description: Up to 32 additional pod annotations.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: annotations starting with shop-operator.io/ are set by the operator
+                        - message: annotations starting with shop-operator.io/ are reserved for the operator
                           rule: self.all(key, !key.startsWith('shop-operator.io/'))
                       labels:
                         additionalProperties:
                           type: string
-                        description: At most 32. Those by which the operator finds its pods are refused.
+                        description: >-
+                          Up to 32 additional pod labels. Labels that the operator uses to select its
+                          pods are rejected.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                            must not contain a label reserved for the operator or Kubernetes
+                            (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                           rule: >-
                             self.all(key, !key.startsWith('app.kubernetes.io/') &&
                             !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -1137,18 +1251,18 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                          cannot leave it: see to it that this node matches.
+                          Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                          another node, so make sure that its node matches.
                         maxProperties: 32
                         type: object
                       priorityClassName:
-                        description: An existing PriorityClass.
+                        description: The name of an existing PriorityClass for the pods.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                         type: string
                       tolerations:
-                        description: Taints of nodes that the pods tolerate.
+                        description: Up to 32 tolerations for node taints, as in a Pod spec.
                         items:
                           properties:
                             effect:
@@ -1170,20 +1284,24 @@ spec:
                     default:
                       limits: {}
                       requests: {}
-                    description: Of each node. Two fifths of the memory limit are Java's heap.
+                    description: |-
+                      The compute resources of each node. The Java heap is 40% of the memory limit. Unset values are derived from
+                      `spec.audience`. Changing them triggers a rolling restart.
                     properties:
                       limits:
                         default: {}
-                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                        description: |-
+                          The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                          memory limit defaults to the request.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1191,16 +1309,16 @@ spec:
                         type: object
                       requests:
                         default: {}
-                        description: What the scheduler reserves.
+                        description: The resources that the scheduler reserves.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1209,8 +1327,8 @@ spec:
                     type: object
                   retentionDays:
                     description: |-
-                      Days after which events are deleted, 1 to 3650; default 30. They go sooner when their topic has filled its share of the
-                      volume. A change restarts nothing.
+                      The number of days for which events are retained, from 1 to 3650. Events are deleted earlier if their topic
+                      fills its share of the volume. Defaults to 30. Changing it does not restart any pods.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -1220,41 +1338,49 @@ spec:
                   serviceAnnotations:
                     additionalProperties:
                       type: string
-                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    description: |-
+                      Up to 32 additional annotations for Kubernetes Services, such as
+                      `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                      `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations starting with shop-operator.io/ are set by the operator
+                    - message: annotations starting with shop-operator.io/ are reserved for the operator
                       rule: self.all(key, !key.startsWith('shop-operator.io/'))
                   serviceLabels:
                     additionalProperties:
                       type: string
-                    description: >-
-                      Labels of its Kubernetes Services, at most 32. A section's are added to the
-                      shop's, and win. A change restarts nothing.
+                    description: |-
+                      Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                      and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
                     - message: >-
-                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        must not contain a label reserved for the operator or Kubernetes
+                        (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                       rule: >-
                         self.all(key, !key.startsWith('app.kubernetes.io/') &&
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                         'role']))
                   storage:
                     default: {}
-                    description: The volume of each node, which holds all data.
+                    description: |-
+                      The persistent volume of each node. Every node holds a full copy of the data. The volume is retained when the
+                      shop is deleted.
                     properties:
                       className:
-                        description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                        description: >-
+                          The name of the StorageClass. Defaults to the cluster's default class. It
+                          cannot be changed after creation.
                         maxLength: 253
                         minLength: 1
                         type: string
                       size:
                         description: |-
-                          Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                          raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                          The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` at creation and does not
+                          follow later changes to it. If the StorageClass allows expansion, the size can be increased at any time without
+                          a restart. It cannot be decreased.
                         maxLength: 24
                         minimum: 0.0
                         pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1262,31 +1388,36 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .size
-                      message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                      message: "cannot be lowered: volumes cannot shrink; omit the field to keep the current size"
                       rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
                     - fieldPath: .className
-                      message: "cannot be changed after creation: create a new shop with the other class"
+                      message: "cannot be changed after creation: to use another StorageClass, create a new shop"
                       rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                   subscribers:
-                    description: "At most 16 systems of the merchant that read the stream at `<shop>-kafka:9095`; default: none. A change restarts nothing."
+                    description: |-
+                      The merchant's systems that consume the event stream at `<shop>-kafka:9095`. At most 16 are allowed, and there
+                      are none by default. Changing the list does not restart any pods.
                     items:
+                      description: An external consumer of the event stream.
                       properties:
                         name:
-                          description: >-
-                            Its login (SASL/PLAIN), with the key `<name>.password` of the Secret
-                            `<shop>-kafka`. Its consumer groups begin with `<name>.`.
+                          description: |-
+                            The SASL/PLAIN user name of the subscriber. Its password is the `<name>.password` entry of the Secret
+                            `<shop>-kafka`. The names of its consumer groups must start with `<name>.`.
                           maxLength: 40
                           minLength: 1
                           pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
                           type: string
                         namespace:
-                          description: "Whose pods may connect; default: only the shop's custom services may."
+                          description: >-
+                            The namespace whose pods can connect to Kafka. By default, only the shop's
+                            custom services can connect.
                           maxLength: 63
                           minLength: 1
                           pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
                           type: string
                         topics:
-                          description: Those that it may read.
+                          description: The topics that the subscriber can read.
                           items:
                             enum:
                             - shop.orders
@@ -1311,16 +1442,19 @@ spec:
                 type: object
               maintenanceWindows:
                 description: |-
-                  When this shop may be upgraded to a new release of the operator, and pods of datastores restarted for a changed
-                  template; default: at any time. At most 16. Outside of them an edit of the spec still takes effect at once, except
-                  on datastores that run, and what is broken is repaired. A change restarts nothing.
+                  The periods in which the shop may be upgraded to a new operator release, and in which datastore pods may be
+                  restarted to apply a changed pod template. At most 16 are allowed. By default, maintenance can happen at any
+                  time. Outside the windows, failures are still repaired and spec changes still take effect immediately, except on
+                  running datastores. Changing the list does not restart any pods.
                 items:
-                  description: A time that comes back every week or every day.
+                  description: A time window that recurs daily or weekly.
                   properties:
                     days:
-                      description: "Days on which it opens, such as `[Sat, Sun]`; default: every day."
+                      description: >-
+                        The days of the week on which the window opens, such as `[Sat, Sun]`. Defaults
+                        to every day.
                       items:
-                        description: In the order of the week.
+                        description: A day of the week.
                         enum:
                         - Mon
                         - Tue
@@ -1333,19 +1467,23 @@ spec:
                       maxItems: 7
                       type: array
                     duration:
-                      description: "How long it stays open, up to a day: `3h`, `90m` or `1h30m`."
+                      description: >-
+                        How long the window stays open, such as `3h`, `90m` or `1h30m`. The maximum is
+                        one day.
                       maxLength: 8
                       minLength: 2
                       pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?$
                       type: string
                     start:
-                      description: When it opens, from `00:00` to `23:59`, by the clocks of `timeZone`.
+                      description: >-
+                        The time of day at which the window opens, from `00:00` to `23:59` in
+                        `timeZone`.
                       maxLength: 5
                       pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
                       type: string
                     timeZone:
                       default: UTC
-                      description: A name of the IANA time zone database, such as `Europe/Berlin`; default `UTC`.
+                      description: The IANA time zone of the window, such as `Europe/Berlin`. Defaults to `UTC`.
                       maxLength: 64
                       minLength: 1
                       type: string
@@ -1357,9 +1495,10 @@ spec:
                 type: array
               managedBy:
                 description: |-
-                  The installation of the operator that manages this shop, by namespace and name of its Lease, such as
-                  `shop-system/shop-operator`; default: the first one that sees the shop, which `status.managedBy` names. A change moves
-                  the shop to another installation. Pods restart where that one has other images.
+                  The operator installation that manages this shop, given as the namespace and name of its Lease, such as
+                  `shop-system/shop-operator`. Defaults to the first installation that sees the shop, which is reported in
+                  `status.managedBy`. Changing it hands the shop over to another installation, and restarts the pods for which
+                  that installation has different images.
                 maxLength: 317
                 minLength: 3
                 pattern: ^[a-z0-9-]+/[a-z0-9.-]+$
@@ -1369,18 +1508,21 @@ spec:
                   enabled: true
                   monitoringNamespaces:
                   - monitoring
-                description: "Who may connect to the pods of the shop; default: only its own parts, each where it needs to. A change restarts nothing."
+                description: |-
+                  Controls which clients can connect to the pods of the shop. By default, each component accepts connections only
+                  from the components that need it. Changing it does not restart any pods.
                 properties:
                   enabled:
                     default: true
                     description: |-
-                      Each workload gets a NetworkPolicy that admits only the parts of the shop that need it, and the operator.
-                      Default true. To let others in, add a NetworkPolicy of your own: what any policy allows is allowed.
+                      If true, each workload gets a NetworkPolicy that admits only the operator and the components of the shop that
+                      need access. Network policies are additive, so you can admit other clients by creating your own. Defaults to
+                      true.
                     type: boolean
                   gatewayNamespaces:
                     description: |-
-                      Namespaces whose pods may call the gateway, such as that of your Ingress controller; default: anybody may, also from
-                      outside the cluster. At most 16.
+                      The namespaces whose pods can connect to the gateway, such as the namespace of your Ingress controller. At most
+                      16 are allowed. By default, any client can connect, including clients outside the cluster.
                     items:
                       maxLength: 63
                       pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
@@ -1391,8 +1533,8 @@ spec:
                     default:
                     - monitoring
                     description: |-
-                      Namespaces whose pods may read the shop's metrics and use its stores of metrics, logs and alerts: those of your
-                      Prometheus and Grafana. Default `[monitoring]`. At most 16.
+                      The namespaces whose pods can scrape the shop's metrics and access its metrics, log and alert stores. List the
+                      namespaces of your Prometheus and Grafana. At most 16 are allowed. Defaults to `[monitoring]`.
                     items:
                       maxLength: 63
                       pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
@@ -1420,36 +1562,43 @@ spec:
                     storage: {}
                   mode: none
                   traces: {}
-                description: "Metrics, logs, traces and alerts; default: nothing collects them."
+                description: |-
+                  Configures the collection of metrics, logs and traces, and alerting. By default, nothing is collected. Requests
+                  never wait for these components, and changes in this section do not restart any datastore.
                 properties:
                   alerts:
                     default:
                       storage: {}
-                    description: Who is told of alerts; only with mode `embedded`.
+                    description: |-
+                      Configures alert notifications. It applies only in the mode `embedded`. Changing it restarts Alertmanager, which
+                      keeps its silences. Updated values in the referenced Secrets take effect within about a minute.
                     properties:
                       dashboardsUrl:
                         description: |-
-                          Where the links to dashboards lead, such as `https://grafana.example.com`; default: `http://localhost:3000`, where
-                          `./shop dashboards` serves them. A change restarts the store of metrics.
+                          The base URL for dashboard links in alerts, such as `https://grafana.example.com`. Defaults to
+                          `http://localhost:3000`, where `./shop dashboards` serves the dashboards. Changing it restarts the metrics
+                          store.
                         maxLength: 512
                         pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                         type: string
                       heartbeat:
                         description: |-
-                          Called about once a minute for as long as alerting works, for a dead man's switch outside the cluster; default:
-                          none, and nobody is told when alerting itself is down.
+                          A webhook that is called about once a minute while alerting works. Use it for a dead man's switch outside the
+                          cluster. It is unset by default, so nobody is notified if alerting itself fails.
                         properties:
                           urlSecretRef:
-                            description: Holds the URL, which usually is a credential.
+                            description: |-
+                              Selects the Secret key that contains the webhook URL. The URL is stored in a Secret because it is usually a
+                              credential.
                             properties:
                               key:
-                                description: One of its keys.
+                                description: The key to select from the Secret.
                                 maxLength: 253
                                 minLength: 1
                                 pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
                                 type: string
                               name:
-                                description: A Secret of the shop's namespace.
+                                description: The name of a Secret in the shop's namespace.
                                 maxLength: 253
                                 minLength: 1
                                 pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -1462,14 +1611,19 @@ spec:
                         - urlSecretRef
                         type: object
                       receivers:
-                        description: "At most 16, each of which gets every alert of its severities; default: none, alerts are only shown."
+                        description: |-
+                          The receivers of alert notifications, at most 16. Each receives every alert that has one of its severities. By
+                          default, there are no receivers, and alerts are only displayed.
                         items:
+                          description: >-
+                            A receiver of alert notifications. At least one of `email`, `webhook`, `slack`
+                            and `pagerDuty` is required.
                           properties:
                             email:
-                              description: By the mail server of `spec.email`.
+                              description: Sends notifications by email, through the SMTP server in `spec.email`.
                               properties:
                                 to:
-                                  description: One address, such as `on-call@example.com`.
+                                  description: The recipient, as a single email address such as `on-call@example.com`.
                                   maxLength: 320
                                   minLength: 3
                                   pattern: ^[^@\s,<>{}]+@[A-Za-z0-9.-]+$
@@ -1478,21 +1632,23 @@ spec:
                               - to
                               type: object
                             name:
-                              description: Lower-case letters, digits and `-`, such as `on-call`.
+                              description: >-
+                                The unique name of the receiver, with at most 40 lowercase letters, digits and
+                                `-`, such as `on-call`.
                               maxLength: 40
                               minLength: 1
                               pattern: ^[a-z0-9][a-z0-9-]*$
                               type: string
                             pagerDuty:
-                              description: By PagerDuty's Events API v2.
+                              description: Sends notifications to PagerDuty through its Events API v2.
                               properties:
                                 secretRef:
                                   description: >-
-                                    A Secret of the shop's namespace whose key `routing-key` holds the integration
-                                    key.
+                                    A Secret in the shop's namespace whose `routing-key` entry contains the
+                                    PagerDuty integration key.
                                   properties:
                                     name:
-                                      description: Name of the Secret.
+                                      description: The name of the Secret.
                                       maxLength: 253
                                       minLength: 1
                                       pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -1501,7 +1657,9 @@ spec:
                                   - name
                                   type: object
                                 url:
-                                  description: "Default: `https://events.pagerduty.com/v2/enqueue`. Accounts in Europe have another one."
+                                  description: |-
+                                    The URL of the Events API. Defaults to `https://events.pagerduty.com/v2/enqueue`. Accounts in the European
+                                    service region need a different URL.
                                   maxLength: 512
                                   pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                                   type: string
@@ -1509,7 +1667,9 @@ spec:
                               - secretRef
                               type: object
                             severities:
-                              description: "`critical` should wake somebody, `warning` is for this working day; default: both."
+                              description: |-
+                                The severities that the receiver is notified of. A `critical` alert should page someone immediately, and a
+                                `warning` should be handled during the working day. Defaults to both.
                               items:
                                 enum:
                                 - critical
@@ -1518,19 +1678,21 @@ spec:
                               maxItems: 2
                               type: array
                             slack:
-                              description: An incoming webhook of Slack.
+                              description: Sends notifications to a Slack incoming webhook.
                               properties:
                                 urlSecretRef:
-                                  description: Holds the URL, which usually is a credential.
+                                  description: |-
+                                    Selects the Secret key that contains the webhook URL. The URL is stored in a Secret because it is usually a
+                                    credential.
                                   properties:
                                     key:
-                                      description: One of its keys.
+                                      description: The key to select from the Secret.
                                       maxLength: 253
                                       minLength: 1
                                       pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
                                       type: string
                                     name:
-                                      description: A Secret of the shop's namespace.
+                                      description: The name of a Secret in the shop's namespace.
                                       maxLength: 253
                                       minLength: 1
                                       pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -1543,19 +1705,21 @@ spec:
                               - urlSecretRef
                               type: object
                             webhook:
-                              description: A POST with Alertmanager's JSON.
+                              description: Sends notifications as HTTP POST requests in Alertmanager's JSON format.
                               properties:
                                 urlSecretRef:
-                                  description: Holds the URL, which usually is a credential.
+                                  description: |-
+                                    Selects the Secret key that contains the webhook URL. The URL is stored in a Secret because it is usually a
+                                    credential.
                                   properties:
                                     key:
-                                      description: One of its keys.
+                                      description: The key to select from the Secret.
                                       maxLength: 253
                                       minLength: 1
                                       pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
                                       type: string
                                     name:
-                                      description: A Secret of the shop's namespace.
+                                      description: The name of a Secret in the shop's namespace.
                                       maxLength: 253
                                       minLength: 1
                                       pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -1571,7 +1735,7 @@ spec:
                           - name
                           type: object
                           x-kubernetes-validations:
-                          - message: needs at least one of email, webhook, slack and pagerDuty
+                          - message: must set at least one of email, webhook, slack or pagerDuty
                             rule: has(self.email) || has(self.webhook) || has(self.slack) || has(self.pagerDuty)
                         maxItems: 16
                         type: array
@@ -1580,24 +1744,30 @@ spec:
                         x-kubernetes-list-type: map
                       runbooksUrl:
                         description: |-
-                          Where you have published the folder `runbooks`, such as `https://git.example.com/shop/blob/main/runbooks`; a link
-                          adds `/<alert>.md`. Default: the project's repository. A change restarts the store of metrics.
+                          The URL at which you have published the `runbooks` directory, such as
+                          `https://git.example.com/shop/blob/main/runbooks`. Each alert links to this URL followed by `/<alert>.md`.
+                          Defaults to the project's repository. Changing it restarts the metrics store.
                         maxLength: 512
                         pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                         type: string
                       storage:
                         default: {}
-                        description: Alertmanager's volume, for silences; default 1Gi.
+                        description: |-
+                          The persistent volume in which Alertmanager stores silences. Its size defaults to `1Gi`. The volume is retained
+                          when the shop is deleted.
                         properties:
                           className:
-                            description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                            description: >-
+                              The name of the StorageClass. Defaults to the cluster's default class. It
+                              cannot be changed after creation.
                             maxLength: 253
                             minLength: 1
                             type: string
                           size:
                             description: |-
-                              Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                              raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                              The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` at creation and does not
+                              follow later changes to it. If the StorageClass allows expansion, the size can be increased at any time without
+                              a restart. It cannot be decreased.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1605,10 +1775,10 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - fieldPath: .size
-                          message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                          message: "cannot be lowered: volumes cannot shrink; omit the field to keep the current size"
                           rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
                         - fieldPath: .className
-                          message: "cannot be changed after creation: create a new shop with the other class"
+                          message: "cannot be changed after creation: to use another StorageClass, create a new shop"
                           rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                     type: object
                   collector:
@@ -1616,26 +1786,32 @@ spec:
                       resources:
                         limits: {}
                         requests: {}
-                    description: Takes traces and logs and reads the statistics of the datastores.
+                    description: >-
+                      Configures the collector, which receives traces and logs and reads statistics
+                      from the datastores.
                     properties:
                       resources:
                         default:
                           limits: {}
                           requests: {}
-                        description: Of its pod.
+                        description: |-
+                          The compute resources of the collector pod. Unset values are derived from `spec.audience`. Changing them
+                          restarts the pod.
                         properties:
                           limits:
                             default: {}
-                            description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                            description: |-
+                              The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                              memory limit defaults to the request.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1643,16 +1819,16 @@ spec:
                             type: object
                           requests:
                             default: {}
-                            description: What the scheduler reserves.
+                            description: The resources that the scheduler reserves.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1666,26 +1842,32 @@ spec:
                         limits: {}
                         requests: {}
                       storage: {}
-                    description: VictoriaLogs, which keeps logs and traces; only with mode `embedded`.
+                    description: >-
+                      Configures VictoriaLogs, which stores logs and traces. It applies only in the
+                      mode `embedded`.
                     properties:
                       resources:
                         default:
                           limits: {}
                           requests: {}
-                        description: Of the store.
+                        description: |-
+                          The compute resources of the log store. Unset values are derived from `spec.audience`. Changing them restarts
+                          the pod.
                         properties:
                           limits:
                             default: {}
-                            description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                            description: |-
+                              The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                              memory limit defaults to the request.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1693,16 +1875,16 @@ spec:
                             type: object
                           requests:
                             default: {}
-                            description: What the scheduler reserves.
+                            description: The resources that the scheduler reserves.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1710,7 +1892,9 @@ spec:
                             type: object
                         type: object
                       retentionDays:
-                        description: 1 to 400; default 7. A change restarts the store.
+                        description: |-
+                          The number of days for which logs and traces are retained, from 1 to 400. Defaults to 7. Changing it restarts
+                          the log store.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -1720,18 +1904,21 @@ spec:
                       storage:
                         default: {}
                         description: |-
-                          Its volume. When that is 80 % full, the oldest days are dropped, but never the last two. A new size restarts the
-                          store.
+                          The persistent volume of the log store. When it is 80% full, the oldest days are deleted, but the last two days
+                          are always kept. Changing its size restarts the log store. The volume is retained when the shop is deleted.
                         properties:
                           className:
-                            description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                            description: >-
+                              The name of the StorageClass. Defaults to the cluster's default class. It
+                              cannot be changed after creation.
                             maxLength: 253
                             minLength: 1
                             type: string
                           size:
                             description: |-
-                              Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                              raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                              The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` at creation and does not
+                              follow later changes to it. If the StorageClass allows expansion, the size can be increased at any time without
+                              a restart. It cannot be decreased.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1739,10 +1926,10 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - fieldPath: .size
-                          message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                          message: "cannot be lowered: volumes cannot shrink; omit the field to keep the current size"
                           rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
                         - fieldPath: .className
-                          message: "cannot be changed after creation: create a new shop with the other class"
+                          message: "cannot be changed after creation: to use another StorageClass, create a new shop"
                           rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                     type: object
                   metrics:
@@ -1751,26 +1938,32 @@ spec:
                         limits: {}
                         requests: {}
                       storage: {}
-                    description: VictoriaMetrics; only with mode `embedded`.
+                    description: >-
+                      Configures VictoriaMetrics, which stores the metrics. It applies only in the
+                      mode `embedded`.
                     properties:
                       resources:
                         default:
                           limits: {}
                           requests: {}
-                        description: Of the store.
+                        description: |-
+                          The compute resources of the metrics store. Unset values are derived from `spec.audience`. Changing them
+                          restarts the pod.
                         properties:
                           limits:
                             default: {}
-                            description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                            description: |-
+                              The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                              memory limit defaults to the request.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1778,16 +1971,16 @@ spec:
                             type: object
                           requests:
                             default: {}
-                            description: What the scheduler reserves.
+                            description: The resources that the scheduler reserves.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1795,9 +1988,9 @@ spec:
                             type: object
                         type: object
                       retentionDays:
-                        description: >-
-                          1 to 400; default 31. Error budgets are those of 30 days, or of as many as are
-                          kept. A change restarts the store.
+                        description: |-
+                          The number of days for which metrics are retained, from 1 to 400. Error budgets cover 30 days, or the retention
+                          period if that is shorter. Defaults to 31. Changing it restarts the metrics store.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -1805,9 +1998,9 @@ spec:
                         - message: must be between 1 and 400
                           rule: self >= 1 && self <= 400
                       scrapeIntervalSeconds:
-                        description: >-
-                          Seconds between two scrapes of a pod, 10 to 60; default 30. A change restarts
-                          the store.
+                        description: |-
+                          The interval between scrapes of a pod, in seconds, from 10 to 60. Defaults to 30. Changing it restarts the
+                          metrics store.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -1816,17 +2009,22 @@ spec:
                           rule: self >= 10 && self <= 60
                       storage:
                         default: {}
-                        description: Its volume. When that is full, no more samples are taken.
+                        description: |-
+                          The persistent volume of the metrics store. When it is full, the store accepts no new samples. The volume is
+                          retained when the shop is deleted.
                         properties:
                           className:
-                            description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                            description: >-
+                              The name of the StorageClass. Defaults to the cluster's default class. It
+                              cannot be changed after creation.
                             maxLength: 253
                             minLength: 1
                             type: string
                           size:
                             description: |-
-                              Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                              raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                              The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` at creation and does not
+                              follow later changes to it. If the StorageClass allows expansion, the size can be increased at any time without
+                              a restart. It cannot be decreased.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -1834,32 +2032,33 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - fieldPath: .size
-                          message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                          message: "cannot be lowered: volumes cannot shrink; omit the field to keep the current size"
                           rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
                         - fieldPath: .className
-                          message: "cannot be changed after creation: create a new shop with the other class"
+                          message: "cannot be changed after creation: to use another StorageClass, create a new shop"
                           rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                     type: object
                   mode:
                     default: none
                     description: |-
-                      `none` (default): pods export metrics and write logs, and nothing collects them. `embedded`: the shop runs its own
-                      VictoriaMetrics, VictoriaLogs and Alertmanager. `external`: your Prometheus, Grafana and trace store are used. A
-                      change from or to `none` replaces the pods of the gateway and the services gradually. Volumes are kept.
+                      Selects the monitoring stack. With `none`, pods export metrics and write logs, but nothing collects them. With
+                      `embedded`, the shop runs its own VictoriaMetrics, VictoriaLogs and Alertmanager. With `external`, the shop uses
+                      your Prometheus, Grafana and trace store. Defaults to `none`. Changing the mode from or to `none` triggers a
+                      rolling update of the gateway and the services. Volumes are retained when the mode changes.
                     enum:
                     - none
                     - embedded
                     - external
                     type: string
                   pods:
-                    description: >-
-                      Of the collector and the stores, beside what `spec.pods` says of all. A change
-                      restarts them.
+                    description: |-
+                      Scheduling constraints, labels and annotations for the collector and the stores, merged with `spec.pods`.
+                      Changing them restarts these pods.
                     properties:
                       affinity:
                         description: >-
-                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                          the nodes is up to the operator.
+                          Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                          how pods are spread across nodes.
                         properties:
                           nodeAffinity:
                             description: Node affinity is a group of node affinity scheduling rules.
@@ -1957,22 +2156,24 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: At most 32.
+                        description: Up to 32 additional pod annotations.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: annotations starting with shop-operator.io/ are set by the operator
+                        - message: annotations starting with shop-operator.io/ are reserved for the operator
                           rule: self.all(key, !key.startsWith('shop-operator.io/'))
                       labels:
                         additionalProperties:
                           type: string
-                        description: At most 32. Those by which the operator finds its pods are refused.
+                        description: >-
+                          Up to 32 additional pod labels. Labels that the operator uses to select its
+                          pods are rejected.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                            must not contain a label reserved for the operator or Kubernetes
+                            (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                           rule: >-
                             self.all(key, !key.startsWith('app.kubernetes.io/') &&
                             !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -1981,18 +2182,18 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                          cannot leave it: see to it that this node matches.
+                          Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                          another node, so make sure that its node matches.
                         maxProperties: 32
                         type: object
                       priorityClassName:
-                        description: An existing PriorityClass.
+                        description: The name of an existing PriorityClass for the pods.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                         type: string
                       tolerations:
-                        description: Taints of nodes that the pods tolerate.
+                        description: Up to 32 tolerations for node taints, as in a Pod spec.
                         items:
                           properties:
                             effect:
@@ -2012,65 +2213,74 @@ spec:
                     type: object
                   prometheusUrl:
                     description: |-
-                      With mode `external`: where your Prometheus answers without a login, such as `http://prometheus.monitoring:9090`.
-                      `status.errorBudgetLeft` is read there; default: none. A change restarts the collector.
+                      The URL of your Prometheus in the mode `external`, such as `http://prometheus.monitoring:9090`. It must be
+                      reachable without authentication, and is queried for `status.errorBudgetLeft`. It is unset by default. Changing
+                      it restarts the collector.
                     maxLength: 512
                     pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                     type: string
                   serviceAnnotations:
                     additionalProperties:
                       type: string
-                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    description: |-
+                      Up to 32 additional annotations for Kubernetes Services, such as
+                      `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                      `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations starting with shop-operator.io/ are set by the operator
+                    - message: annotations starting with shop-operator.io/ are reserved for the operator
                       rule: self.all(key, !key.startsWith('shop-operator.io/'))
                   serviceLabels:
                     additionalProperties:
                       type: string
-                    description: >-
-                      Labels of its Kubernetes Services, at most 32. A section's are added to the
-                      shop's, and win. A change restarts nothing.
+                    description: |-
+                      Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                      and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
                     - message: >-
-                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        must not contain a label reserved for the operator or Kubernetes
+                        (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                       rule: >-
                         self.all(key, !key.startsWith('app.kubernetes.io/') &&
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                         'role']))
                   traces:
                     default: {}
-                    description: Which requests are traced, and where else traces go.
+                    description: |-
+                      Configures trace sampling and the export of traces. A request that fails in a service records its spans in that
+                      service even if it was not sampled.
                     properties:
                       checkoutSamplePercent:
                         description: |-
-                          Percent of the checkouts that are traced, 0 to 100 in steps of 0.01; default: 100 up to a million daily users, 10
-                          above. A change replaces the pods of the gateway gradually.
+                          The percentage of checkouts that are traced, from 0 to 100 in steps of 0.01. Defaults to 100 for up to one
+                          million daily active users, and to 10 above that. Changing it triggers a rolling update of the gateway.
                         format: double
                         maximum: 100.0
                         minimum: 0.0
                         type: number
                       otlp:
                         description: |-
-                          Your own trace store or OpenTelemetry Collector; default: none, and with mode `external` nothing is traced then.
-                          A change restarts the collector.
+                          Exports traces to your own trace store or OpenTelemetry Collector. It is unset by default, in which case nothing
+                          is traced in the mode `external`. Changing it restarts the collector.
                         properties:
                           endpoint:
-                            description: Base URL for OTLP over HTTP (not gRPC), such as `http://tempo.monitoring:4318`.
+                            description: >-
+                              The base URL of an OTLP/HTTP endpoint, such as `http://tempo.monitoring:4318`.
+                              OTLP over gRPC is not supported.
                             maxLength: 512
                             pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                             type: string
                           secretRef:
                             description: |-
-                              A Secret of the shop's namespace with one or both of the keys `headers` (`name=value` pairs, separated by commas)
-                              and `ca.crt` (authorities besides the public ones, PEM); default: none.
+                              An optional Secret in the shop's namespace with one or both of the keys `headers` and `ca.crt`. `headers`
+                              contains comma-separated `name=value` pairs. `ca.crt` contains PEM-encoded CA certificates to trust in addition
+                              to the public CAs.
                             properties:
                               name:
-                                description: Name of the Secret.
+                                description: The name of the Secret.
                                 maxLength: 253
                                 minLength: 1
                                 pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -2082,7 +2292,10 @@ spec:
                         - endpoint
                         type: object
                       samplePercent:
-                        description: "The same for all other requests; default: 1 up to a million daily users, 0.1 above."
+                        description: |-
+                          The percentage of requests other than checkouts that are traced, from 0 to 100 in steps of 0.01. Defaults to 1
+                          for up to one million daily active users, and to 0.1 above that. Changing it triggers a rolling update of the
+                          gateway.
                         format: double
                         maximum: 100.0
                         minimum: 0.0
@@ -2091,16 +2304,21 @@ spec:
                 type: object
               opensearch:
                 description: |-
-                  The search engine, which needs `kafka`; `{}` for the defaults. Default: none, PostgreSQL searches. Adding or removing it
-                  replaces the pods of `product` gradually.
+                  Enables OpenSearch as the product search engine. It requires `kafka`. Set it to `{}` to use the default
+                  settings. By default, OpenSearch is not deployed and searches run in PostgreSQL. Adding or removing it triggers
+                  a rolling update of the `product` service.
                 properties:
                   image:
-                    description: "Built on the operator's own; default: the one the operator was installed with. A change restarts every node, one at a time."
+                    description: |-
+                      The container image, which must be built on the default image. Defaults to the image that the operator was
+                      installed with. Changing it triggers a rolling restart of the nodes.
                     maxLength: 512
                     minLength: 1
                     type: string
                   nodes:
-                    description: "1 or 3; default at creation: 3 from medium on. Raising it restarts nothing. Cannot be lowered."
+                    description: |-
+                      The number of nodes: 1 or 3. The default is chosen at creation: 3 for the size `medium` and above, and 1
+                      otherwise. Increasing it does not restart any pods. It cannot be decreased.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -2108,14 +2326,14 @@ spec:
                     - message: must be one of 1, 3
                       rule: self in [1, 3]
                   pods:
-                    description: >-
-                      Beside what `spec.pods` says of all. A change restarts every node, one at a
-                      time.
+                    description: |-
+                      Scheduling constraints, labels and annotations for the pods of this component, merged with `spec.pods`. Changing
+                      them triggers a rolling restart of these pods.
                     properties:
                       affinity:
                         description: >-
-                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                          the nodes is up to the operator.
+                          Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                          how pods are spread across nodes.
                         properties:
                           nodeAffinity:
                             description: Node affinity is a group of node affinity scheduling rules.
@@ -2213,22 +2431,24 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: At most 32.
+                        description: Up to 32 additional pod annotations.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: annotations starting with shop-operator.io/ are set by the operator
+                        - message: annotations starting with shop-operator.io/ are reserved for the operator
                           rule: self.all(key, !key.startsWith('shop-operator.io/'))
                       labels:
                         additionalProperties:
                           type: string
-                        description: At most 32. Those by which the operator finds its pods are refused.
+                        description: >-
+                          Up to 32 additional pod labels. Labels that the operator uses to select its
+                          pods are rejected.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                            must not contain a label reserved for the operator or Kubernetes
+                            (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                           rule: >-
                             self.all(key, !key.startsWith('app.kubernetes.io/') &&
                             !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -2237,18 +2457,18 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                          cannot leave it: see to it that this node matches.
+                          Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                          another node, so make sure that its node matches.
                         maxProperties: 32
                         type: object
                       priorityClassName:
-                        description: An existing PriorityClass.
+                        description: The name of an existing PriorityClass for the pods.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                         type: string
                       tolerations:
-                        description: Taints of nodes that the pods tolerate.
+                        description: Up to 32 tolerations for node taints, as in a Pod spec.
                         items:
                           properties:
                             effect:
@@ -2270,20 +2490,24 @@ spec:
                     default:
                       limits: {}
                       requests: {}
-                    description: Of each node. Two fifths of the memory limit are Java's heap.
+                    description: |-
+                      The compute resources of each node. The Java heap is 40% of the memory limit. Unset values are derived from
+                      `spec.audience`. Changing them triggers a rolling restart.
                     properties:
                       limits:
                         default: {}
-                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                        description: |-
+                          The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                          memory limit defaults to the request.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -2291,16 +2515,16 @@ spec:
                         type: object
                       requests:
                         default: {}
-                        description: What the scheduler reserves.
+                        description: The resources that the scheduler reserves.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -2310,41 +2534,49 @@ spec:
                   serviceAnnotations:
                     additionalProperties:
                       type: string
-                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    description: |-
+                      Up to 32 additional annotations for Kubernetes Services, such as
+                      `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                      `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations starting with shop-operator.io/ are set by the operator
+                    - message: annotations starting with shop-operator.io/ are reserved for the operator
                       rule: self.all(key, !key.startsWith('shop-operator.io/'))
                   serviceLabels:
                     additionalProperties:
                       type: string
-                    description: >-
-                      Labels of its Kubernetes Services, at most 32. A section's are added to the
-                      shop's, and win. A change restarts nothing.
+                    description: |-
+                      Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                      and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
                     - message: >-
-                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        must not contain a label reserved for the operator or Kubernetes
+                        (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                       rule: >-
                         self.all(key, !key.startsWith('app.kubernetes.io/') &&
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                         'role']))
                   storage:
                     default: {}
-                    description: The volume of each node, which holds all data.
+                    description: |-
+                      The persistent volume of each node. Every node holds a full copy of the data. The volume is retained when the
+                      shop is deleted.
                     properties:
                       className:
-                        description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                        description: >-
+                          The name of the StorageClass. Defaults to the cluster's default class. It
+                          cannot be changed after creation.
                         maxLength: 253
                         minLength: 1
                         type: string
                       size:
                         description: |-
-                          Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                          raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                          The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` at creation and does not
+                          follow later changes to it. If the StorageClass allows expansion, the size can be increased at any time without
+                          a restart. It cannot be decreased.
                         maxLength: 24
                         minimum: 0.0
                         pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -2352,40 +2584,46 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .size
-                      message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                      message: "cannot be lowered: volumes cannot shrink; omit the field to keep the current size"
                       rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
                     - fieldPath: .className
-                      message: "cannot be changed after creation: create a new shop with the other class"
+                      message: "cannot be changed after creation: to use another StorageClass, create a new shop"
                       rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                 type: object
               overcommit:
                 default: false
                 description: |-
-                  For trying a shop out on a small or shared cluster: most pods request 5 % of the CPU and a quarter of the memory
-                  they are sized for. Limits, and requests that are written below, stay as they are. Default false. A change
-                  restarts every pod, one at a time.
+                  Reduces resource requests so that a shop can be evaluated on a small or shared cluster. If true, most pods
+                  request 5% of the CPU and a quarter of the memory that they are sized for. Limits and explicitly set requests
+                  are not affected. Defaults to false. Changing it triggers a rolling restart of all pods.
                 type: boolean
               payment:
-                description: "Who takes the money; default: the test provider, where everything is free. A change replaces the pods of `payment` gradually."
+                description: |-
+                  The payment provider. Defaults to the test provider, which charges no money, so every order is free. Changing it
+                  triggers a rolling update of the `payment` service.
                 properties:
                   provider:
-                    description: "`stripe`, or `test`, where whoever sends the token `tok_ok` has paid."
+                    description: |-
+                      The payment provider: `stripe` or `test`. The `test` provider charges no money and treats any checkout with the
+                      token `tok_ok` as paid.
                     enum:
                     - test
                     - stripe
                     type: string
                   publishableKey:
-                    description: "With `stripe` and a storefront: the public key, `pk_…`, for the card form."
+                    description: |-
+                      The Stripe publishable key, which starts with `pk_`. The storefront needs it for the card form when the provider
+                      is `stripe`.
                     maxLength: 256
                     pattern: ^pk_[A-Za-z0-9_]+$
                     type: string
                   secretRef:
                     description: |-
-                      With `stripe`: a Secret of the shop's namespace with the keys `stripe-key` and `stripe-webhook-secret`. New values in it are
-                      read when pods of `payment` start.
+                      A Secret in the shop's namespace with the keys `stripe-key` and `stripe-webhook-secret`. It is required for
+                      `stripe` and not allowed for `test`. Updated values are read when the pods of the `payment` service start.
                     properties:
                       name:
-                        description: Name of the Secret.
+                        description: The name of the Secret.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -2394,7 +2632,9 @@ spec:
                     - name
                     type: object
                   url:
-                    description: "Of a proxy or a stand-in; default: `https://api.stripe.com`."
+                    description: >-
+                      The base URL of the Stripe API. Set it to use a proxy or a mock server.
+                      Defaults to `https://api.stripe.com`.
                     maxLength: 512
                     pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                     type: string
@@ -2402,18 +2642,20 @@ spec:
                 - provider
                 type: object
                 x-kubernetes-validations:
-                - message: the provider stripe needs a secretRef, and test takes none
+                - message: >-
+                    secretRef is required for the provider stripe and not allowed for the provider
+                    test
                   rule: (self.provider == 'stripe') == has(self.secretRef)
               pods:
                 description: |-
-                  Which nodes all pods of the shop run on, and labels and annotations they carry; default: any node. The sections
-                  below have the same field: what they say of their own pods is added, and wins. A change restarts every pod, one
-                  at a time.
+                  Scheduling constraints, labels and annotations for all pods of the shop. By default, pods can run on any node.
+                  Each component also has a `pods` field, which is merged with this one and takes precedence. Changing it triggers
+                  a rolling restart of all pods.
                 properties:
                   affinity:
                     description: >-
-                      Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                      the nodes is up to the operator.
+                      Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                      how pods are spread across nodes.
                     properties:
                       nodeAffinity:
                         description: Node affinity is a group of node affinity scheduling rules.
@@ -2511,22 +2753,24 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: At most 32.
+                    description: Up to 32 additional pod annotations.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations starting with shop-operator.io/ are set by the operator
+                    - message: annotations starting with shop-operator.io/ are reserved for the operator
                       rule: self.all(key, !key.startsWith('shop-operator.io/'))
                   labels:
                     additionalProperties:
                       type: string
-                    description: At most 32. Those by which the operator finds its pods are refused.
+                    description: >-
+                      Up to 32 additional pod labels. Labels that the operator uses to select its
+                      pods are rejected.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
                     - message: >-
-                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        must not contain a label reserved for the operator or Kubernetes
+                        (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                       rule: >-
                         self.all(key, !key.startsWith('app.kubernetes.io/') &&
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -2535,18 +2779,18 @@ spec:
                     additionalProperties:
                       type: string
                     description: |-
-                      Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                      cannot leave it: see to it that this node matches.
+                      Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                      another node, so make sure that its node matches.
                     maxProperties: 32
                     type: object
                   priorityClassName:
-                    description: An existing PriorityClass.
+                    description: The name of an existing PriorityClass for the pods.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                     type: string
                   tolerations:
-                    description: Taints of nodes that the pods tolerate.
+                    description: Up to 32 tolerations for node taints, as in a Pod spec.
                     items:
                       properties:
                         effect:
@@ -2567,25 +2811,34 @@ spec:
               policies:
                 default:
                   failover: {}
-                description: "What the shop does by itself when something fails; default: databases fail over in a few seconds."
+                description: |-
+                  Policies for failover, rate limiting, calls to services, graceful degradation and autoscaling. By default,
+                  databases fail over automatically within a few seconds. Changing a policy does not restart any pods.
                 properties:
                   autoscaling:
-                    description: Whether built-in services and their workers follow their load.
+                    description: |-
+                      The default autoscaling behavior of built-in services and their workers. It applies to those that set neither
+                      `replicas` nor `autoscaling`.
                     properties:
                       enabled:
                         description: |-
-                          True: they follow their load, which needs metrics-server. False: the pods for the audience's peak run all the time.
-                          Default: true, except in the size tiny and with `overcommit`.
+                          If true, built-in services and their workers scale with their load, which requires metrics-server. If false,
+                          they always run enough pods for the peak load of the audience. Defaults to true, except for the size `tiny` and
+                          with `overcommit`.
                         type: boolean
                     type: object
                   failover:
                     default: {}
-                    description: How soon a database replaces a failed primary, or does without a failed standby.
+                    description: |-
+                      Controls how quickly a database replaces a failed primary or stops waiting for a failed standby. A sentinel
+                      process beside each database instance and each connection pooler probes the primary. When a majority of them
+                      finds that it has failed, the primary is fenced and its synchronous standby is promoted. Without this fast
+                      failover, Patroni fails over on its own after 20 to 25 seconds.
                     properties:
                       coolDown:
                         description: |-
-                          For how long after such a failover of a shard the next is left to Patroni, up to `1h`; default `1m`. A primary that
-                          has certainly stopped is replaced at any time.
+                          The period after a fast failover during which further failovers of the same shard are left to Patroni, up to
+                          `1h`. Defaults to `1m`. A primary that is known to have stopped is replaced regardless of this period.
                         maxLength: 12
                         minLength: 2
                         pattern: >-
@@ -2596,27 +2849,28 @@ spec:
                           rule: duration(self) <= duration('1h')
                       detectionTime:
                         description: |-
-                          How long a write may take, or a standby to confirm it, before that server counts as failed: from `1s` to `10s`, such
-                          as `2500ms`; default `2s`. It has to be longer than the disks and the network stall on an ordinary day.
+                          How long a write on the primary, or its confirmation by a standby, can take before that server is considered
+                          failed. The range is `1s` to `10s`, for example `2500ms`. Defaults to `2s`. Choose a value longer than the disk
+                          and network stalls that occur in normal operation.
                         maxLength: 12
                         minLength: 2
                         pattern: >-
                           ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
                         type: string
                         x-kubernetes-validations:
-                        - message: "must be at least 1s: a probe comes every 500ms, and takes a round trip and a write to the disk"
+                        - message: "must be at least 1s: probes run every 500ms, and each needs a network round trip and a disk write"
                           rule: duration(self) >= duration('1s')
-                        - message: "must be at most 10s: after that PostgreSQL gives a standby up by itself, which could then not take over"
+                        - message: "must be at most 10s: after that, PostgreSQL disconnects the standby, which then cannot be promoted"
                           rule: duration(self) <= duration('10s')
                       enabled:
                         description: |-
-                          Default: on for each database with a synchronous standby. True is refused unless all have one; false leaves failover
-                          to Patroni alone.
+                          Whether fast failover is enabled. By default, it is enabled for each database that has a synchronous standby. An
+                          explicit true is rejected unless every database has one. If false, failover is left to Patroni alone.
                         type: boolean
                       maxPerHour:
-                        description: >-
-                          How many such failovers a shard has in an hour before the next is left to
-                          Patroni, from 1 to 100; default 3.
+                        description: |-
+                          The maximum number of fast failovers per shard and hour, from 1 to 100. Further failovers are left to Patroni.
+                          Defaults to 3.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -2625,10 +2879,14 @@ spec:
                           rule: self >= 1 && self <= 100
                     type: object
                   outbox:
-                    description: How long orders are accepted while RabbitMQ is down.
+                    description: >-
+                      Limits the backlog of unpublished events, which determines how long orders are
+                      accepted while RabbitMQ is down.
                     properties:
                       maxEvents:
-                        description: "A shard in which so many events wait refuses checkouts; an order is one event: 100 to 1000000; default 250000."
+                        description: |-
+                          The number of unpublished events at which a shard starts to reject checkouts, from 100 to 1000000. Each order is
+                          one event. Defaults to 250000.
                         minimum: 0.0
                         type: integer
                         x-kubernetes-validations:
@@ -2636,10 +2894,16 @@ spec:
                           rule: self >= 100 && self <= 1000000
                     type: object
                   rateLimit:
-                    description: "How many requests one client may make; default: any number. `{}` sets the usual limits."
+                    description: |-
+                      Limits the request rate of each client. By default, requests are not limited. Set it to `{}` to enable the
+                      default limits. Each limit is a token bucket that allows a burst of the given number of requests and refills at
+                      that number per minute. A request counts against one limit only. Unless `shadowMode` is true, this field
+                      requires `spec.gateway.clientAddress` or `spec.gateway.externalTrafficPolicy: Local`.
                     properties:
                       checkoutsPerMinute:
-                        description: "Of each customer: 1 to 60000; default 10."
+                        description: >-
+                          The number of checkouts allowed per minute for each customer, from 1 to 60000.
+                          Defaults to 10.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -2647,7 +2911,9 @@ spec:
                         - message: must be between 1 and 60000
                           rule: self >= 1 && self <= 60000
                       exempt:
-                        description: Networks whose requests are not limited, such as `10.1.0.0/24`.
+                        description: |-
+                          The networks whose requests are not rate limited, in CIDR notation, such as `10.1.0.0/24`. At most 256 are
+                          allowed.
                         items:
                           format: cidr
                           maxLength: 49
@@ -2658,7 +2924,9 @@ spec:
                         maxItems: 256
                         type: array
                       loginsPerMinute:
-                        description: "Of each address, with resets and changes of credentials: 1 to 60000; default 10."
+                        description: |-
+                          The number of logins allowed per minute for each IP address, from 1 to 60000. Resets and changes of credentials
+                          also count. Defaults to 10.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -2666,7 +2934,9 @@ spec:
                         - message: must be between 1 and 60000
                           rule: self >= 1 && self <= 60000
                       maxUnpaidOrders:
-                        description: "A customer with so many unpaid orders in the last 15 minutes gets 429 at the checkout: 1 to 60000; default 5."
+                        description: |-
+                          The number of unpaid orders in the last 15 minutes at which a customer's further checkouts are rejected with
+                          HTTP 429. The range is 1 to 60000. Defaults to 5.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -2674,7 +2944,9 @@ spec:
                         - message: must be between 1 and 60000
                           rule: self >= 1 && self <= 60000
                       registrationsPerMinute:
-                        description: "Of each address: 1 to 60000; default 5."
+                        description: >-
+                          The number of registrations allowed per minute for each IP address, from 1 to
+                          60000. Defaults to 5.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -2682,7 +2954,9 @@ spec:
                         - message: must be between 1 and 60000
                           rule: self >= 1 && self <= 60000
                       requestsPerMinute:
-                        description: "Of each customer, or of each address without a token: 1 to 60000; default 100."
+                        description: |-
+                          The number of requests allowed per minute for each customer, or for each IP address if the request has no access
+                          token. The range is 1 to 60000. Defaults to 100.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -2691,29 +2965,37 @@ spec:
                           rule: self >= 1 && self <= 60000
                       scope:
                         default: Global
-                        description: "`Global` (default): the gateway's pods count together. `Local`: each allows its share, which is cheaper and less exact."
+                        description: |-
+                          How requests are counted. With `Global`, the gateway pods share their counts. With `Local`, each pod enforces
+                          its own share of the limit, which is cheaper but less accurate. Defaults to `Global`.
                         enum:
                         - Global
                         - Local
                         type: string
                       shadowMode:
                         default: false
-                        description: Requests beyond a limit are counted in the metrics, and served; default false.
+                        description: >-
+                          If true, requests that exceed a limit are counted in the metrics but still
+                          served. Defaults to false.
                         type: boolean
                     type: object
                   services:
                     additionalProperties:
+                      description: The traffic policy of one service.
                       properties:
                         admissionControl:
-                          description: "Of a built-in service: while it is overloaded it refuses requests at once, checkouts last."
+                          description: |-
+                            Configures load shedding. While the service is overloaded, it rejects requests immediately, and sheds checkouts
+                            last. It is available only for built-in services.
                           properties:
                             enabled:
-                              description: Default true.
+                              description: Whether the service sheds load when it is overloaded. Defaults to true.
                               type: boolean
                             latencyTarget:
                               description: |-
-                                A pod is overloaded when most of its answers keep taking longer: from `50ms` to `5s`, and below `timeout`; default
-                                `500ms`, and at most half of `timeout`.
+                                The latency threshold for overload. A pod is considered overloaded when most of its responses consistently take
+                                longer than this. The range is `50ms` to `5s`, and the value must be shorter than `timeout`. Defaults to `500ms`
+                                or half of `timeout`, whichever is shorter.
                               maxLength: 12
                               minLength: 2
                               pattern: >-
@@ -2725,17 +3007,21 @@ spec:
                           type: object
                         cache:
                           description: |-
-                            Whether the edge cache keeps its public answers. Default: true for `product` and `recommendation`, false for a custom
-                            service; the others have none.
+                            Whether the edge cache stores the public responses of the service. Defaults to true for `product` and
+                            `recommendation`, and to false for custom services. The other built-in services have no public responses and
+                            cannot be cached.
                           type: boolean
                         circuitBreaker:
                           default: {}
-                          description: >-
-                            Beyond these a request gets 503 at once. Each gateway pod counts for itself,
-                            and checkouts apart from the rest.
+                          description: |-
+                            Limits concurrent connections and requests to the service. A request that exceeds a limit is rejected
+                            immediately with HTTP 503. Each gateway pod applies the limits independently, and counts checkouts separately
+                            from other requests.
                           properties:
                             maxConnections:
-                              description: "To all its pods: 1 to 60000; default 512."
+                              description: >-
+                                The maximum number of connections to all pods of the service combined, from 1
+                                to 60000. Defaults to 512.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2743,7 +3029,7 @@ spec:
                               - message: must be between 1 and 60000
                                 rule: self >= 1 && self <= 60000
                             maxParallelRequests:
-                              description: "Requests under way: 1 to 60000; default 1024."
+                              description: The maximum number of concurrent requests, from 1 to 60000. Defaults to 1024.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2751,7 +3037,9 @@ spec:
                               - message: must be between 1 and 60000
                                 rule: self >= 1 && self <= 60000
                             maxPendingRequests:
-                              description: "Requests that wait for a connection: 1 to 60000; default 256."
+                              description: >-
+                                The maximum number of requests that can wait for a connection, from 1 to 60000.
+                                Defaults to 256.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2760,15 +3048,21 @@ spec:
                                 rule: self >= 1 && self <= 60000
                           type: object
                         degrade:
-                          description: "What a GET is answered with instead of a 5xx: for `product`, `recommendation` and custom services."
+                          description: |-
+                            Configures graceful degradation: the response that a GET request receives instead of a 5xx error. It is
+                            available for `product`, `recommendation` and custom services.
                           properties:
                             body:
-                              description: "Of the mode `Default`: JSON, as a text. Without it `recommendation` has the best sellers, or else an empty list."
+                              description: |-
+                                The fallback response for the mode `Default`, as a string of JSON with at most 2048 characters. If it is unset,
+                                `recommendation` returns the best sellers, or an empty list if those are unavailable.
                               maxLength: 2048
                               minLength: 1
                               type: string
                             maxStaleness:
-                              description: "For how long after it has expired a cached answer may stand in: from `0s` to `24h`; default `1h`."
+                              description: |-
+                                How long after its expiry a cached response can still be served as a fallback, from `0s` to `24h`. Defaults to
+                                `1h`.
                               maxLength: 12
                               minLength: 2
                               pattern: >-
@@ -2779,9 +3073,10 @@ spec:
                                 rule: duration(self) >= duration('0s') && duration(self) <= duration('24h')
                             mode:
                               description: |-
-                                `StaleCache`: the last answer in the edge cache, or else the error. `Default`: that answer, or else `body`. `Omit`: that
-                                answer, or else 204. `Fail`: the error. Without `degrade` it is `StaleCache` where there is a cache, and for
-                                `recommendation` `Default`.
+                                Selects the fallback response. `StaleCache`, `Default` and `Omit` all serve the last response from the edge
+                                cache if there is one. Otherwise, `StaleCache` returns the error, `Default` returns `body`, and `Omit` returns
+                                HTTP 204. `Fail` always returns the error. If `degrade` is unset, the mode is `Default` for `recommendation` and
+                                `StaleCache` for other cached services.
                               enum:
                               - StaleCache
                               - Default
@@ -2796,14 +3091,16 @@ spec:
                             message: is only for the mode Default
                             rule: "!has(self.body) || self.mode == 'Default'"
                           - fieldPath: .maxStaleness
-                            message: contradicts the mode Fail, which serves no stale answer
+                            message: cannot be set with the mode Fail, which never serves stale responses
                             rule: "!has(self.maxStaleness) || self.mode != 'Fail'"
                         outlierDetection:
                           default: {}
-                          description: A pod that fails gets no requests for a while.
+                          description: Configures the temporary ejection of failing pods from load balancing.
                           properties:
                             baseEjectionTime:
-                              description: "For so long, and as much longer each time that it fails again: from `1s` to `5m`; default `30s`."
+                              description: |-
+                                How long a pod is ejected the first time, from `1s` to `5m`. Each repeated ejection lasts longer by the same
+                                amount. Defaults to `30s`.
                               maxLength: 12
                               minLength: 2
                               pattern: >-
@@ -2813,7 +3110,9 @@ spec:
                               - message: must be between 1s and 5m
                                 rule: duration(self) >= duration('1s') && duration(self) <= duration('5m')
                             consecutiveErrors:
-                              description: "A pod is ejected after so many timeouts, lost connections or server errors in a row: 1 to 1000; default 5."
+                              description: |-
+                                The number of consecutive timeouts, lost connections or server errors after which a pod is ejected, from 1
+                                to 1000. Defaults to 5.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2822,9 +3121,9 @@ spec:
                                 rule: self >= 1 && self <= 1000
                             panicThreshold:
                               description: |-
-                                While less than this percentage of its pods is left, the ejected ones are used too: 0 to 100; default 50, and 0
-                                for `recommendation` and with `degrade.mode` `Default` or `Omit`. With 0 a service whose pods all fail gets no
-                                requests, and its callers are answered at once.
+                                The percentage of remaining pods below which ejected pods receive requests again, from 0 to 100. With 0, a
+                                service whose pods are all failing receives no requests, and its callers get an immediate response. Defaults
+                                to 50. The default is 0 for `recommendation`, and for a service that has `degrade.mode` `Default` or `Omit`.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2834,10 +3133,14 @@ spec:
                           type: object
                         retry:
                           default: {}
-                          description: "Only what is safe to repeat: a GET, a checkout with an `Idempotency-Key`, and what has not reached the service."
+                          description: |-
+                            Configures retries. Only requests that are safe to repeat are retried: GET requests, checkouts with an
+                            `Idempotency-Key` header, and requests that did not reach the service.
                           properties:
                             attempts:
-                              description: "After the first, each at another pod if there is one: 0 to 10; default 5."
+                              description: |-
+                                The maximum number of retries after the first attempt, from 0 to 10. Each retry goes to a different pod if one
+                                is available. Defaults to 5.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2845,7 +3148,9 @@ spec:
                               - message: must be between 0 and 10
                                 rule: self >= 0 && self <= 10
                             backoff:
-                              description: "The first retry waits for up to this, later ones for up to twice as long: from `1ms` to `10s`; default `50ms`."
+                              description: |-
+                                The maximum delay before the first retry, from `1ms` to `10s`. Later retries wait up to twice this long.
+                                Defaults to `50ms`.
                               maxLength: 12
                               minLength: 2
                               pattern: >-
@@ -2855,7 +3160,9 @@ spec:
                               - message: must be between 1ms and 10s
                                 rule: duration(self) >= duration('1ms') && duration(self) <= duration('10s')
                             budgetPercent:
-                              description: "Retries under way, in percent of the requests under way: 0 to 100; default 20."
+                              description: >-
+                                The maximum number of concurrent retries, as a percentage of the active
+                                requests, from 0 to 100. Defaults to 20.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2863,7 +3170,9 @@ spec:
                               - message: must be between 0 and 100
                                 rule: self >= 0 && self <= 100
                             minConcurrent:
-                              description: "So many may be under way whatever the budget: 0 to 1000; default 16."
+                              description: |-
+                                The number of concurrent retries that are always allowed, regardless of `budgetPercent`. The range is 0 to 1000.
+                                Defaults to 16.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -2871,7 +3180,9 @@ spec:
                               - message: must be between 0 and 1000
                                 rule: self >= 0 && self <= 1000
                             perTryTimeout:
-                              description: "A GET whose answer has not begun after this is tried again: from `10ms` to below `timeout`; default: none."
+                              description: |-
+                                How long to wait for the start of the response to a GET request before retrying it. It must be at least `10ms`
+                                and shorter than `timeout`. By default, there is no per-try timeout.
                               maxLength: 12
                               minLength: 2
                               pattern: >-
@@ -2883,8 +3194,9 @@ spec:
                           type: object
                         timeout:
                           description: |-
-                            An answer that is not whole after this, with all retries, becomes a 504: from `10ms` to `5m`; default `15s`,
-                            and `3s` for `recommendation` and, without `retry.perTryTimeout`, with `degrade.mode` `Default` or `Omit`.
+                            The time limit for a complete response, including all retries, from `10ms` to `5m`. When it expires, the client
+                            receives HTTP 504. Defaults to `15s`. The default is `3s` for `recommendation`, and for a service that has
+                            `degrade.mode` `Default` or `Omit` and no `retry.perTryTimeout`.
                           maxLength: 12
                           minLength: 2
                           pattern: >-
@@ -2899,21 +3211,25 @@ spec:
                         message: must be shorter than timeout, or no time is left for another try
                         rule: "!has(self.retry) || !has(self.retry.perTryTimeout) || duration(self.retry.perTryTimeout) < duration(has(self.timeout) ? self.timeout : '15s')"
                       - fieldPath: .admissionControl.latencyTarget
-                        message: must be shorter than timeout, or requests time out before any is shed
+                        message: must be shorter than timeout, or requests would time out before load is shed
                         rule: "!has(self.timeout) || !has(self.admissionControl) || !has(self.admissionControl.latencyTarget) || duration(self.admissionControl.latencyTarget) < duration(self.timeout)"
-                    description: "How a service is called, and what customers get while it fails: built in or custom, by its name."
+                    description: |-
+                      Traffic policies for built-in and custom services, keyed by service name, with at most 40 entries. A policy
+                      controls how the service is called and what customers receive while it is failing.
                     maxProperties: 40
                     type: object
                     x-kubernetes-validations:
-                    - message: "admissionControl is for built-in services: limit a custom one with circuitBreaker"
+                    - message: >-
+                        admissionControl applies only to built-in services; use circuitBreaker to limit
+                        a custom service
                       rule: "!self.exists(name, has(self[name].admissionControl) && !(name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation']))"
-                    - message: "cache and degrade are for product, recommendation and custom services: accounts, orders, stock and payments must be shown as they are"
+                    - message: "cache and degrade apply only to product, recommendation and custom services: accounts, orders, stock and payments must be served as they are, never from a cache or a fallback"
                       rule: "!self.exists(name, ((has(self[name].cache) ? self[name].cache : name in ['product', 'recommendation']) || has(self[name].degrade)) && name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation'] && !(name in ['product', 'recommendation']))"
-                    - message: "degrade.mode of product must be StaleCache or Fail: no default stands in for a product"
+                    - message: "degrade.mode of product must be StaleCache or Fail: a default response cannot replace a product"
                       rule: "!self.exists(name, has(self[name].degrade) && name == 'product' && self[name].degrade.mode in ['Default', 'Omit'])"
                     - message: "degrade.mode StaleCache and degrade.maxStaleness need cache: true"
                       rule: "!self.exists(name, has(self[name].degrade) && (self[name].degrade.mode == 'StaleCache' || has(self[name].degrade.maxStaleness)) && !(has(self[name].cache) ? self[name].cache : name in ['product', 'recommendation']))"
-                    - message: degrade.mode Default needs degrade.body, except for recommendation
+                    - message: degrade.mode Default requires degrade.body, except for recommendation
                       rule: "!self.exists(name, has(self[name].degrade) && self[name].degrade.mode == 'Default' && !has(self[name].degrade.body) && !(name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation']))"
                 type: object
               postgres:
@@ -2936,7 +3252,7 @@ spec:
                       limits: {}
                       requests: {}
                     storage: {}
-                description: "The three databases: `catalog`, `orders` (sharded by customer) and `payments`."
+                description: "Configures the three PostgreSQL databases: `catalog`, `orders` (sharded by customer) and `payments`."
                 properties:
                   catalog:
                     default:
@@ -2945,31 +3261,24 @@ spec:
                         limits: {}
                         requests: {}
                       storage: {}
-                    description: "Products and stock: read much, written little."
+                    description: >-
+                      Configures the `catalog` database, which stores products and stock and has a
+                      read-heavy workload.
                     properties:
                       parameters:
                         additionalProperties:
                           type: string
                         default: {}
                         description: |-
-                          Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-                          names and values Postgres does not take, buffers that do not fit into its memory, and texts such as `timezone`
-                          that only a start could check. One that is taken out goes
-                          back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
-                          the condition `Degraded` names any other that needs a restart.
+                          Up to 64 `postgresql.conf` parameters, such as `work_mem: 16MB`. The operator rejects parameters that it manages
+                          itself, names and values that PostgreSQL does not accept, buffers that do not fit in memory, and string
+                          parameters such as `timezone` that can only be validated by starting the server. A parameter that is removed
+                          returns to its default. Most changes take effect immediately. Changing `shared_buffers` triggers a rolling
+                          restart of the instances, and the `Degraded` condition lists any other parameter that requires a restart.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
-                        - message: >-
-                            names a parameter that the operator sets itself; these are
-                            archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file,
-                            data_checksums, data_directory, default_transaction_read_only, fsync,
-                            full_page_writes, hba_file, hot_standby, ident_file, listen_addresses,
-                            local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port,
-                            primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command,
-                            session_preload_libraries, shared_preload_libraries, ssl,
-                            superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories,
-                            unix_socket_group, wal_level, wal_log_hints
+                        - message: "must not contain a parameter that the operator manages: archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file, data_checksums, data_directory, default_transaction_read_only, fsync, full_page_writes, hba_file, hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command, session_preload_libraries, shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories, unix_socket_group, wal_level, wal_log_hints"
                           rule: >-
                             self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
                             'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
@@ -2981,18 +3290,19 @@ spec:
                             'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names',
                             'unix_socket_directories', 'unix_socket_group', 'wal_level', 'wal_log_hints']))
                         - message: >-
-                            names of parameters are lower-case letters, digits, '_' and '.', starting with
-                            a letter or '_'
+                            parameter names must consist of lower-case letters, digits, '_' and '.', and
+                            start with a letter or '_'
                           rule: self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))
                       pods:
                         description: |-
-                          Of this database and its poolers, beside what `spec.postgres.pods` says of all three: nodes of their own for
-                          `payments`, for example. A change restarts every instance.
+                          Scheduling constraints, labels and annotations for this database and its connection poolers, merged with
+                          `spec.postgres.pods`. Use them, for example, to run `payments` on dedicated nodes. Changing them restarts every
+                          instance of the database.
                         properties:
                           affinity:
                             description: >-
-                              Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                              the nodes is up to the operator.
+                              Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                              how pods are spread across nodes.
                             properties:
                               nodeAffinity:
                                 description: Node affinity is a group of node affinity scheduling rules.
@@ -3090,22 +3400,24 @@ spec:
                           annotations:
                             additionalProperties:
                               type: string
-                            description: At most 32.
+                            description: Up to 32 additional pod annotations.
                             maxProperties: 32
                             type: object
                             x-kubernetes-validations:
-                            - message: annotations starting with shop-operator.io/ are set by the operator
+                            - message: annotations starting with shop-operator.io/ are reserved for the operator
                               rule: self.all(key, !key.startsWith('shop-operator.io/'))
                           labels:
                             additionalProperties:
                               type: string
-                            description: At most 32. Those by which the operator finds its pods are refused.
+                            description: >-
+                              Up to 32 additional pod labels. Labels that the operator uses to select its
+                              pods are rejected.
                             maxProperties: 32
                             type: object
                             x-kubernetes-validations:
                             - message: >-
-                                names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                                shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                                must not contain a label reserved for the operator or Kubernetes
+                                (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                               rule: >-
                                 self.all(key, !key.startsWith('app.kubernetes.io/') &&
                                 !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -3114,18 +3426,18 @@ spec:
                             additionalProperties:
                               type: string
                             description: |-
-                              Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                              cannot leave it: see to it that this node matches.
+                              Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                              another node, so make sure that its node matches.
                             maxProperties: 32
                             type: object
                           priorityClassName:
-                            description: An existing PriorityClass.
+                            description: The name of an existing PriorityClass for the pods.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                             type: string
                           tolerations:
-                            description: Taints of nodes that the pods tolerate.
+                            description: Up to 32 tolerations for node taints, as in a Pod spec.
                             items:
                               properties:
                                 effect:
@@ -3145,8 +3457,9 @@ spec:
                         type: object
                       replicas:
                         description: |-
-                          Standbys beside the primary, 0 to 8; sized by the audience. A change starts or stops standbys, restarts nothing; a
-                          primary that would be stopped is switched over first.
+                          The number of standbys for each primary, from 0 to 8. The default is derived from `spec.audience`. Changing it
+                          adds or removes standbys without restarting other pods. If the pod to be removed is the primary, a switchover
+                          happens first.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -3157,20 +3470,24 @@ spec:
                         default:
                           limits: {}
                           requests: {}
-                        description: Of each instance. `shared_buffers` is a quarter of the memory.
+                        description: |-
+                          The compute resources of each instance. `shared_buffers` is set to a quarter of the memory. Unset values are
+                          derived from `spec.audience`. Changing them triggers a rolling restart.
                         properties:
                           limits:
                             default: {}
-                            description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                            description: |-
+                              The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                              memory limit defaults to the request.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -3178,16 +3495,16 @@ spec:
                             type: object
                           requests:
                             default: {}
-                            description: What the scheduler reserves.
+                            description: The resources that the scheduler reserves.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -3195,25 +3512,30 @@ spec:
                             type: object
                         type: object
                       revision:
-                        description: >-
-                          At first 0. Another number moves the database, which evens its shards out and
-                          leaves bloat behind.
+                        description: |-
+                          An arbitrary number, initially 0. Changing it starts an online migration to new servers, which rebalances the
+                          shards and removes bloat.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
                       storage:
                         default: {}
-                        description: The volume of each instance.
+                        description: >-
+                          The persistent volume of each instance. The volume is retained when the shop is
+                          deleted.
                         properties:
                           className:
-                            description: "A StorageClass; default: the one it has, at first the cluster's default. A change moves the database."
+                            description: |-
+                              The name of the StorageClass. Defaults to the cluster's default class for a new database, and to the current
+                              class for an existing one. Changing it starts an online migration to new servers.
                             maxLength: 253
                             minLength: 1
                             type: string
                           size:
                             description: |-
-                              Bytes, such as `20Gi`; sized by the audience at creation. More restarts nothing, if the StorageClass allows expansion.
-                              Less moves the database.
+                              The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` when the shop is created.
+                              Increasing it expands the volumes without a restart if the StorageClass allows expansion. Decreasing it starts
+                              an online migration to new servers.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -3221,11 +3543,14 @@ spec:
                         type: object
                       synchronous:
                         description: |-
-                          A commit waits until a standby has it, so that a failover loses nothing; default: true when there is a standby.
-                          A change restarts nothing.
+                          Whether synchronous replication is used. If true, a commit waits until a standby has received it, so that a
+                          failover loses no committed data. Defaults to true if the database has a standby. Changing it does not restart
+                          any pods.
                         type: boolean
                       version:
-                        description: "Of PostgreSQL, 17 or 18; default: the one it has, at first 17. A change moves the database."
+                        description: |-
+                          The major version of PostgreSQL: 17 or 18. Defaults to 17 for a new database, and to the current version for an
+                          existing one. Changing it starts an online migration to new servers (see `spec.postgres.moves`).
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -3235,28 +3560,35 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .synchronous
-                      message: "true needs replicas of at least 1: a commit waits for a standby"
+                      message: "needs replicas of at least 1: a commit waits for a standby"
                       rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
                   image:
                     description: |-
-                      Image with each `version` of Postgres, Patroni, PgBouncer and flock of util-linux; default: the one the operator was installed with.
-                      A change restarts every instance: replicas first, then a switchover per shard (writes pause about a second each).
+                      The container image of the databases. It must contain each PostgreSQL `version` in use, Patroni, PgBouncer, and
+                      `flock` from util-linux. Defaults to the image that the operator was installed with. Changing it restarts every
+                      instance: first the standbys, and then each primary after a switchover, which pauses writes to its shard for
+                      about a second.
                     maxLength: 512
                     minLength: 1
                     type: string
                   moves:
                     description: |-
-                      How databases move when their shards, version, revision or volumes change. Taking that edit back, or the field out,
-                      undoes a move that has not ended. A change here restarts nothing.
+                      Configures moves. A move is an online migration of a database to new servers. It starts when the database's
+                      `shards`, `version`, `revision` or `storage.className` changes, or when its `storage.size` is reduced. Reverting
+                      that change, or removing the changed field, undoes a move that has not completed. Changing these settings does
+                      not restart any pods.
                     properties:
                       hold:
                         default: false
-                        description: Copy and verify, but do not switch yet; default false.
+                        description: |-
+                          If true, a move copies and verifies the data but does not cut over to the new servers. It does not delay undoing
+                          a move. Defaults to false.
                         type: boolean
                       maxPause:
-                        description: >-
-                          An attempt that cannot stop and drain a database in this time is given up and
-                          repeated; default `400ms`.
+                        description: |-
+                          How long a cutover may take to pause the database and drain its open transactions, from `50ms` to `3s`. An
+                          attempt that takes longer is aborted and retried. Clients can wait longer than this, because resuming also takes
+                          time. Defaults to `400ms`.
                         maxLength: 12
                         minLength: 2
                         pattern: >-
@@ -3266,9 +3598,9 @@ spec:
                         - message: must be between 50ms and 3s
                           rule: duration(self) >= duration('50ms') && duration(self) <= duration('3s')
                       undoWindow:
-                        description: >-
-                          For so long after the switch the former servers follow the new ones. Then they
-                          are deleted with their volumes; default `24h`.
+                        description: |-
+                          How long the old servers keep replicating from the new ones after the cutover, so that the move can be undone.
+                          The range is `2m` to `720h`. Afterwards, the old servers and their volumes are deleted. Defaults to `24h`.
                         maxLength: 12
                         minLength: 2
                         pattern: >-
@@ -3285,31 +3617,24 @@ spec:
                         limits: {}
                         requests: {}
                       storage: {}
-                    description: Customers and their orders, spread over shards by the customer's id.
+                    description: >-
+                      Configures the `orders` database, which stores customers and their orders and
+                      is sharded by customer ID.
                     properties:
                       parameters:
                         additionalProperties:
                           type: string
                         default: {}
                         description: |-
-                          Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-                          names and values Postgres does not take, buffers that do not fit into its memory, and texts such as `timezone`
-                          that only a start could check. One that is taken out goes
-                          back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
-                          the condition `Degraded` names any other that needs a restart.
+                          Up to 64 `postgresql.conf` parameters, such as `work_mem: 16MB`. The operator rejects parameters that it manages
+                          itself, names and values that PostgreSQL does not accept, buffers that do not fit in memory, and string
+                          parameters such as `timezone` that can only be validated by starting the server. A parameter that is removed
+                          returns to its default. Most changes take effect immediately. Changing `shared_buffers` triggers a rolling
+                          restart of the instances, and the `Degraded` condition lists any other parameter that requires a restart.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
-                        - message: >-
-                            names a parameter that the operator sets itself; these are
-                            archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file,
-                            data_checksums, data_directory, default_transaction_read_only, fsync,
-                            full_page_writes, hba_file, hot_standby, ident_file, listen_addresses,
-                            local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port,
-                            primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command,
-                            session_preload_libraries, shared_preload_libraries, ssl,
-                            superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories,
-                            unix_socket_group, wal_level, wal_log_hints
+                        - message: "must not contain a parameter that the operator manages: archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file, data_checksums, data_directory, default_transaction_read_only, fsync, full_page_writes, hba_file, hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command, session_preload_libraries, shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories, unix_socket_group, wal_level, wal_log_hints"
                           rule: >-
                             self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
                             'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
@@ -3321,18 +3646,19 @@ spec:
                             'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names',
                             'unix_socket_directories', 'unix_socket_group', 'wal_level', 'wal_log_hints']))
                         - message: >-
-                            names of parameters are lower-case letters, digits, '_' and '.', starting with
-                            a letter or '_'
+                            parameter names must consist of lower-case letters, digits, '_' and '.', and
+                            start with a letter or '_'
                           rule: self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))
                       pods:
                         description: |-
-                          Of this database and its poolers, beside what `spec.postgres.pods` says of all three: nodes of their own for
-                          `payments`, for example. A change restarts every instance.
+                          Scheduling constraints, labels and annotations for this database and its connection poolers, merged with
+                          `spec.postgres.pods`. Use them, for example, to run `payments` on dedicated nodes. Changing them restarts every
+                          instance of the database.
                         properties:
                           affinity:
                             description: >-
-                              Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                              the nodes is up to the operator.
+                              Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                              how pods are spread across nodes.
                             properties:
                               nodeAffinity:
                                 description: Node affinity is a group of node affinity scheduling rules.
@@ -3430,22 +3756,24 @@ spec:
                           annotations:
                             additionalProperties:
                               type: string
-                            description: At most 32.
+                            description: Up to 32 additional pod annotations.
                             maxProperties: 32
                             type: object
                             x-kubernetes-validations:
-                            - message: annotations starting with shop-operator.io/ are set by the operator
+                            - message: annotations starting with shop-operator.io/ are reserved for the operator
                               rule: self.all(key, !key.startsWith('shop-operator.io/'))
                           labels:
                             additionalProperties:
                               type: string
-                            description: At most 32. Those by which the operator finds its pods are refused.
+                            description: >-
+                              Up to 32 additional pod labels. Labels that the operator uses to select its
+                              pods are rejected.
                             maxProperties: 32
                             type: object
                             x-kubernetes-validations:
                             - message: >-
-                                names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                                shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                                must not contain a label reserved for the operator or Kubernetes
+                                (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                               rule: >-
                                 self.all(key, !key.startsWith('app.kubernetes.io/') &&
                                 !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -3454,18 +3782,18 @@ spec:
                             additionalProperties:
                               type: string
                             description: |-
-                              Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                              cannot leave it: see to it that this node matches.
+                              Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                              another node, so make sure that its node matches.
                             maxProperties: 32
                             type: object
                           priorityClassName:
-                            description: An existing PriorityClass.
+                            description: The name of an existing PriorityClass for the pods.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                             type: string
                           tolerations:
-                            description: Taints of nodes that the pods tolerate.
+                            description: Up to 32 tolerations for node taints, as in a Pod spec.
                             items:
                               properties:
                                 effect:
@@ -3485,8 +3813,9 @@ spec:
                         type: object
                       replicas:
                         description: |-
-                          Standbys beside the primary, 0 to 8; sized by the audience. A change starts or stops standbys, restarts nothing; a
-                          primary that would be stopped is switched over first.
+                          The number of standbys for each primary, from 0 to 8. The default is derived from `spec.audience`. Changing it
+                          adds or removes standbys without restarting other pods. If the pod to be removed is the primary, a switchover
+                          happens first.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -3497,20 +3826,24 @@ spec:
                         default:
                           limits: {}
                           requests: {}
-                        description: Of each instance. `shared_buffers` is a quarter of the memory.
+                        description: |-
+                          The compute resources of each instance. `shared_buffers` is set to a quarter of the memory. Unset values are
+                          derived from `spec.audience`. Changing them triggers a rolling restart.
                         properties:
                           limits:
                             default: {}
-                            description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                            description: |-
+                              The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                              memory limit defaults to the request.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -3518,16 +3851,16 @@ spec:
                             type: object
                           requests:
                             default: {}
-                            description: What the scheduler reserves.
+                            description: The resources that the scheduler reserves.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -3535,16 +3868,17 @@ spec:
                             type: object
                         type: object
                       revision:
-                        description: >-
-                          At first 0. Another number moves the database, which evens its shards out and
-                          leaves bloat behind.
+                        description: |-
+                          An arbitrary number, initially 0. Changing it starts an online migration to new servers, which rebalances the
+                          shards and removes bloat.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
                       shards:
-                        description: >-
-                          Primaries, 1 to 256; sized by the audience. A change, by a factor of 4 at most,
-                          moves the database.
+                        description: |-
+                          The number of shards, each with its own primary, from 1 to 256. The default is derived from `spec.audience` when
+                          the shop is created. Changing it starts online resharding (see `spec.postgres.moves`). One change can increase
+                          or decrease the number by a factor of at most 4.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -3553,17 +3887,22 @@ spec:
                           rule: self >= 1 && self <= 256
                       storage:
                         default: {}
-                        description: The volume of each instance.
+                        description: >-
+                          The persistent volume of each instance. The volume is retained when the shop is
+                          deleted.
                         properties:
                           className:
-                            description: "A StorageClass; default: the one it has, at first the cluster's default. A change moves the database."
+                            description: |-
+                              The name of the StorageClass. Defaults to the cluster's default class for a new database, and to the current
+                              class for an existing one. Changing it starts an online migration to new servers.
                             maxLength: 253
                             minLength: 1
                             type: string
                           size:
                             description: |-
-                              Bytes, such as `20Gi`; sized by the audience at creation. More restarts nothing, if the StorageClass allows expansion.
-                              Less moves the database.
+                              The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` when the shop is created.
+                              Increasing it expands the volumes without a restart if the StorageClass allows expansion. Decreasing it starts
+                              an online migration to new servers.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -3571,11 +3910,14 @@ spec:
                         type: object
                       synchronous:
                         description: |-
-                          A commit waits until a standby has it, so that a failover loses nothing; default: true when there is a standby.
-                          A change restarts nothing.
+                          Whether synchronous replication is used. If true, a commit waits until a standby has received it, so that a
+                          failover loses no committed data. Defaults to true if the database has a standby. Changing it does not restart
+                          any pods.
                         type: boolean
                       version:
-                        description: "Of PostgreSQL, 17 or 18; default: the one it has, at first 17. A change moves the database."
+                        description: |-
+                          The major version of PostgreSQL: 17 or 18. Defaults to 17 for a new database, and to the current version for an
+                          existing one. Changing it starts an online migration to new servers (see `spec.postgres.moves`).
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -3585,7 +3927,7 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .synchronous
-                      message: "true needs replicas of at least 1: a commit waits for a standby"
+                      message: "needs replicas of at least 1: a commit waits for a standby"
                       rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
                   payments:
                     default:
@@ -3594,31 +3936,22 @@ spec:
                         limits: {}
                         requests: {}
                       storage: {}
-                    description: Payments.
+                    description: Configures the `payments` database, which stores payments.
                     properties:
                       parameters:
                         additionalProperties:
                           type: string
                         default: {}
                         description: |-
-                          Settings of postgresql.conf, such as `work_mem: 16MB`. Those the operator needs itself are refused, and so are
-                          names and values Postgres does not take, buffers that do not fit into its memory, and texts such as `timezone`
-                          that only a start could check. One that is taken out goes
-                          back to its default. Most take effect at once; `shared_buffers` restarts the instances one after the other, and
-                          the condition `Degraded` names any other that needs a restart.
+                          Up to 64 `postgresql.conf` parameters, such as `work_mem: 16MB`. The operator rejects parameters that it manages
+                          itself, names and values that PostgreSQL does not accept, buffers that do not fit in memory, and string
+                          parameters such as `timezone` that can only be validated by starting the server. A parameter that is removed
+                          returns to its default. Most changes take effect immediately. Changing `shared_buffers` triggers a rolling
+                          restart of the instances, and the `Degraded` condition lists any other parameter that requires a restart.
                         maxProperties: 64
                         type: object
                         x-kubernetes-validations:
-                        - message: >-
-                            names a parameter that the operator sets itself; these are
-                            archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file,
-                            data_checksums, data_directory, default_transaction_read_only, fsync,
-                            full_page_writes, hba_file, hot_standby, ident_file, listen_addresses,
-                            local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port,
-                            primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command,
-                            session_preload_libraries, shared_preload_libraries, ssl,
-                            superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories,
-                            unix_socket_group, wal_level, wal_log_hints
+                        - message: "must not contain a parameter that the operator manages: archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file, data_checksums, data_directory, default_transaction_read_only, fsync, full_page_writes, hba_file, hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command, session_preload_libraries, shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories, unix_socket_group, wal_level, wal_log_hints"
                           rule: >-
                             self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
                             'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
@@ -3630,18 +3963,19 @@ spec:
                             'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names',
                             'unix_socket_directories', 'unix_socket_group', 'wal_level', 'wal_log_hints']))
                         - message: >-
-                            names of parameters are lower-case letters, digits, '_' and '.', starting with
-                            a letter or '_'
+                            parameter names must consist of lower-case letters, digits, '_' and '.', and
+                            start with a letter or '_'
                           rule: self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))
                       pods:
                         description: |-
-                          Of this database and its poolers, beside what `spec.postgres.pods` says of all three: nodes of their own for
-                          `payments`, for example. A change restarts every instance.
+                          Scheduling constraints, labels and annotations for this database and its connection poolers, merged with
+                          `spec.postgres.pods`. Use them, for example, to run `payments` on dedicated nodes. Changing them restarts every
+                          instance of the database.
                         properties:
                           affinity:
                             description: >-
-                              Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                              the nodes is up to the operator.
+                              Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                              how pods are spread across nodes.
                             properties:
                               nodeAffinity:
                                 description: Node affinity is a group of node affinity scheduling rules.
@@ -3739,22 +4073,24 @@ spec:
                           annotations:
                             additionalProperties:
                               type: string
-                            description: At most 32.
+                            description: Up to 32 additional pod annotations.
                             maxProperties: 32
                             type: object
                             x-kubernetes-validations:
-                            - message: annotations starting with shop-operator.io/ are set by the operator
+                            - message: annotations starting with shop-operator.io/ are reserved for the operator
                               rule: self.all(key, !key.startsWith('shop-operator.io/'))
                           labels:
                             additionalProperties:
                               type: string
-                            description: At most 32. Those by which the operator finds its pods are refused.
+                            description: >-
+                              Up to 32 additional pod labels. Labels that the operator uses to select its
+                              pods are rejected.
                             maxProperties: 32
                             type: object
                             x-kubernetes-validations:
                             - message: >-
-                                names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                                shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                                must not contain a label reserved for the operator or Kubernetes
+                                (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                               rule: >-
                                 self.all(key, !key.startsWith('app.kubernetes.io/') &&
                                 !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -3763,18 +4099,18 @@ spec:
                             additionalProperties:
                               type: string
                             description: |-
-                              Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                              cannot leave it: see to it that this node matches.
+                              Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                              another node, so make sure that its node matches.
                             maxProperties: 32
                             type: object
                           priorityClassName:
-                            description: An existing PriorityClass.
+                            description: The name of an existing PriorityClass for the pods.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                             type: string
                           tolerations:
-                            description: Taints of nodes that the pods tolerate.
+                            description: Up to 32 tolerations for node taints, as in a Pod spec.
                             items:
                               properties:
                                 effect:
@@ -3794,8 +4130,9 @@ spec:
                         type: object
                       replicas:
                         description: |-
-                          Standbys beside the primary, 0 to 8; sized by the audience. A change starts or stops standbys, restarts nothing; a
-                          primary that would be stopped is switched over first.
+                          The number of standbys for each primary, from 0 to 8. The default is derived from `spec.audience`. Changing it
+                          adds or removes standbys without restarting other pods. If the pod to be removed is the primary, a switchover
+                          happens first.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -3806,20 +4143,24 @@ spec:
                         default:
                           limits: {}
                           requests: {}
-                        description: Of each instance. `shared_buffers` is a quarter of the memory.
+                        description: |-
+                          The compute resources of each instance. `shared_buffers` is set to a quarter of the memory. Unset values are
+                          derived from `spec.audience`. Changing them triggers a rolling restart.
                         properties:
                           limits:
                             default: {}
-                            description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                            description: |-
+                              The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                              memory limit defaults to the request.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -3827,16 +4168,16 @@ spec:
                             type: object
                           requests:
                             default: {}
-                            description: What the scheduler reserves.
+                            description: The resources that the scheduler reserves.
                             properties:
                               cpu:
-                                description: "Cores: `2` or `500m`."
+                                description: The CPU in cores, such as `2` or `500m`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                                 x-kubernetes-int-or-string: true
                               memory:
-                                description: "Bytes: `1Gi`, `512Mi`."
+                                description: The memory in bytes, such as `1Gi` or `512Mi`.
                                 maxLength: 24
                                 minimum: 0.0
                                 pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -3844,25 +4185,30 @@ spec:
                             type: object
                         type: object
                       revision:
-                        description: >-
-                          At first 0. Another number moves the database, which evens its shards out and
-                          leaves bloat behind.
+                        description: |-
+                          An arbitrary number, initially 0. Changing it starts an online migration to new servers, which rebalances the
+                          shards and removes bloat.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
                       storage:
                         default: {}
-                        description: The volume of each instance.
+                        description: >-
+                          The persistent volume of each instance. The volume is retained when the shop is
+                          deleted.
                         properties:
                           className:
-                            description: "A StorageClass; default: the one it has, at first the cluster's default. A change moves the database."
+                            description: |-
+                              The name of the StorageClass. Defaults to the cluster's default class for a new database, and to the current
+                              class for an existing one. Changing it starts an online migration to new servers.
                             maxLength: 253
                             minLength: 1
                             type: string
                           size:
                             description: |-
-                              Bytes, such as `20Gi`; sized by the audience at creation. More restarts nothing, if the StorageClass allows expansion.
-                              Less moves the database.
+                              The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` when the shop is created.
+                              Increasing it expands the volumes without a restart if the StorageClass allows expansion. Decreasing it starts
+                              an online migration to new servers.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -3870,11 +4216,14 @@ spec:
                         type: object
                       synchronous:
                         description: |-
-                          A commit waits until a standby has it, so that a failover loses nothing; default: true when there is a standby.
-                          A change restarts nothing.
+                          Whether synchronous replication is used. If true, a commit waits until a standby has received it, so that a
+                          failover loses no committed data. Defaults to true if the database has a standby. Changing it does not restart
+                          any pods.
                         type: boolean
                       version:
-                        description: "Of PostgreSQL, 17 or 18; default: the one it has, at first 17. A change moves the database."
+                        description: |-
+                          The major version of PostgreSQL: 17 or 18. Defaults to 17 for a new database, and to the current version for an
+                          existing one. Changing it starts an online migration to new servers (see `spec.postgres.moves`).
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -3884,17 +4233,17 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .synchronous
-                      message: "true needs replicas of at least 1: a commit waits for a standby"
+                      message: "needs replicas of at least 1: a commit waits for a standby"
                       rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
                   pods:
                     description: |-
-                      Of the databases and their poolers, beside what `spec.pods` says of all. A change restarts every instance, as a
-                      new image does.
+                      Scheduling constraints, labels and annotations for all databases and their connection poolers, merged with
+                      `spec.pods`. Changing them restarts every instance in the same way as changing `image`.
                     properties:
                       affinity:
                         description: >-
-                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                          the nodes is up to the operator.
+                          Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                          how pods are spread across nodes.
                         properties:
                           nodeAffinity:
                             description: Node affinity is a group of node affinity scheduling rules.
@@ -3992,22 +4341,24 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: At most 32.
+                        description: Up to 32 additional pod annotations.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: annotations starting with shop-operator.io/ are set by the operator
+                        - message: annotations starting with shop-operator.io/ are reserved for the operator
                           rule: self.all(key, !key.startsWith('shop-operator.io/'))
                       labels:
                         additionalProperties:
                           type: string
-                        description: At most 32. Those by which the operator finds its pods are refused.
+                        description: >-
+                          Up to 32 additional pod labels. Labels that the operator uses to select its
+                          pods are rejected.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                            must not contain a label reserved for the operator or Kubernetes
+                            (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                           rule: >-
                             self.all(key, !key.startsWith('app.kubernetes.io/') &&
                             !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -4016,18 +4367,18 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                          cannot leave it: see to it that this node matches.
+                          Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                          another node, so make sure that its node matches.
                         maxProperties: 32
                         type: object
                       priorityClassName:
-                        description: An existing PriorityClass.
+                        description: The name of an existing PriorityClass for the pods.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                         type: string
                       tolerations:
-                        description: Taints of nodes that the pods tolerate.
+                        description: Up to 32 tolerations for node taints, as in a Pod spec.
                         items:
                           properties:
                             effect:
@@ -4048,24 +4399,27 @@ spec:
                   serviceAnnotations:
                     additionalProperties:
                       type: string
-                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    description: |-
+                      Up to 32 additional annotations for Kubernetes Services, such as
+                      `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                      `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations starting with shop-operator.io/ are set by the operator
+                    - message: annotations starting with shop-operator.io/ are reserved for the operator
                       rule: self.all(key, !key.startsWith('shop-operator.io/'))
                   serviceLabels:
                     additionalProperties:
                       type: string
-                    description: >-
-                      Labels of its Kubernetes Services, at most 32. A section's are added to the
-                      shop's, and win. A change restarts nothing.
+                    description: |-
+                      Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                      and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
                     - message: >-
-                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        must not contain a label reserved for the operator or Kubernetes
+                        (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                       rule: >-
                         self.all(key, !key.startsWith('app.kubernetes.io/') &&
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -4077,20 +4431,24 @@ spec:
                     limits: {}
                     requests: {}
                   storage: {}
-                description: The broker that carries events from the services to their workers.
+                description: >-
+                  Configures RabbitMQ, the message broker that delivers events from the services
+                  to their workers.
                 properties:
                   image:
                     description: |-
-                      Image with RabbitMQ 4 (`/usr/sbin/rabbitmq-server`), flock of util-linux and the Erlang modules
-                      `shop_membership`, `shop_replicas` and `shop_resize`: best built on the operator's own; default: the one the
-                      operator was installed with. A change restarts every node, one at a time.
+                      The container image of RabbitMQ. It must contain RabbitMQ 4 at `/usr/sbin/rabbitmq-server`, `flock` from
+                      util-linux, and the Erlang modules `shop_membership`, `shop_replicas` and `shop_resize`, so it is best built on
+                      the default image. Defaults to the image that the operator was installed with. Changing it triggers a rolling
+                      restart of RabbitMQ.
                     maxLength: 512
                     minLength: 1
                     type: string
                   nodes:
                     description: |-
-                      Nodes: 1, 3, 5 or 7; sized by the audience at creation. Odd, because queues need a majority. A change adds or
-                      removes nodes while the shop runs, and restarts nothing.
+                      The number of RabbitMQ nodes: 1, 3, 5 or 7. The number is odd because queues need a majority. The default is
+                      derived from `spec.audience` when the shop is created. Changing it adds or removes nodes online, without
+                      restarting the others.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -4098,14 +4456,14 @@ spec:
                     - message: must be one of 1, 3, 5, 7
                       rule: self in [1, 3, 5, 7]
                   pods:
-                    description: >-
-                      Beside what `spec.pods` says of all. A change restarts every node, one at a
-                      time.
+                    description: |-
+                      Scheduling constraints, labels and annotations for the RabbitMQ pods, merged with `spec.pods`. Changing them
+                      triggers a rolling restart of RabbitMQ.
                     properties:
                       affinity:
                         description: >-
-                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                          the nodes is up to the operator.
+                          Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                          how pods are spread across nodes.
                         properties:
                           nodeAffinity:
                             description: Node affinity is a group of node affinity scheduling rules.
@@ -4203,22 +4561,24 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: At most 32.
+                        description: Up to 32 additional pod annotations.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: annotations starting with shop-operator.io/ are set by the operator
+                        - message: annotations starting with shop-operator.io/ are reserved for the operator
                           rule: self.all(key, !key.startsWith('shop-operator.io/'))
                       labels:
                         additionalProperties:
                           type: string
-                        description: At most 32. Those by which the operator finds its pods are refused.
+                        description: >-
+                          Up to 32 additional pod labels. Labels that the operator uses to select its
+                          pods are rejected.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                            must not contain a label reserved for the operator or Kubernetes
+                            (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                           rule: >-
                             self.all(key, !key.startsWith('app.kubernetes.io/') &&
                             !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -4227,18 +4587,18 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                          cannot leave it: see to it that this node matches.
+                          Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                          another node, so make sure that its node matches.
                         maxProperties: 32
                         type: object
                       priorityClassName:
-                        description: An existing PriorityClass.
+                        description: The name of an existing PriorityClass for the pods.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                         type: string
                       tolerations:
-                        description: Taints of nodes that the pods tolerate.
+                        description: Up to 32 tolerations for node taints, as in a Pod spec.
                         items:
                           properties:
                             effect:
@@ -4260,20 +4620,24 @@ spec:
                     default:
                       limits: {}
                       requests: {}
-                    description: Of each node.
+                    description: |-
+                      The compute resources of each RabbitMQ node. Unset values are derived from `spec.audience`. Changing them
+                      triggers a rolling restart.
                     properties:
                       limits:
                         default: {}
-                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                        description: |-
+                          The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                          memory limit defaults to the request.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -4281,16 +4645,16 @@ spec:
                         type: object
                       requests:
                         default: {}
-                        description: What the scheduler reserves.
+                        description: The resources that the scheduler reserves.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -4300,41 +4664,49 @@ spec:
                   serviceAnnotations:
                     additionalProperties:
                       type: string
-                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    description: |-
+                      Up to 32 additional annotations for Kubernetes Services, such as
+                      `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                      `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations starting with shop-operator.io/ are set by the operator
+                    - message: annotations starting with shop-operator.io/ are reserved for the operator
                       rule: self.all(key, !key.startsWith('shop-operator.io/'))
                   serviceLabels:
                     additionalProperties:
                       type: string
-                    description: >-
-                      Labels of its Kubernetes Services, at most 32. A section's are added to the
-                      shop's, and win. A change restarts nothing.
+                    description: |-
+                      Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                      and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
                     - message: >-
-                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        must not contain a label reserved for the operator or Kubernetes
+                        (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                       rule: >-
                         self.all(key, !key.startsWith('app.kubernetes.io/') &&
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                         'role']))
                   storage:
                     default: {}
-                    description: The volume of each node.
+                    description: >-
+                      The persistent volume of each RabbitMQ node. The volume is retained when the
+                      shop is deleted.
                     properties:
                       className:
-                        description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                        description: >-
+                          The name of the StorageClass. Defaults to the cluster's default class. It
+                          cannot be changed after creation.
                         maxLength: 253
                         minLength: 1
                         type: string
                       size:
                         description: |-
-                          Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                          raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                          The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` at creation and does not
+                          follow later changes to it. If the StorageClass allows expansion, the size can be increased at any time without
+                          a restart. It cannot be decreased.
                         maxLength: 24
                         minimum: 0.0
                         pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -4342,10 +4714,10 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .size
-                      message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                      message: "cannot be lowered: volumes cannot shrink; omit the field to keep the current size"
                       rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
                     - fieldPath: .className
-                      message: "cannot be changed after creation: create a new shop with the other class"
+                      message: "cannot be changed after creation: to use another StorageClass, create a new shop"
                       rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                 type: object
               redis:
@@ -4354,32 +4726,34 @@ spec:
                     limits: {}
                     requests: {}
                   storage: {}
-                description: The cache of the catalogue.
+                description: Configures Redis, which caches the product catalogue.
                 properties:
                   image:
                     description: |-
-                      Image with Valkey (`/usr/bin/valkey-server` and `valkey-cli`); default: the one the operator was installed with.
-                      A change restarts every server, one at a time, replicas first.
+                      The container image of the Redis servers. It must contain Valkey, with `/usr/bin/valkey-server` and
+                      `valkey-cli`. Defaults to the image that the operator was installed with. Changing it triggers a rolling restart
+                      of the servers, replicas first.
                     maxLength: 512
                     minLength: 1
                     type: string
                   maxMemory:
                     description: |-
-                      Memory for data of each server, in bytes such as `256Mi`; default: two thirds of the memory limit. When it is
-                      full, the keys that were not used for longest go first. A change restarts every server, one at a time.
+                      The memory that each server can use for data, in bytes, such as `256Mi`. When it is full, the least recently
+                      used keys are evicted. Defaults to two thirds of the memory limit. Changing it triggers a rolling restart of the
+                      servers.
                     maxLength: 24
                     minimum: 0.0
                     pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                     x-kubernetes-int-or-string: true
                   pods:
-                    description: >-
-                      Beside what `spec.pods` says of all. A change restarts every server, one at a
-                      time, replicas first.
+                    description: |-
+                      Scheduling constraints, labels and annotations for the Redis pods, merged with `spec.pods`. Changing them
+                      triggers a rolling restart of the servers, replicas first.
                     properties:
                       affinity:
                         description: >-
-                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                          the nodes is up to the operator.
+                          Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                          how pods are spread across nodes.
                         properties:
                           nodeAffinity:
                             description: Node affinity is a group of node affinity scheduling rules.
@@ -4477,22 +4851,24 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: At most 32.
+                        description: Up to 32 additional pod annotations.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: annotations starting with shop-operator.io/ are set by the operator
+                        - message: annotations starting with shop-operator.io/ are reserved for the operator
                           rule: self.all(key, !key.startsWith('shop-operator.io/'))
                       labels:
                         additionalProperties:
                           type: string
-                        description: At most 32. Those by which the operator finds its pods are refused.
+                        description: >-
+                          Up to 32 additional pod labels. Labels that the operator uses to select its
+                          pods are rejected.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                            must not contain a label reserved for the operator or Kubernetes
+                            (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                           rule: >-
                             self.all(key, !key.startsWith('app.kubernetes.io/') &&
                             !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -4501,18 +4877,18 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                          cannot leave it: see to it that this node matches.
+                          Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                          another node, so make sure that its node matches.
                         maxProperties: 32
                         type: object
                       priorityClassName:
-                        description: An existing PriorityClass.
+                        description: The name of an existing PriorityClass for the pods.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                         type: string
                       tolerations:
-                        description: Taints of nodes that the pods tolerate.
+                        description: Up to 32 tolerations for node taints, as in a Pod spec.
                         items:
                           properties:
                             effect:
@@ -4531,9 +4907,9 @@ spec:
                         type: array
                     type: object
                   replicas:
-                    description: >-
-                      Replicas of each primary, 0 to 4; sized by the audience. A change starts or
-                      stops replicas, restarts nothing.
+                    description: |-
+                      The number of replicas of each primary, from 0 to 4. It must be 0 for a single server. The default is derived
+                      from `spec.audience`. Changing it adds or removes replicas without restarting other pods.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -4544,20 +4920,24 @@ spec:
                     default:
                       limits: {}
                       requests: {}
-                    description: Of each server.
+                    description: |-
+                      The compute resources of each Redis server. Unset values are derived from `spec.audience`. Changing them
+                      triggers a rolling restart.
                     properties:
                       limits:
                         default: {}
-                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                        description: |-
+                          The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                          memory limit defaults to the request.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -4565,16 +4945,16 @@ spec:
                         type: object
                       requests:
                         default: {}
-                        description: What the scheduler reserves.
+                        description: The resources that the scheduler reserves.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -4584,32 +4964,36 @@ spec:
                   serviceAnnotations:
                     additionalProperties:
                       type: string
-                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    description: |-
+                      Up to 32 additional annotations for Kubernetes Services, such as
+                      `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                      `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations starting with shop-operator.io/ are set by the operator
+                    - message: annotations starting with shop-operator.io/ are reserved for the operator
                       rule: self.all(key, !key.startsWith('shop-operator.io/'))
                   serviceLabels:
                     additionalProperties:
                       type: string
-                    description: >-
-                      Labels of its Kubernetes Services, at most 32. A section's are added to the
-                      shop's, and win. A change restarts nothing.
+                    description: |-
+                      Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                      and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
                     - message: >-
-                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        must not contain a label reserved for the operator or Kubernetes
+                        (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                       rule: >-
                         self.all(key, !key.startsWith('app.kubernetes.io/') &&
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                         'role']))
                   shards:
                     description: |-
-                      Primaries: 1 for a single server, 3 to 100 for a cluster; sized by the audience at creation. A change moves
-                      slots while the shop runs. A single server cannot become a cluster, nor a cluster a single server.
+                      The number of Redis primaries: 1 for a single server, or 3 to 100 for a cluster. The default is derived from
+                      `spec.audience` when the shop is created. Changing it migrates hash slots online. A single server cannot be
+                      converted to a cluster, nor a cluster to a single server.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
@@ -4618,17 +5002,22 @@ spec:
                       rule: self == 1 || (self >= 3 && self <= 100)
                   storage:
                     default: {}
-                    description: The volume of each server.
+                    description: >-
+                      The persistent volume of each Redis server. The volume is retained when the
+                      shop is deleted.
                     properties:
                       className:
-                        description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                        description: >-
+                          The name of the StorageClass. Defaults to the cluster's default class. It
+                          cannot be changed after creation.
                         maxLength: 253
                         minLength: 1
                         type: string
                       size:
                         description: |-
-                          Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                          raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                          The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` at creation and does not
+                          follow later changes to it. If the StorageClass allows expansion, the size can be increased at any time without
+                          a restart. It cannot be decreased.
                         maxLength: 24
                         minimum: 0.0
                         pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -4636,10 +5025,10 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .size
-                      message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                      message: "cannot be lowered: volumes cannot shrink; omit the field to keep the current size"
                       rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
                     - fieldPath: .className
-                      message: "cannot be changed after creation: create a new shop with the other class"
+                      message: "cannot be changed after creation: to use another StorageClass, create a new shop"
                       rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                 type: object
                 x-kubernetes-validations:
@@ -4647,12 +5036,15 @@ spec:
                   message: "must be 0 when shards is 1: a single server has no replica"
                   rule: "!has(self.shards) || self.shards != 1 || !has(self.replicas) || self.replicas == 0"
                 - fieldPath: .shards
-                  message: cannot change between 1 (a single server) and a cluster; leave it out to go on
+                  message: >-
+                    cannot change between 1 (a single server) and a cluster; omit it to keep the
+                    current value
                   rule: "!has(oldSelf.shards) || !has(self.shards) || (self.shards == 1) == (oldSelf.shards == 1)"
               repairsPerHour:
                 description: |-
-                  Orders that reconciliation may repair in an hour, 0 to 60000; default 100. Further ones wait, and an alert fires. With 0 it only
-                  reports. A change replaces its pods.
+                  The maximum number of orders that the `reconciliation` service repairs per hour, from 0 to 60000. Further
+                  repairs wait, and an alert fires. With 0, the service only reports inconsistencies. Defaults to 100. Changing it
+                  replaces the pods of that service.
                 maximum: 65535.0
                 minimum: 0.0
                 type: integer
@@ -4661,22 +5053,25 @@ spec:
                   rule: self >= 0 && self <= 60000
               restoreFrom:
                 description: |-
-                  A restore point with which a new shop begins; default: it begins empty. It needs as many shards of `orders` as the
-                  point has. It may be removed once the shop is ready, which restarts the databases one at a time.
+                  Initializes a new shop from a restore point in the backups of another or an earlier shop. Those backups are only
+                  read. By default, a new shop starts empty. The shop must have as many `orders` shards as the restore point. The
+                  field can be removed once the shop is ready, which triggers a rolling restart of the databases.
                 properties:
                   bucket:
-                    description: In `store` it has to exist.
+                    description: >-
+                      The name of the bucket that holds the backups. If `store` is set, the bucket
+                      must already exist.
                     maxLength: 63
                     minLength: 3
                     pattern: ^[a-z0-9][a-z0-9.-]*[a-z0-9]$
                     type: string
                   keySecretRef:
                     description: |-
-                      A Secret of the shop's namespace with a long random `encryption-key`. Nothing can be restored without that, and
-                      another key needs another `path`.
+                      A Secret in the shop's namespace whose `encryption-key` entry contains a long random key. The backups cannot be
+                      restored without this key. Using a different key requires a different `path`.
                     properties:
                       name:
-                        description: Name of the Secret.
+                        description: The name of the Secret.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -4685,47 +5080,55 @@ spec:
                     - name
                     type: object
                   path:
-                    description: >-
-                      A folder in the bucket, for one shop alone; default `/<namespace>/<name>` of
+                    description: |-
+                      The directory of the backups in the bucket. Only one shop may write to it. Defaults to `/<namespace>/<name>` of
                       this shop.
                     maxLength: 200
                     pattern: ^(/[A-Za-z0-9][A-Za-z0-9._-]*)+$
                     type: string
                   point:
-                    description: "Such as `20270101T120000Z`: from that shop's `status.backup`, or a name in the folder `points` of its path."
+                    description: |-
+                      The name of the restore point, such as `20270101T120000Z`. Take it from `status.backup` of the source shop, or
+                      from the `points` directory under its backup path.
                     maxLength: 16
                     pattern: ^[0-9]{8}T[0-9]{6}Z$
                     type: string
                   rehearsal:
                     default: false
                     description: |-
-                      For a copy that customers must not hear from: it forgets their webhooks, may have no `email`, `payment` or `webhooks`,
-                      and the operator has no
-                      metrics of its status, and so no alerts. Default false.
+                      Marks the shop as a test copy that must not contact customers. If true, the customers' webhooks are removed from
+                      the restored data, and `email`, `payment` and `webhooks` must not be set in the spec. The operator exports no
+                      status metrics for the copy, so no alerts based on them fire. Defaults to false.
                     type: boolean
                   store:
-                    description: "A store with the S3 API over HTTPS; default: that of `spec.storage`, which has to name the bucket."
+                    description: |-
+                      The S3-compatible object store that holds the backups. It must use HTTPS. Defaults to the store in
+                      `spec.storage`, which must then list the bucket.
                     properties:
                       endpoint:
-                        description: Its address without a bucket, such as `https://s3.eu-central-1.amazonaws.com`.
+                        description: >-
+                          The URL of the object store without a bucket name, such as
+                          `https://s3.eu-central-1.amazonaws.com`.
                         maxLength: 253
                         minLength: 8
                         pattern: ^https?://[A-Za-z0-9.:\[\]-]+$
                         type: string
                       region:
-                        description: "Default: us-east-1, which most stores other than Amazon's accept."
+                        description: >-
+                          The region of the object store. Defaults to `us-east-1`, which most stores
+                          other than Amazon S3 accept.
                         maxLength: 63
                         minLength: 1
                         pattern: ^[a-z0-9-]+$
                         type: string
                       secretRef:
                         description: |-
-                          A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
-                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones; for
-                          backups, instead of them.
+                          A Secret in the shop's namespace with the keys `access-key` and `secret-key`, which must be valid for all
+                          buckets. The optional key `ca.crt` contains PEM-encoded CA certificates for verifying the endpoint. They are
+                          trusted in addition to the public CAs, except for backups, where they replace the public CAs.
                         properties:
                           name:
-                            description: Name of the Secret.
+                            description: The name of the Secret.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -4745,49 +5148,56 @@ spec:
               serviceAnnotations:
                 additionalProperties:
                   type: string
-                description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                description: |-
+                  Up to 32 additional annotations for Kubernetes Services, such as
+                  `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                  `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                 maxProperties: 32
                 type: object
                 x-kubernetes-validations:
-                - message: annotations starting with shop-operator.io/ are set by the operator
+                - message: annotations starting with shop-operator.io/ are reserved for the operator
                   rule: self.all(key, !key.startsWith('shop-operator.io/'))
               serviceLabels:
                 additionalProperties:
                   type: string
-                description: >-
-                  Labels of its Kubernetes Services, at most 32. A section's are added to the
-                  shop's, and win. A change restarts nothing.
+                description: |-
+                  Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                  and take precedence. Changes do not restart pods.
                 maxProperties: 32
                 type: object
                 x-kubernetes-validations:
                 - message: >-
-                    names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                    shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                    must not contain a label reserved for the operator or Kubernetes
+                    (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                   rule: >-
                     self.all(key, !key.startsWith('app.kubernetes.io/') &&
                     !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                     'role']))
               services:
                 additionalProperties:
-                  description: A service; any change replaces its pods gradually, new ones first.
+                  description: |-
+                    The settings of one built-in or custom service. Changes to its pods are applied by a rolling update that starts new
+                    pods before it stops old ones.
                   properties:
                     autoscaling:
-                      description: >-
-                        Let a HorizontalPodAutoscaler choose the number of pods. Not together with
-                        `replicas`.
+                      description: |-
+                        Scales the service with a HorizontalPodAutoscaler. It cannot be combined with `replicas`. Changing it does not
+                        restart any pods.
                       properties:
                         behavior:
-                          description: As in a HorizontalPodAutoscaler.
+                          description: The scaling behavior in each direction, as in a HorizontalPodAutoscaler.
                           properties:
                             scaleDown:
-                              description: "Default: to the most that were needed in the last 900 s."
+                              description: >-
+                                The rules for scaling down. By default, the highest number of pods needed in
+                                the last 900 seconds is kept.
                               properties:
                                 policies:
-                                  description: Limits of the speed; at most 8.
+                                  description: Limits on the rate of scaling. At most 8 are allowed.
                                   items:
                                     properties:
                                       periodSeconds:
-                                        description: 1 to 1800.
+                                        description: The length of the period in seconds, from 1 to 1800.
                                         maximum: 65535.0
                                         minimum: 0.0
                                         type: integer
@@ -4795,13 +5205,13 @@ spec:
                                         - message: must be between 1 and 1800
                                           rule: self >= 1 && self <= 1800
                                       type:
-                                        description: The unit of `value`.
+                                        description: "The unit of `value`: `Pods` or `Percent`."
                                         enum:
                                         - Pods
                                         - Percent
                                         type: string
                                       value:
-                                        description: The largest change in a period, 1 to 10000.
+                                        description: The largest change allowed in one period, from 1 to 10000.
                                         maximum: 65535.0
                                         minimum: 0.0
                                         type: integer
@@ -4817,14 +5227,18 @@ spec:
                                   type: array
                                 selectPolicy:
                                   default: Max
-                                  description: "Which of `policies` counts: `Max` (default), `Min`, or `Disabled` for no change in this direction."
+                                  description: |-
+                                    Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction. Defaults
+                                    to `Max`.
                                   enum:
                                   - Max
                                   - Min
                                   - Disabled
                                   type: string
                                 stabilizationWindowSeconds:
-                                  description: For how long a change has to be called for before it is made, 0 to 3600.
+                                  description: >-
+                                    How long a change must be recommended before it is applied, in seconds, from 0
+                                    to 3600.
                                   maximum: 65535.0
                                   minimum: 0.0
                                   type: integer
@@ -4833,20 +5247,22 @@ spec:
                                     rule: self >= 0 && self <= 3600
                                 tolerance:
                                   description: |-
-                                    How far the CPU may be from its target without a change, such as `"0.05"`; default: the cluster's, usually 0.1. Needs
-                                    Kubernetes 1.35.
+                                    The fraction by which CPU usage can deviate from its target without scaling, such as `"0.05"`. Defaults to the
+                                    cluster's setting, usually 0.1. It requires Kubernetes 1.35.
                                   pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                   type: string
                               type: object
                             scaleUp:
-                              description: "Default: at once, to twice the pods or four more in 15 s."
+                              description: |-
+                                The rules for scaling up. By default, scaling starts immediately and can double the pods or add four every 15
+                                seconds.
                               properties:
                                 policies:
-                                  description: Limits of the speed; at most 8.
+                                  description: Limits on the rate of scaling. At most 8 are allowed.
                                   items:
                                     properties:
                                       periodSeconds:
-                                        description: 1 to 1800.
+                                        description: The length of the period in seconds, from 1 to 1800.
                                         maximum: 65535.0
                                         minimum: 0.0
                                         type: integer
@@ -4854,13 +5270,13 @@ spec:
                                         - message: must be between 1 and 1800
                                           rule: self >= 1 && self <= 1800
                                       type:
-                                        description: The unit of `value`.
+                                        description: "The unit of `value`: `Pods` or `Percent`."
                                         enum:
                                         - Pods
                                         - Percent
                                         type: string
                                       value:
-                                        description: The largest change in a period, 1 to 10000.
+                                        description: The largest change allowed in one period, from 1 to 10000.
                                         maximum: 65535.0
                                         minimum: 0.0
                                         type: integer
@@ -4876,14 +5292,18 @@ spec:
                                   type: array
                                 selectPolicy:
                                   default: Max
-                                  description: "Which of `policies` counts: `Max` (default), `Min`, or `Disabled` for no change in this direction."
+                                  description: |-
+                                    Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction. Defaults
+                                    to `Max`.
                                   enum:
                                   - Max
                                   - Min
                                   - Disabled
                                   type: string
                                 stabilizationWindowSeconds:
-                                  description: For how long a change has to be called for before it is made, 0 to 3600.
+                                  description: >-
+                                    How long a change must be recommended before it is applied, in seconds, from 0
+                                    to 3600.
                                   maximum: 65535.0
                                   minimum: 0.0
                                   type: integer
@@ -4892,19 +5312,22 @@ spec:
                                     rule: self >= 0 && self <= 3600
                                 tolerance:
                                   description: |-
-                                    How far the CPU may be from its target without a change, such as `"0.05"`; default: the cluster's, usually 0.1. Needs
-                                    Kubernetes 1.35.
+                                    The fraction by which CPU usage can deviate from its target without scaling, such as `"0.05"`. Defaults to the
+                                    cluster's setting, usually 0.1. It requires Kubernetes 1.35.
                                   pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                   type: string
                               type: object
                           type: object
                         external:
                           description: |-
-                            You scale the Deployment yourself, with KEDA, an autoscaler of your own or `kubectl scale`: the operator makes no
-                            autoscaler and leaves the number alone. Needs `maxReplicas`, the most that you will run. Default false.
+                            If true, you scale the Deployment yourself, for example with KEDA, your own autoscaler or `kubectl scale`. The
+                            operator then creates no autoscaler and does not change the number of pods. You must set `maxReplicas` to the
+                            most pods that you will run. Defaults to false.
                           type: boolean
                         maxReplicas:
-                          description: "Pods at most, 1 to 1000; default: those for twice the audience's peak. The connection budget counts with this number."
+                          description: |-
+                            The maximum number of pods, from 1 to 1000. The database connection budget is based on this number. Defaults to
+                            enough pods for twice the peak load of the audience.
                           maximum: 65535.0
                           minimum: 0.0
                           type: integer
@@ -4912,7 +5335,9 @@ spec:
                           - message: must be between 1 and 1000
                             rule: self >= 1 && self <= 1000
                         minReplicas:
-                          description: "Pods at least, 1 to 1000; default: those for the audience's mean load, and enough to lose a node."
+                          description: |-
+                            The minimum number of pods, from 1 to 1000. Defaults to enough pods to serve the average load of the audience
+                            and to tolerate the loss of a node.
                           maximum: 65535.0
                           minimum: 0.0
                           type: integer
@@ -4921,8 +5346,8 @@ spec:
                             rule: self >= 1 && self <= 1000
                         targetCpuUtilization:
                           description: |-
-                            Percent of the requested CPU, 1 to 100; default 70. With `overcommit`, of what would be requested without it; in the
-                            size tiny, of 100m.
+                            The target CPU usage as a percentage of the CPU request, from 1 to 100. With `overcommit`, it refers to the
+                            unreduced request, and for the size `tiny`, to `100m`. Defaults to 70.
                           maximum: 65535.0
                           minimum: 0.0
                           type: integer
@@ -4935,33 +5360,37 @@ spec:
                         message: must not be less than minReplicas
                         rule: "!has(self.maxReplicas) || !has(self.minReplicas) || self.maxReplicas >= self.minReplicas"
                       - message: >-
-                          external needs maxReplicas, for the connection budget, and takes neither
-                          targetCpuUtilization nor behavior
+                          external requires maxReplicas for the connection budget, and does not allow
+                          targetCpuUtilization or behavior
                         rule: "!has(self.external) || !self.external || has(self.maxReplicas) && !has(self.targetCpuUtilization) && !has(self.behavior)"
                     env:
                       additionalProperties:
                         type: string
                       default: {}
                       description: >-
-                        Plain environment variables, at most 64; names starting with `SHOP_` are the
-                        operator's.
+                        Up to 64 environment variables with literal values. Names that start with
+                        `SHOP_` are reserved for the operator.
                       maxProperties: 64
                       type: object
                       x-kubernetes-validations:
                       - message: names starting with SHOP_ are set by the operator
                         rule: self.all(name, !name.startsWith('SHOP_'))
                     image:
-                      description: Needed for a custom service; replaces the operator's default for a built-in one.
+                      description: |-
+                        The container image. It is required for a custom service. For a built-in service, it overrides the operator's
+                        default image.
                       maxLength: 512
                       minLength: 1
                       type: string
                     pods:
-                      description: Of the service and its workers, beside what `spec.pods` says of all.
+                      description: |-
+                        Scheduling constraints, labels and annotations for the pods of the service and of its worker, merged with
+                        `spec.pods`.
                       properties:
                         affinity:
                           description: >-
-                            Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                            the nodes is up to the operator.
+                            Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                            how pods are spread across nodes.
                           properties:
                             nodeAffinity:
                               description: Node affinity is a group of node affinity scheduling rules.
@@ -5059,22 +5488,24 @@ spec:
                         annotations:
                           additionalProperties:
                             type: string
-                          description: At most 32.
+                          description: Up to 32 additional pod annotations.
                           maxProperties: 32
                           type: object
                           x-kubernetes-validations:
-                          - message: annotations starting with shop-operator.io/ are set by the operator
+                          - message: annotations starting with shop-operator.io/ are reserved for the operator
                             rule: self.all(key, !key.startsWith('shop-operator.io/'))
                         labels:
                           additionalProperties:
                             type: string
-                          description: At most 32. Those by which the operator finds its pods are refused.
+                          description: >-
+                            Up to 32 additional pod labels. Labels that the operator uses to select its
+                            pods are rejected.
                           maxProperties: 32
                           type: object
                           x-kubernetes-validations:
                           - message: >-
-                              names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                              shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                              must not contain a label reserved for the operator or Kubernetes
+                              (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                             rule: >-
                               self.all(key, !key.startsWith('app.kubernetes.io/') &&
                               !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -5083,18 +5514,18 @@ spec:
                           additionalProperties:
                             type: string
                           description: |-
-                            Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                            cannot leave it: see to it that this node matches.
+                            Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                            another node, so make sure that its node matches.
                           maxProperties: 32
                           type: object
                         priorityClassName:
-                          description: An existing PriorityClass.
+                          description: The name of an existing PriorityClass for the pods.
                           maxLength: 253
                           minLength: 1
                           pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                           type: string
                         tolerations:
-                          description: Taints of nodes that the pods tolerate.
+                          description: Up to 32 tolerations for node taints, as in a Pod spec.
                           items:
                             properties:
                               effect:
@@ -5113,9 +5544,9 @@ spec:
                           type: array
                       type: object
                     port:
-                      description: >-
-                        The container's HTTP port, 1024 to 65535; needed for a custom service, refused
-                        for a built-in one.
+                      description: |-
+                        The HTTP port of the container, from 1024 to 65535. It is required for a custom service and not allowed for a
+                        built-in service.
                       maximum: 65535.0
                       minimum: 0.0
                       type: integer
@@ -5124,8 +5555,8 @@ spec:
                         rule: self >= 1024 && self <= 65535
                     replicas:
                       description: |-
-                        A fixed number of pods, 1 to 1000; default: sized by the audience, and for a built-in service as `spec.policies.autoscaling`
-                        says. A change starts or stops pods.
+                        A fixed number of pods, from 1 to 1000. The default is derived from `spec.audience`, and for a built-in service
+                        also depends on `spec.policies.autoscaling`. Changing it adds or removes pods.
                       maximum: 65535.0
                       minimum: 0.0
                       type: integer
@@ -5136,20 +5567,24 @@ spec:
                       default:
                         limits: {}
                         requests: {}
-                      description: Of each pod, also of the worker.
+                      description: |-
+                        The compute resources of each pod of the service and of its worker. Unset values are derived from
+                        `spec.audience`. Changing them triggers a rolling restart.
                       properties:
                         limits:
                           default: {}
-                          description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                          description: |-
+                            The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                            memory limit defaults to the request.
                           properties:
                             cpu:
-                              description: "Cores: `2` or `500m`."
+                              description: The CPU in cores, such as `2` or `500m`.
                               maxLength: 24
                               minimum: 0.0
                               pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                               x-kubernetes-int-or-string: true
                             memory:
-                              description: "Bytes: `1Gi`, `512Mi`."
+                              description: The memory in bytes, such as `1Gi` or `512Mi`.
                               maxLength: 24
                               minimum: 0.0
                               pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -5157,16 +5592,16 @@ spec:
                           type: object
                         requests:
                           default: {}
-                          description: What the scheduler reserves.
+                          description: The resources that the scheduler reserves.
                           properties:
                             cpu:
-                              description: "Cores: `2` or `500m`."
+                              description: The CPU in cores, such as `2` or `500m`.
                               maxLength: 24
                               minimum: 0.0
                               pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                               x-kubernetes-int-or-string: true
                             memory:
-                              description: "Bytes: `1Gi`, `512Mi`."
+                              description: The memory in bytes, such as `1Gi` or `512Mi`.
                               maxLength: 24
                               minimum: 0.0
                               pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -5174,7 +5609,9 @@ spec:
                           type: object
                       type: object
                     route:
-                      description: "Path prefix the gateway sends to a custom service, such as `/reviews`; default: none, reached only from inside."
+                      description: |-
+                        The path prefix that the gateway routes to a custom service, such as `/reviews`. If unset, the service is
+                        reachable only inside the cluster.
                       maxLength: 128
                       minLength: 2
                       pattern: ^/[A-Za-z0-9/_.-]*[A-Za-z0-9_-]$
@@ -5185,49 +5622,60 @@ spec:
                     serviceAnnotations:
                       additionalProperties:
                         type: string
-                      description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                      description: |-
+                        Up to 32 additional annotations for Kubernetes Services, such as
+                        `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                        `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                       maxProperties: 32
                       type: object
                       x-kubernetes-validations:
-                      - message: annotations starting with shop-operator.io/ are set by the operator
+                      - message: annotations starting with shop-operator.io/ are reserved for the operator
                         rule: self.all(key, !key.startsWith('shop-operator.io/'))
                     serviceLabels:
                       additionalProperties:
                         type: string
-                      description: >-
-                        Labels of its Kubernetes Services, at most 32. A section's are added to the
-                        shop's, and win. A change restarts nothing.
+                      description: |-
+                        Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                        and take precedence. Changes do not restart pods.
                       maxProperties: 32
                       type: object
                       x-kubernetes-validations:
                       - message: >-
-                          names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                          shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                          must not contain a label reserved for the operator or Kubernetes
+                          (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                         rule: >-
                           self.all(key, !key.startsWith('app.kubernetes.io/') &&
                           !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                           'role']))
                     tls:
-                      description: "The custom service serves HTTPS at its port, with the files in `$SHOP_TLS`; default: HTTP. Built-in ones follow `spec.tls`."
+                      description: |-
+                        If true, the custom service serves HTTPS on its port, using the certificate files in the directory `$SHOP_TLS`.
+                        By default, it serves plain HTTP. Built-in services follow `spec.tls` instead.
                       type: boolean
                     worker:
-                      description: The number of pods that handle the events of a built-in service.
+                      description: |-
+                        Configures the number of worker pods, which process the events of a built-in service. Workers use the image,
+                        resources and environment of their service.
                       properties:
                         autoscaling:
-                          description: By CPU and by `targetBacklog`. Not together with `replicas`.
+                          description: |-
+                            Scales the worker by CPU usage and by `targetBacklog`. It cannot be combined with `replicas`. Changing it does
+                            not restart any pods.
                           properties:
                             behavior:
-                              description: As in a HorizontalPodAutoscaler.
+                              description: The scaling behavior in each direction, as in a HorizontalPodAutoscaler.
                               properties:
                                 scaleDown:
-                                  description: "Default: to the most that were needed in the last 900 s."
+                                  description: >-
+                                    The rules for scaling down. By default, the highest number of pods needed in
+                                    the last 900 seconds is kept.
                                   properties:
                                     policies:
-                                      description: Limits of the speed; at most 8.
+                                      description: Limits on the rate of scaling. At most 8 are allowed.
                                       items:
                                         properties:
                                           periodSeconds:
-                                            description: 1 to 1800.
+                                            description: The length of the period in seconds, from 1 to 1800.
                                             maximum: 65535.0
                                             minimum: 0.0
                                             type: integer
@@ -5235,13 +5683,13 @@ spec:
                                             - message: must be between 1 and 1800
                                               rule: self >= 1 && self <= 1800
                                           type:
-                                            description: The unit of `value`.
+                                            description: "The unit of `value`: `Pods` or `Percent`."
                                             enum:
                                             - Pods
                                             - Percent
                                             type: string
                                           value:
-                                            description: The largest change in a period, 1 to 10000.
+                                            description: The largest change allowed in one period, from 1 to 10000.
                                             maximum: 65535.0
                                             minimum: 0.0
                                             type: integer
@@ -5257,14 +5705,18 @@ spec:
                                       type: array
                                     selectPolicy:
                                       default: Max
-                                      description: "Which of `policies` counts: `Max` (default), `Min`, or `Disabled` for no change in this direction."
+                                      description: |-
+                                        Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction. Defaults
+                                        to `Max`.
                                       enum:
                                       - Max
                                       - Min
                                       - Disabled
                                       type: string
                                     stabilizationWindowSeconds:
-                                      description: For how long a change has to be called for before it is made, 0 to 3600.
+                                      description: >-
+                                        How long a change must be recommended before it is applied, in seconds, from 0
+                                        to 3600.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -5273,20 +5725,22 @@ spec:
                                         rule: self >= 0 && self <= 3600
                                     tolerance:
                                       description: |-
-                                        How far the CPU may be from its target without a change, such as `"0.05"`; default: the cluster's, usually 0.1. Needs
-                                        Kubernetes 1.35.
+                                        The fraction by which CPU usage can deviate from its target without scaling, such as `"0.05"`. Defaults to the
+                                        cluster's setting, usually 0.1. It requires Kubernetes 1.35.
                                       pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                       type: string
                                   type: object
                                 scaleUp:
-                                  description: "Default: at once, to twice the pods or four more in 15 s."
+                                  description: |-
+                                    The rules for scaling up. By default, scaling starts immediately and can double the pods or add four every 15
+                                    seconds.
                                   properties:
                                     policies:
-                                      description: Limits of the speed; at most 8.
+                                      description: Limits on the rate of scaling. At most 8 are allowed.
                                       items:
                                         properties:
                                           periodSeconds:
-                                            description: 1 to 1800.
+                                            description: The length of the period in seconds, from 1 to 1800.
                                             maximum: 65535.0
                                             minimum: 0.0
                                             type: integer
@@ -5294,13 +5748,13 @@ spec:
                                             - message: must be between 1 and 1800
                                               rule: self >= 1 && self <= 1800
                                           type:
-                                            description: The unit of `value`.
+                                            description: "The unit of `value`: `Pods` or `Percent`."
                                             enum:
                                             - Pods
                                             - Percent
                                             type: string
                                           value:
-                                            description: The largest change in a period, 1 to 10000.
+                                            description: The largest change allowed in one period, from 1 to 10000.
                                             maximum: 65535.0
                                             minimum: 0.0
                                             type: integer
@@ -5316,14 +5770,18 @@ spec:
                                       type: array
                                     selectPolicy:
                                       default: Max
-                                      description: "Which of `policies` counts: `Max` (default), `Min`, or `Disabled` for no change in this direction."
+                                      description: |-
+                                        Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction. Defaults
+                                        to `Max`.
                                       enum:
                                       - Max
                                       - Min
                                       - Disabled
                                       type: string
                                     stabilizationWindowSeconds:
-                                      description: For how long a change has to be called for before it is made, 0 to 3600.
+                                      description: >-
+                                        How long a change must be recommended before it is applied, in seconds, from 0
+                                        to 3600.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -5332,19 +5790,22 @@ spec:
                                         rule: self >= 0 && self <= 3600
                                     tolerance:
                                       description: |-
-                                        How far the CPU may be from its target without a change, such as `"0.05"`; default: the cluster's, usually 0.1. Needs
-                                        Kubernetes 1.35.
+                                        The fraction by which CPU usage can deviate from its target without scaling, such as `"0.05"`. Defaults to the
+                                        cluster's setting, usually 0.1. It requires Kubernetes 1.35.
                                       pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                       type: string
                                   type: object
                               type: object
                             external:
                               description: |-
-                                You scale the Deployment yourself, with KEDA, an autoscaler of your own or `kubectl scale`: the operator makes no
-                                autoscaler and leaves the number alone. Needs `maxReplicas`, the most that you will run. Default false.
+                                If true, you scale the Deployment yourself, for example with KEDA, your own autoscaler or `kubectl scale`. The
+                                operator then creates no autoscaler and does not change the number of pods. You must set `maxReplicas` to the
+                                most pods that you will run. Defaults to false.
                               type: boolean
                             maxReplicas:
-                              description: "Pods at most, 1 to 1000; default: those for twice the audience's peak. The connection budget counts with this number."
+                              description: |-
+                                The maximum number of pods, from 1 to 1000. The database connection budget is based on this number. Defaults to
+                                enough pods for twice the peak load of the audience.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -5352,7 +5813,9 @@ spec:
                               - message: must be between 1 and 1000
                                 rule: self >= 1 && self <= 1000
                             minReplicas:
-                              description: "Pods at least, 1 to 1000; default: those for the audience's mean load, and enough to lose a node."
+                              description: |-
+                                The minimum number of pods, from 1 to 1000. Defaults to enough pods to serve the average load of the audience
+                                and to tolerate the loss of a node.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -5361,8 +5824,8 @@ spec:
                                 rule: self >= 1 && self <= 1000
                             targetCpuUtilization:
                               description: |-
-                                Percent of the requested CPU, 1 to 100; default 70. With `overcommit`, of what would be requested without it; in the
-                                size tiny, of 100m.
+                                The target CPU usage as a percentage of the CPU request, from 1 to 100. With `overcommit`, it refers to the
+                                unreduced request, and for the size `tiny`, to `100m`. Defaults to 70.
                               maximum: 65535.0
                               minimum: 0.0
                               type: integer
@@ -5375,11 +5838,13 @@ spec:
                             message: must not be less than minReplicas
                             rule: "!has(self.maxReplicas) || !has(self.minReplicas) || self.maxReplicas >= self.minReplicas"
                           - message: >-
-                              external needs maxReplicas, for the connection budget, and takes neither
-                              targetCpuUtilization nor behavior
+                              external requires maxReplicas for the connection budget, and does not allow
+                              targetCpuUtilization or behavior
                             rule: "!has(self.external) || !self.external || has(self.maxReplicas) && !has(self.targetCpuUtilization) && !has(self.behavior)"
                         replicas:
-                          description: "A fixed number of pods, 1 to 1000; default: as `spec.policies.autoscaling` says."
+                          description: |-
+                            A fixed number of worker pods, from 1 to 1000. If unset, `spec.policies.autoscaling` determines how the worker
+                            is scaled.
                           maximum: 65535.0
                           minimum: 0.0
                           type: integer
@@ -5388,8 +5853,8 @@ spec:
                             rule: self >= 1 && self <= 1000
                         targetBacklog:
                           description: >-
-                            Waiting messages for which an autoscaled worker has one pod, 10 to 50000;
-                            default 25.
+                            The target number of queued messages per pod of an autoscaled worker, from 10
+                            to 50000. Defaults to 25.
                           maximum: 65535.0
                           minimum: 0.0
                           type: integer
@@ -5406,8 +5871,10 @@ spec:
                     rule: "!(has(self.replicas) && has(self.autoscaling))"
                 default: {}
                 description: |-
-                  The built-in services by name (`user`, `product`, `order`, `inventory`, `payment`, `recommendation`, `reconciliation`), and
-                  custom services (with `image` and `port`). A built-in service runs whether or not it is named here. At most 32.
+                  Settings for built-in services and definitions of custom services, keyed by name, with at most 32 entries. The
+                  built-in services are `user`, `product`, `order`, `inventory`, `payment`, `recommendation` and `reconciliation`;
+                  they run whether or not they are listed. Any other name defines a custom service, which requires `image` and
+                  `port`.
                 maxProperties: 32
                 type: object
                 x-kubernetes-validations:
@@ -5424,38 +5891,47 @@ spec:
                     'recommendation', 'reconciliation']) || (!has(self[name].port) &&
                     !has(self[name].route)))
               staffLogin:
-                description: "An OpenID Connect provider at which staff log in; default: none. A change replaces the pods of `user` gradually."
+                description: |-
+                  An OpenID Connect provider through which staff log in. By default, none is used. Changing it triggers a rolling
+                  update of the `user` service.
                 properties:
                   clientId:
-                    description: Of a confidential client.
+                    description: The client ID of a confidential client that is registered with the provider.
                     maxLength: 256
                     minLength: 1
                     type: string
                   groupsClaim:
-                    description: "The claim of the ID token that lists groups; default: `groups`."
+                    description: The ID token claim that lists the user's groups. Defaults to `groups`.
                     maxLength: 256
                     type: string
                   issuer:
-                    description: Exactly as its tokens name it, such as `https://login.example.com/realms/staff`.
+                    description: |-
+                      The issuer URL of the provider, exactly as it appears in the provider's tokens, such as
+                      `https://login.example.com/realms/staff`.
                     maxLength: 512
                     pattern: ^https://[A-Za-z0-9.:-]+(/[A-Za-z0-9._~/-]*)?$
                     type: string
                   redirectUrl:
-                    description: The page of your back office that people come back to.
+                    description: >-
+                      The URL of the back office page to which the provider redirects users after
+                      they log in.
                     maxLength: 512
                     pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                     type: string
                   roles:
-                    description: The first whose group somebody is in counts. Who is in none is refused.
+                    description: |-
+                      Maps groups to staff roles, with 1 to 32 entries. The first entry that matches one of the user's groups applies.
+                      A user who matches no entry cannot log in.
                     items:
+                      description: Assigns a staff role to the members of one group.
                       properties:
                         group:
-                          description: As the claim has it.
+                          description: The name of the group, exactly as it appears in the groups claim.
                           maxLength: 256
                           minLength: 1
                           type: string
                         role:
-                          description: "`merchant`, `support` or `admin`."
+                          description: "The role that members of the group receive: `merchant`, `support` or `admin`."
                           enum:
                           - merchant
                           - support
@@ -5469,16 +5945,16 @@ spec:
                     minItems: 1
                     type: array
                   scopes:
-                    description: "Separated by spaces; default: `openid email profile`."
+                    description: The scopes to request, separated by spaces. Defaults to `openid email profile`.
                     maxLength: 256
                     type: string
                   secretRef:
-                    description: >-
-                      A Secret of the shop's namespace with the key `oidc-client-secret`, and with
-                      `ca.crt` if the issuer's authority is not public.
+                    description: |-
+                      A Secret in the shop's namespace with the key `oidc-client-secret`. It must also contain `ca.crt` if the
+                      provider's certificate is not signed by a public CA.
                     properties:
                       name:
-                        description: Name of the Secret.
+                        description: The name of the Secret.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -5494,13 +5970,17 @@ spec:
                 - secretRef
                 type: object
               storage:
-                description: "Buckets for files; default: none, and no object store."
+                description: |-
+                  Enables S3-compatible object storage for files. By default, the shop has no object store. Unless `external` is
+                  set, the shop runs its own server at `https://<shop>-storage:7070` inside the cluster, with path-style
+                  addressing and the region `us-east-1`. That server uses `http` if `spec.tls` is disabled.
                 properties:
                   buckets:
                     description: |-
-                      Names of 1 to 32 buckets, one for each use, such as `images`: 3 to 63 lower-case letters, digits and `-`. Each has
-                      an access key of its own: the bucket's name, with the secret key `<bucket>.secret-key` of the Secret
-                      `<shop>-storage`. A bucket that is taken out of the list is kept with its objects. A change restarts nothing.
+                      The names of 1 to 32 buckets, one for each purpose, such as `images`. A name consists of 3 to 63 lowercase
+                      letters, digits and `-`. Each bucket has its own credentials: the access key is the bucket name, and the secret
+                      key is the `<bucket>.secret-key` entry of the Secret `<shop>-storage`. A bucket that is removed from the list is
+                      retained with its objects. Changing the list does not restart any pods.
                     items:
                       maxLength: 63
                       minLength: 3
@@ -5512,29 +5992,33 @@ spec:
                     x-kubernetes-list-type: set
                   external:
                     description: |-
-                      A store that exists; default: none, the shop runs a server of its own. With it nothing runs: the buckets are
-                      looked for, and created where they are missing.
+                      An existing S3-compatible object store to use. If set, the shop runs no storage server, and the operator creates
+                      any missing buckets in that store. By default, the shop runs its own server.
                     properties:
                       endpoint:
-                        description: Its address without a bucket, such as `https://s3.eu-central-1.amazonaws.com`.
+                        description: >-
+                          The URL of the object store without a bucket name, such as
+                          `https://s3.eu-central-1.amazonaws.com`.
                         maxLength: 253
                         minLength: 8
                         pattern: ^https?://[A-Za-z0-9.:\[\]-]+$
                         type: string
                       region:
-                        description: "Default: us-east-1, which most stores other than Amazon's accept."
+                        description: >-
+                          The region of the object store. Defaults to `us-east-1`, which most stores
+                          other than Amazon S3 accept.
                         maxLength: 63
                         minLength: 1
                         pattern: ^[a-z0-9-]+$
                         type: string
                       secretRef:
                         description: |-
-                          A Secret of the shop's namespace with the keys `access-key` and `secret-key`, good for all buckets. Its key
-                          `ca.crt`, if there, names the authorities (PEM) the endpoint's certificate may be from, besides the public ones; for
-                          backups, instead of them.
+                          A Secret in the shop's namespace with the keys `access-key` and `secret-key`, which must be valid for all
+                          buckets. The optional key `ca.crt` contains PEM-encoded CA certificates for verifying the endpoint. They are
+                          trusted in addition to the public CAs, except for backups, where they replace the public CAs.
                         properties:
                           name:
-                            description: Name of the Secret.
+                            description: The name of the Secret.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -5547,24 +6031,29 @@ spec:
                     - secretRef
                     type: object
                   image:
-                    description: "Image with `/usr/bin/versitygw`; default: the one the operator was installed with. A change restarts the server."
+                    description: |-
+                      The container image of the storage server. It must contain `/usr/bin/versitygw`. Defaults to the image that the
+                      operator was installed with. Changing it restarts the server.
                     maxLength: 512
                     minLength: 1
                     type: string
                   pictureBucket:
                     description: |-
-                      Which of them holds the pictures of products; default: none, and none can be uploaded. No other shop may use it. A change
-                      replaces the pods of `product` gradually, and moves no picture.
+                      The entry of `buckets` that stores product pictures. The bucket must not be shared with another shop. If unset,
+                      pictures cannot be uploaded. Changing it triggers a rolling update of the `product` service and does not move
+                      existing pictures.
                     maxLength: 63
                     minLength: 3
                     type: string
                   pods:
-                    description: Of the server, beside what `spec.pods` says of all. A change restarts it.
+                    description: |-
+                      Scheduling constraints, labels and annotations for the storage server, merged with `spec.pods`. Changing them
+                      restarts the server.
                     properties:
                       affinity:
                         description: >-
-                          Rules for nodes that `nodeSelector` cannot express. How pods are spread over
-                          the nodes is up to the operator.
+                          Node scheduling rules that `nodeSelector` cannot express. The operator controls
+                          how pods are spread across nodes.
                         properties:
                           nodeAffinity:
                             description: Node affinity is a group of node affinity scheduling rules.
@@ -5662,22 +6151,24 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: At most 32.
+                        description: Up to 32 additional pod annotations.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: annotations starting with shop-operator.io/ are set by the operator
+                        - message: annotations starting with shop-operator.io/ are reserved for the operator
                           rule: self.all(key, !key.startsWith('shop-operator.io/'))
                       labels:
                         additionalProperties:
                           type: string
-                        description: At most 32. Those by which the operator finds its pods are refused.
+                        description: >-
+                          Up to 32 additional pod labels. Labels that the operator uses to select its
+                          pods are rejected.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
                         - message: >-
-                            names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                            shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                            must not contain a label reserved for the operator or Kubernetes
+                            (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                           rule: >-
                             self.all(key, !key.startsWith('app.kubernetes.io/') &&
                             !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -5686,18 +6177,18 @@ spec:
                         additionalProperties:
                           type: string
                         description: |-
-                          Labels a node must have, such as `disktype: ssd`. A pod whose volume lies on one node, such as a local disk,
-                          cannot leave it: see to it that this node matches.
+                          Up to 32 labels that a node must have, such as `disktype: ssd`. A pod with a node-local volume cannot move to
+                          another node, so make sure that its node matches.
                         maxProperties: 32
                         type: object
                       priorityClassName:
-                        description: An existing PriorityClass.
+                        description: The name of an existing PriorityClass for the pods.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                         type: string
                       tolerations:
-                        description: Taints of nodes that the pods tolerate.
+                        description: Up to 32 tolerations for node taints, as in a Pod spec.
                         items:
                           properties:
                             effect:
@@ -5719,20 +6210,24 @@ spec:
                     default:
                       limits: {}
                       requests: {}
-                    description: Of the server.
+                    description: |-
+                      The compute resources of the storage server. Unset values are derived from `spec.audience`. Changing them
+                      restarts the pod.
                     properties:
                       limits:
                         default: {}
-                        description: "What a container may use at most. Memory beyond it ends the container; default: memory as requested for datastores."
+                        description: |-
+                          The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                          memory limit defaults to the request.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -5740,16 +6235,16 @@ spec:
                         type: object
                       requests:
                         default: {}
-                        description: What the scheduler reserves.
+                        description: The resources that the scheduler reserves.
                         properties:
                           cpu:
-                            description: "Cores: `2` or `500m`."
+                            description: The CPU in cores, such as `2` or `500m`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
                             x-kubernetes-int-or-string: true
                           memory:
-                            description: "Bytes: `1Gi`, `512Mi`."
+                            description: The memory in bytes, such as `1Gi` or `512Mi`.
                             maxLength: 24
                             minimum: 0.0
                             pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -5759,24 +6254,27 @@ spec:
                   serviceAnnotations:
                     additionalProperties:
                       type: string
-                    description: "The same for annotations, such as `networking.gke.io/load-balancer-type: Internal` for the gateway."
+                    description: |-
+                      Up to 32 additional annotations for Kubernetes Services, such as
+                      `networking.gke.io/load-balancer-type: Internal` for the gateway. A component's annotations are merged with
+                      `spec.serviceAnnotations` and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: annotations starting with shop-operator.io/ are set by the operator
+                    - message: annotations starting with shop-operator.io/ are reserved for the operator
                       rule: self.all(key, !key.startsWith('shop-operator.io/'))
                   serviceLabels:
                     additionalProperties:
                       type: string
-                    description: >-
-                      Labels of its Kubernetes Services, at most 32. A section's are added to the
-                      shop's, and win. A change restarts nothing.
+                    description: |-
+                      Up to 32 additional labels for Kubernetes Services. A component's labels are merged with `spec.serviceLabels`
+                      and take precedence. Changes do not restart pods.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
                     - message: >-
-                        names a label that the operator or Kubernetes sets itself (app.kubernetes.io/…,
-                        shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                        must not contain a label reserved for the operator or Kubernetes
+                        (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
                       rule: >-
                         self.all(key, !key.startsWith('app.kubernetes.io/') &&
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
@@ -5784,18 +6282,22 @@ spec:
                   volume:
                     default: {}
                     description: |-
-                      The volume of the server. Its file system needs extended attributes, which most have. Objects are written without
-                      waiting for the disk: a node that loses its power may lose those of the last half minute.
+                      The persistent volume of the storage server. Its file system must support extended attributes, as most do.
+                      Writes are acknowledged before they reach the disk, so a power failure on the node can lose the objects written
+                      in the last 30 seconds. The volume is retained when the shop is deleted.
                     properties:
                       className:
-                        description: "A StorageClass; default: the cluster's default class. Cannot be changed after creation."
+                        description: >-
+                          The name of the StorageClass. Defaults to the cluster's default class. It
+                          cannot be changed after creation.
                         maxLength: 253
                         minLength: 1
                         type: string
                       size:
                         description: |-
-                          Bytes, such as `20Gi`; sized by the audience at creation, and a larger audience later does not change it. Can be
-                          raised at any time if the StorageClass allows expansion, which restarts nothing. Cannot be lowered.
+                          The volume size in bytes, such as `20Gi`. The default is derived from `spec.audience` at creation and does not
+                          follow later changes to it. If the StorageClass allows expansion, the size can be increased at any time without
+                          a restart. It cannot be decreased.
                         maxLength: 24
                         minimum: 0.0
                         pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
@@ -5803,33 +6305,41 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .size
-                      message: "cannot be lowered: a volume does not shrink; leave it out to go on with the size there is"
+                      message: "cannot be lowered: volumes cannot shrink; omit the field to keep the current size"
                       rule: "!has(oldSelf.size) || !has(self.size) || type(oldSelf.size) != string || type(self.size) != string || !isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0"
                     - fieldPath: .className
-                      message: "cannot be changed after creation: create a new shop with the other class"
+                      message: "cannot be changed after creation: to use another StorageClass, create a new shop"
                       rule: "!has(oldSelf.className) || !has(self.className) || self.className == oldSelf.className"
                 required:
                 - buckets
                 type: object
               storefront:
-                description: "The web shop and its back office, served by the gateway; `{}` for the defaults. Default: none, only the API. A change restarts nothing."
+                description: |-
+                  Enables the web storefront and its back office, which the gateway serves. Set it to `{}` to use the default
+                  settings. By default, the shop serves only its API. Changing it does not restart any pods.
                 properties:
                   color:
-                    description: >-
-                      Of buttons and links, such as `"#1f5c4d"`. It is made darker where text would
-                      be hard to read.
+                    description: |-
+                      The color of buttons and links as a hexadecimal RGB value, such as `"#1f5c4d"`. It is darkened where text would
+                      otherwise be hard to read.
                     pattern: ^#[0-9A-Fa-f]{6}$
                     type: string
                   currency:
-                    description: "In which it sells (ISO 4217); default: EUR. Nothing is converted: a product needs a price in it."
+                    description: |-
+                      The ISO 4217 code of the currency in which the storefront sells. Prices are not converted, so each product needs
+                      a price in this currency. Defaults to `EUR`.
                     pattern: ^[A-Z]{3}$
                     type: string
                   darkColor:
-                    description: "The same in dark mode; default: `color`, made lighter."
+                    description: >-
+                      The color of buttons and links in dark mode. Defaults to a lighter shade of
+                      `color`.
                     pattern: ^#[0-9A-Fa-f]{6}$
                     type: string
                   languages:
-                    description: "Of `en` and `de`. The first is for browsers that ask for none of them. Default: both."
+                    description: |-
+                      The languages that the storefront offers, out of `en` and `de`. The first is used when a browser requests none
+                      of them. Defaults to both.
                     items:
                       enum:
                       - en
@@ -5839,16 +6349,19 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   links:
-                    description: "At most 8 for the foot of each page, such as terms, privacy policy and imprint; default: none."
+                    description: |-
+                      Up to 8 links for the footer of every page, such as the terms, privacy policy and legal notice. There are none
+                      by default.
                     items:
+                      description: A link in the footer of the storefront.
                       properties:
                         title:
-                          description: What it is called.
+                          description: The text of the link, with at most 60 characters.
                           maxLength: 60
                           minLength: 1
                           type: string
                         url:
-                          description: It begins with `https://`, `mailto:` or `/`.
+                          description: The target of the link. It must start with `https://`, `mailto:` or `/`.
                           maxLength: 512
                           pattern: ^(https://|mailto:|/)\S*$
                           type: string
@@ -5859,53 +6372,62 @@ spec:
                     maxItems: 8
                     type: array
                   logo:
-                    description: "A square SVG, PNG or WebP as `data:image/svg+xml;base64,…`, in up to 16,000 characters; default: a shopping bag."
+                    description: |-
+                      The logo, as a square SVG, PNG or WebP image in a data URL such as `data:image/svg+xml;base64,…`. The URL can
+                      have at most 16,000 characters. Defaults to a shopping bag icon.
                     maxLength: 16000
                     pattern: ^data:image/(svg\+xml|png|webp);base64,[A-Za-z0-9+/]+=*$
                     type: string
                   name:
-                    description: "Default: that of this resource."
+                    description: >-
+                      The display name of the shop, with at most 60 characters. Defaults to the name
+                      of the ShopDeployment.
                     maxLength: 60
                     minLength: 1
                     type: string
                 type: object
               suspend:
                 default: false
-                description: >-
-                  Scale every workload to zero and keep all data; default false. Stops every pod;
-                  false starts them again.
+                description: |-
+                  If true, every workload is scaled to zero and all data is retained. Setting it back to false starts the pods
+                  again. Defaults to false.
                 type: boolean
               tls:
                 default:
                   enabled: true
-                description: "Encryption between the parts of the shop; default: on."
+                description: >-
+                  Configures mutual TLS (mTLS) between the components of the shop. It is enabled
+                  by default.
                 properties:
                   enabled:
                     default: true
                     description: |-
-                      Datastores, services and the gateway talk by mutual TLS, with certificates that the operator issues and renews, and
-                      the gateway serves HTTPS. Default true; false suits a service mesh that encrypts. A change takes effect the next
-                      time the shop is suspended.
+                      If true, the datastores, services and gateway communicate over mutual TLS with certificates that the operator
+                      issues and renews, and the gateway serves HTTPS. Set it to false if a service mesh already encrypts the traffic.
+                      Defaults to true. A change takes effect the next time the shop is suspended.
                     type: boolean
                   issuerRef:
                     description: |-
-                      An issuer of cert-manager that signs these certificates; default: an authority of the shop's own. Give each shop its own
-                      issuer. It has to name its root, which ACME does not. A change takes some minutes and restarts nothing.
+                      A cert-manager issuer that signs the internal certificates. By default, the shop has its own certificate
+                      authority (CA). Use a separate issuer for each shop. The issuer must provide its root certificate, which ACME
+                      issuers do not. A change takes a few minutes and does not restart any pods.
                     properties:
                       group:
                         default: cert-manager.io
-                        description: API group of that kind; default `cert-manager.io`.
+                        description: The API group of the issuer. Defaults to `cert-manager.io`.
                         maxLength: 253
                         minLength: 1
                         type: string
                       kind:
                         default: Issuer
-                        description: "`Issuer` (default), in the shop's namespace; `ClusterIssuer`; or the kind of an external issuer."
+                        description: |-
+                          The kind of the issuer: `Issuer`, `ClusterIssuer` or the kind of an external issuer. An `Issuer` must be in the
+                          shop's namespace. Defaults to `Issuer`.
                         maxLength: 63
                         minLength: 1
                         type: string
                       name:
-                        description: Name of the issuer.
+                        description: The name of the issuer.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -5916,12 +6438,13 @@ spec:
                 type: object
               webhooks:
                 description: |-
-                  At most 8 systems of the merchant that are told of orders, returns, refunds and disputes; default: none. A change replaces the
-                  pods of `user` gradually.
+                  The merchant's endpoints that are notified of orders, returns, refunds and disputes. At most 8 are allowed, and
+                  there are none by default. Changing the list triggers a rolling update of the `user` service.
                 items:
+                  description: An HTTP endpoint that receives events from the shop.
                   properties:
                     events:
-                      description: "Default: all."
+                      description: The event types to deliver. Defaults to all types.
                       items:
                         enum:
                         - order.placed
@@ -5938,18 +6461,20 @@ spec:
                       maxItems: 32
                       type: array
                     name:
-                      description: Lower-case letters, digits and `-`. What waits to be delivered is kept under it.
+                      description: |-
+                        The unique name of the webhook, with at most 40 lowercase letters, digits and `-`. Pending deliveries are stored
+                        under this name.
                       maxLength: 40
                       minLength: 1
                       pattern: ^[a-z0-9][a-z0-9-]*$
                       type: string
                     secretRef:
-                      description: >-
-                        A Secret of the shop's namespace whose key `signing-secret` is `whsec_` and at
-                        least 24 bytes in base64.
+                      description: |-
+                        A Secret in the shop's namespace whose `signing-secret` entry is used to sign deliveries. The value must be
+                        `whsec_` followed by at least 24 bytes encoded in base64.
                       properties:
                         name:
-                          description: Name of the Secret.
+                          description: The name of the Secret.
                           maxLength: 253
                           minLength: 1
                           pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -5958,7 +6483,7 @@ spec:
                       - name
                       type: object
                     url:
-                      description: It may be in the cluster.
+                      description: The URL to which events are sent. It can be an address inside the cluster.
                       maxLength: 512
                       pattern: ^https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~:/-]*)?$
                       type: string
@@ -5982,31 +6507,38 @@ spec:
             - fieldPath: .policies.rateLimit
               message: "needs the customers' addresses, or all who have not logged in would share one limit: set spec.gateway.externalTrafficPolicy to Local, name your proxies in spec.gateway.clientAddress, or set shadowMode"
               rule: "!has(self.policies) || !has(self.policies.rateLimit) || self.policies.rateLimit.shadowMode || has(self.gateway) && (has(self.gateway.clientAddress) || has(self.gateway.externalTrafficPolicy) && self.gateway.externalTrafficPolicy == 'Local')"
-            - message: "without spec.payment everything would be free: if that is meant, set its provider to test"
+            - message: >-
+                spec.payment cannot be removed, because all orders would be free; if that is
+                intended, set provider to test
               rule: has(self.payment) || !has(oldSelf.payment) || oldSelf.payment.provider == 'test'
           status:
+            description: |-
+              The most recently observed state of the shop. It is read-only. Fast-changing values, such as latency, are exported
+              as metrics instead.
             properties:
               autoscaling:
-                description: Each part whose number of pods is not fixed.
+                description: The scaling bounds of each component that does not have a fixed number of pods.
                 items:
+                  description: The current scaling bounds of one component.
                   properties:
                     maxReplicas:
                       default: 0
+                      description: The maximum number of pods.
                       maximum: 65535.0
                       minimum: 0.0
                       type: integer
                     message:
-                      description: Why its CPU alone does not decide now.
+                      description: Explains why the number of pods is currently not determined by CPU usage alone.
                       type: string
                     minReplicas:
                       default: 0
-                      description: Raised while a worker has a backlog.
+                      description: The current minimum number of pods. It is raised while a worker has a backlog.
                       maximum: 65535.0
                       minimum: 0.0
                       type: integer
                     name:
                       default: ""
-                      description: "`gateway`, `order`, `order-work`."
+                      description: The name of the component, such as `gateway`, `order` or `order-work`.
                       type: string
                   type: object
                 type: array
@@ -6014,171 +6546,216 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               backup:
-                description: >-
-                  What can be restored; absent without `spec.backup`. It changes with each
-                  restore point.
+                description: |-
+                  The restore points and backups that are available. It is updated with each new restore point, and is absent
+                  unless `spec.backup` is set.
                 properties:
                   lastBackup:
-                    description: Every database has a backup that ended then or later; RFC 3339.
+                    description: >-
+                      The time at or after which every database last completed a backup, in RFC 3339
+                      format.
                     type: string
                   lastRehearsal:
-                    description: The last drill that has shown whether these backups can be restored.
+                    description: |-
+                      The result of the most recent restore test, which is a drill that established whether these backups can be
+                      restored.
                     properties:
                       failure:
-                        description: Why the point could not be restored.
+                        description: >-
+                          The reason why the restore point could not be restored. It is absent if the
+                          test succeeded.
                         type: string
                       lossSeconds:
                         default: 0
-                        description: "The age of the point then: what the loss of the cluster would have cost (RPO)."
+                        description: |-
+                          The age of the restore point when the test started, in seconds. It is the amount of data that losing the cluster
+                          at that time would have cost (RPO).
                         minimum: 0.0
                         type: integer
                       point:
                         default: ""
+                        description: The restore point that was tested.
                         type: string
                       restoreSeconds:
-                        description: Until the copy passed a synthetic order (RTO).
+                        description: The time until the restored copy completed a synthetic order, in seconds (RTO).
                         minimum: 0.0
                         type: integer
                       time:
                         default: ""
-                        description: When it began; RFC 3339.
+                        description: The time at which the test started, in RFC 3339 format.
                         type: string
                       url:
                         default: ""
-                        description: As in `status.backup`.
+                        description: >-
+                          The location of the tested backups, in the same form as `status.backup.url` of
+                          the ShopDeployment.
                         type: string
                     type: object
                   newestPoint:
-                    description: For `spec.restoreFrom.point`. A point is named by its time, in UTC.
+                    description: |-
+                      The newest restore point, which can be used in `spec.restoreFrom.point`. Restore points are named after their
+                      time in UTC.
                     type: string
                   oldestPoint:
+                    description: The oldest restore point that is still available.
                     type: string
                   url:
                     default: ""
-                    description: Endpoint, bucket and path.
+                    description: The location of the backups, consisting of the endpoint, bucket and path.
                     type: string
                 type: object
               capacity:
-                description: What it requests of the cluster, and what that costs.
+                description: The cluster resources that the shop requests, and their estimated cost.
                 properties:
                   connections:
                     default: []
-                    description: The connection budget of each database, with every autoscaler at its maximum.
+                    description: >-
+                      The connection budget of each database, calculated with every autoscaler at its
+                      maximum.
                     items:
                       type: string
                     type: array
                   cost:
                     default: ""
-                    description: A month of it and by which price list, or why that is unknown.
+                    description: >-
+                      The estimated monthly cost and the price list that it is based on, or the
+                      reason why the cost is unknown.
                     type: string
                   currency:
                     default: ""
+                    description: The currency of `monthlyCents`.
                     type: string
                   kept:
-                    description: Sizes that stay as this shop was created.
+                    description: The sizes that keep the value with which the shop was created.
                     items:
                       type: string
                     type: array
                   lastEdit:
-                    description: >-
-                      What the last edit of the spec has done. `kubectl shop plan` tells it
-                      beforehand.
+                    description: |-
+                      The effect of the last spec change on cost and pod restarts. `kubectl shop plan` previews this effect before a
+                      change is applied.
                     properties:
                       addedMonthlyCents:
-                        description: Negative for a saving; absent if a cost was unknown.
+                        description: |-
+                          The change in monthly cost, in hundredths of `currency`. It is negative for a saving, and absent if the cost
+                          before or after the change was unknown.
                         format: int64
                         type: integer
                       currency:
                         default: ""
+                        description: The currency of `addedMonthlyCents`.
                         type: string
                       restarts:
                         default: []
-                        description: >-
-                          The pods that had to restart then, also those that still waited for an earlier
-                          edit or an upgrade.
+                        description: |-
+                          The pods that needed a restart after the change, including those that were still waiting to restart for an
+                          earlier change or an upgrade.
                         items:
+                          description: The number of pods of one component that needed a restart.
                           properties:
                             part:
                               default: ""
-                              description: "`gateway`, `order-work`, `orders`."
+                              description: The name of the component, such as `gateway`, `order-work` or `orders`.
                               type: string
                             pods:
                               default: 0
+                              description: The number of pods that needed a restart.
                               minimum: 0.0
                               type: integer
                           type: object
                         type: array
                       time:
                         default: ""
-                        description: When the operator accepted it (RFC 3339).
+                        description: The time at which the operator accepted the change, in RFC 3339 format.
                         type: string
                     type: object
                   monthlyCents:
-                    description: The same in hundredths of the `currency`.
+                    description: The estimated monthly cost, in hundredths of `currency`.
                     format: int64
                     type: integer
                   observedGeneration:
-                    description: "The generation that `overridden`, `kept` and `lastEdit` speak of: the last that was accepted."
+                    description: >-
+                      The last accepted `metadata.generation`, which `overridden`, `kept` and
+                      `lastEdit` describe.
                     format: int64
                     type: integer
                   overridden:
-                    description: >-
-                      Sizes that the spec gives a new shop, and in brackets what its audience alone
-                      would give.
+                    description: |-
+                      The sizes that the spec sets explicitly, as a new shop would receive them. Each is followed in brackets by the
+                      value that the audience alone would give.
                     items:
                       type: string
                     type: array
                   requests:
                     default: ""
-                    description: Pods, CPU, memory and volumes at the audience's mean load.
+                    description: >-
+                      The pods, CPU, memory and storage that the shop requests at the average load of
+                      its audience.
                     type: string
                   size:
                     default: ""
-                    description: "`tiny`, `small`, `medium`, `large` or `huge`."
+                    description: "The size of the shop: `tiny`, `small`, `medium`, `large` or `huge`."
                     type: string
                 type: object
               components:
                 default: []
+                description: The state of each component of the shop.
                 items:
+                  description: The observed state of one component.
                   properties:
                     message:
                       default: ""
+                      description: A human-readable explanation of the state.
                       type: string
                     name:
                       default: ""
-                      description: "What it is, and which one where there are several: `gateway`, `service/order`."
+                      description: |-
+                        The name of the component, such as `gateway`. Where there are several of a kind, it has the form
+                        `service/order`.
                       type: string
                     ready:
                       default: 0
+                      description: The number of ready pods.
                       minimum: 0.0
                       type: integer
                     shards:
+                      description: The state of each shard, if the component is a database.
                       items:
+                        description: The observed state of one database shard.
                         properties:
                           inSync:
                             default: 0
-                            description: Standbys a failover would lose nothing on.
+                            description: The number of standbys that could be promoted without data loss.
                             minimum: 0.0
                             type: integer
                           index:
                             default: 0
+                            description: The index of the shard.
                             maximum: 65535.0
                             minimum: 0.0
                             type: integer
                           lag:
-                            description: "`none`, `< 16 MiB`, `≥ 16 MiB`: steps, so that an idle shop's status does not change."
+                            description: |-
+                              The replication lag of the standby that is furthest behind: `none` (less than 1 MiB), `< 16 MiB` or `≥ 16 MiB`.
+                              The value is coarse so that the status of an idle shop does not change.
                             type: string
                           primary:
-                            description: The pod that takes writes.
+                            description: The name of the pod that accepts writes. It is absent if no primary is known.
                             type: string
                           replicas:
                             default: 0
+                            description: The number of observed instances other than the primary.
                             minimum: 0.0
                             type: integer
                         type: object
                       type: array
                     state:
                       default: Progressing
+                      description: |-
+                        The state of the component. `Ready` means that it is fully available. `Degraded` means that it is serving with
+                        reduced redundancy or with an unfinished change. `Progressing` means that it is starting for the first time or
+                        waiting for a dependency. `Unavailable` means that it is not serving. `Suspended` means that the shop is
+                        suspended. `Unknown` means that the operator could not observe it.
                       enum:
                       - Ready
                       - Unavailable
@@ -6189,6 +6766,7 @@ spec:
                       type: string
                     wanted:
                       default: 0
+                      description: The desired number of pods.
                       minimum: 0.0
                       type: integer
                   type: object
@@ -6198,21 +6776,32 @@ spec:
                 x-kubernetes-list-type: map
               conditions:
                 default: []
+                description: >-
+                  The current conditions of the shop, such as `Ready`, `Degraded`, `Reconciling`
+                  and `Stalled`.
                 items:
+                  description: >-
+                    One aspect of the observed state, in the format of a standard Kubernetes
+                    condition.
                   properties:
                     lastTransitionTime:
+                      description: The time at which the status last changed, in RFC 3339 format.
                       type: string
                     message:
+                      description: A human-readable explanation of the current status. It can be empty.
                       type: string
                     observedGeneration:
+                      description: The `metadata.generation` on which the condition is based.
                       format: int64
                       type: integer
                     reason:
+                      description: A machine-readable reason for the current status, in CamelCase.
                       type: string
                     status:
-                      description: "`True`, `False` or `Unknown`."
+                      description: "The status of the condition: `True`, `False` or `Unknown`."
                       type: string
                     type:
+                      description: The type of the condition, in CamelCase.
                       type: string
                   required:
                   - lastTransitionTime
@@ -6226,129 +6815,162 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               degradations:
-                description: >-
-                  Ejected pods, open breakers and degraded answers, as the gateways have seen
-                  them in about the last minute.
+                description: |-
+                  The ejected pods, open circuit breakers and degraded responses that the gateway pods observed in about the last
+                  minute.
                 items:
                   type: string
                 type: array
               drills:
-                description: Its FailoverDrills, each with its last result. Their runner writes this.
+                description: >-
+                  The FailoverDrills that target this shop, each with its latest result. The
+                  drill runner writes this field.
                 items:
-                  description: What a shop's status says of one of its drills.
+                  description: A summary of one FailoverDrill that targets the shop.
                   properties:
                     dueAt:
-                      description: The first time of its schedule since a run last passed or failed.
+                      description: The first scheduled time since a run last passed or failed, in RFC 3339 format.
                       type: string
                     lastRun:
-                      description: The last one that passed or failed, without its timeline.
+                      description: The most recent run that passed or failed, without its timeline.
                       properties:
                         fault:
-                          description: Such as `nodeCut of node2, with demo-orders-1-0`.
+                          description: The action and its target, such as `nodeCut of node2, with demo-orders-1-0`.
                           type: string
                         measured:
+                          description: The measurements taken during the run.
                           properties:
                             acknowledgedOrders:
                               default: 0
+                              description: The number of synthetic orders that the shop acknowledged.
                               minimum: 0.0
                               type: integer
                             books:
-                              description: Absent when the orders could not be read afterwards.
+                              description: |-
+                                The result of the consistency check of orders and payments. It is absent if the orders could not be read after
+                                the run.
                               properties:
                                 doubledOrders:
                                   default: 0
-                                  description: There, beyond one for each checkout.
+                                  description: The number of duplicate orders, that is, orders in excess of one per checkout.
                                   minimum: 0.0
                                   type: integer
                                 lostOrders:
                                   default: 0
-                                  description: Acknowledged, and not there.
+                                  description: The number of acknowledged orders that are missing from the database.
                                   minimum: 0.0
                                   type: integer
                                 unpaidOrders:
                                   default: 0
-                                  description: Not confirmed, or without exactly one captured payment of their amount.
+                                  description: >-
+                                    The number of orders that are not confirmed, or that do not have exactly one
+                                    captured payment for their amount.
                                   minimum: 0.0
                                   type: integer
                               type: object
                             boundMilliseconds:
                               default: 0
-                              description: "`hypothesis.recoveryTime` as it was."
+                              description: The value of `hypothesis.recoveryTime` at the time of the run, in milliseconds.
                               minimum: 0.0
                               type: integer
                             failedCheckouts:
                               default: 0
-                              description: >-
-                                Answered with an error, or not at all. Each is repeated under its key in the
-                                end.
+                              description: |-
+                                The number of checkouts that received an error or no response. Each is retried with its original idempotency key
+                                at the end of the run.
                               minimum: 0.0
                               type: integer
                             recoveryMilliseconds:
                               default: 0
+                              description: |-
+                                The measured recovery time, in milliseconds. It is the longest period in which a shard acknowledged no order, or
+                                the targeted database no write.
                               minimum: 0.0
                               type: integer
                             writesOfSecondPrimary:
-                              description: >-
-                                Writes that a member acknowledged although they began after its successor's
-                                first; absent unless a database was hit.
+                              description: |-
+                                The number of split-brain writes: writes that an instance acknowledged although they began after the first write
+                                on its successor. It is absent unless the drill targeted a database.
                               minimum: 0.0
                               type: integer
                           type: object
                         message:
                           default: ""
+                          description: A human-readable explanation of the outcome.
                           type: string
                         number:
                           default: 0
-                          description: From 1.
+                          description: The sequence number of the run, starting at 1.
                           minimum: 0.0
                           type: integer
                         rehearsal:
-                          description: Of a `restore` that has shown whether the backups are good.
+                          description: |-
+                            The result of the restore test. It is set for a `restore` run that established whether the backups can be
+                            restored.
                           properties:
                             failure:
-                              description: Why the point could not be restored.
+                              description: >-
+                                The reason why the restore point could not be restored. It is absent if the
+                                test succeeded.
                               type: string
                             lossSeconds:
                               default: 0
-                              description: "The age of the point then: what the loss of the cluster would have cost (RPO)."
+                              description: |-
+                                The age of the restore point when the test started, in seconds. It is the amount of data that losing the cluster
+                                at that time would have cost (RPO).
                               minimum: 0.0
                               type: integer
                             point:
                               default: ""
+                              description: The restore point that was tested.
                               type: string
                             restoreSeconds:
-                              description: Until the copy passed a synthetic order (RTO).
+                              description: The time until the restored copy completed a synthetic order, in seconds (RTO).
                               minimum: 0.0
                               type: integer
                             time:
                               default: ""
-                              description: When it began; RFC 3339.
+                              description: The time at which the test started, in RFC 3339 format.
                               type: string
                             url:
                               default: ""
-                              description: As in `status.backup`.
+                              description: >-
+                                The location of the tested backups, in the same form as `status.backup.url` of
+                                the ShopDeployment.
                               type: string
                           type: object
                         report:
-                          description: The ConfigMap that has all this, and the acknowledged orders.
+                          description: >-
+                            The name of the ConfigMap that contains the full report of the run, including
+                            the acknowledged orders.
                           type: string
                         startedAt:
                           default: ""
+                          description: The time at which the run started, in RFC 3339 format.
                           type: string
                         timeline:
+                          description: The events of the run, in chronological order.
                           items:
+                            description: One event in the timeline of a run.
                             properties:
                               milliseconds:
                                 default: 0
-                                description: Since the run began.
+                                description: The time since the start of the run, in milliseconds.
                                 minimum: 0.0
                                 type: integer
                               text:
                                 default: ""
+                                description: A human-readable description of the event.
                                 type: string
                             type: object
                           type: array
                         verdict:
+                          description: |-
+                            The outcome of the run, which is absent while the run is in progress. `Passed` means that the hypothesis and all
+                            consistency checks held. `Failed` means that one of them did not hold, or that a stop condition was met.
+                            `Refused` means that the run was not allowed to start and nothing was injected. `Aborted` means that the run was
+                            interrupted before it had a result. `Error` means that the run was inconclusive, for example because the fault
+                            could not be injected.
                           enum:
                           - Passed
                           - Failed
@@ -6359,74 +6981,91 @@ spec:
                           type: string
                       type: object
                     moves:
-                      description: The database whose move that run rehearses.
+                      description: >-
+                        The name of the database that the run in progress copies, if its action is
+                        `move`.
                       type: string
                     name:
                       default: ""
+                      description: The name of the FailoverDrill.
                       type: string
                     runningSince:
-                      description: When the run began that is under way.
+                      description: The start time of the run in progress, in RFC 3339 format.
                       type: string
                   type: object
                 type: array
               endpoint:
-                description: Where the gateway answers inside the cluster.
+                description: The address of the gateway inside the cluster.
                 type: string
               errorBudgetLeft:
                 additionalProperties:
                   type: string
                 description: |-
-                  How much is left of the failures that the objective of 99.99 % allows in 30 days, in whole percent, for `checkouts`
-                  and for `reads`. Absent while no store of metrics tells (`spec.observability`).
+                  The remaining error budget of the 99.99% service level objective (SLO) over 30 days, in whole percent, under the
+                  keys `checkouts` and `reads`. It is absent while no metrics store provides the data (see `spec.observability`).
                 type: object
               managedBy:
-                description: The installation of the operator that manages this shop.
+                description: >-
+                  The operator installation that manages this shop, given as the namespace and
+                  name of its Lease.
                 type: string
               message:
                 default: ""
-                description: One line a person reads first.
+                description: A one-line, human-readable summary of the state of the shop.
                 type: string
               moves:
-                description: The last move of each database to other servers.
+                description: |-
+                  The most recent move of each database. A move is an online migration to new servers, such as resharding or a
+                  major version upgrade.
                 items:
+                  description: The progress of the online migration of one database to new servers.
                   properties:
                     change:
                       default: ""
-                      description: Such as `2 → 4 shards`.
+                      description: A summary of what the move changes, such as `2 → 4 shards`.
                       type: string
                     copiedPercent:
                       default: 0
-                      description: An estimate by bytes.
+                      description: >-
+                        The percentage of the data that has been copied, estimated from its size in
+                        bytes.
                       maximum: 255.0
                       minimum: 0.0
                       type: integer
                     database:
                       default: ""
+                      description: The name of the database.
                       type: string
                     isStuck:
                       default: false
-                      description: The message names a fault.
+                      description: True if a problem blocks the move. `message` describes the problem.
                       type: boolean
                     isSwitched:
                       default: false
-                      description: The new servers serve.
+                      description: True if the new servers are serving traffic.
                       type: boolean
                     message:
                       default: ""
+                      description: A human-readable description of the progress.
                       type: string
                     nextIndex:
                       default: 0
-                      description: No later move numbers its shards below this.
+                      description: The lowest shard index that a later move can use.
                       maximum: 65535.0
                       minimum: 0.0
                       type: integer
                     pauseMilliseconds:
                       default: 0
-                      description: The longest time for which it was closed.
+                      description: The longest time for which the move paused the database, in milliseconds.
                       minimum: 0.0
                       type: integer
                     phase:
                       default: Preparing
+                      description: |-
+                        The phase of the move. The new servers start in `Preparing`, receive the data in `Copying`, and are compared
+                        with the old servers in `Verifying`. In `Verified`, the move waits until the cutover is allowed. `Switching` is
+                        the cutover, and `Switched` lasts for the undo window. A move ends as `Completed`, or as `Cancelled` if it was
+                        undone. The servers that no longer serve are then deleted with their volumes.
                       enum:
                       - Copying
                       - Verifying
@@ -6439,35 +7078,44 @@ spec:
                       type: string
                     shards:
                       default: []
-                      description: Each shard before and after.
+                      description: The distribution of data and traffic over the shards before and after the move.
                       items:
+                        description: The share of data and traffic of one old or new shard.
                         properties:
                           firstBucket:
                             default: 0
+                            description: The first bucket in the range of customer buckets that the shard holds.
                             maximum: 65535.0
                             minimum: 0.0
                             type: integer
                           index:
                             default: 0
+                            description: The index of the shard.
                             maximum: 65535.0
                             minimum: 0.0
                             type: integer
                           isNew:
                             default: false
+                            description: True for a shard that the move creates, and false for a shard that it replaces.
                             type: boolean
                           lastBucket:
                             default: 0
+                            description: >-
+                              The last bucket in the range of customer buckets that the shard holds,
+                              inclusive.
                             maximum: 65535.0
                             minimum: 0.0
                             type: integer
                           mebibytes:
                             default: 0
-                            description: When the move began; for a new shard an estimate.
+                            description: >-
+                              The size of the shard when the move began, in MiB. For a new shard, it is an
+                              estimate.
                             minimum: 0.0
                             type: integer
                           trafficPercent:
                             default: 0
-                            description: Of the orders of the week before.
+                            description: The shard's share of the orders placed in the week before the move, in percent.
                             maximum: 255.0
                             minimum: 0.0
                             type: integer
@@ -6475,37 +7123,50 @@ spec:
                       type: array
                     verifiedRows:
                       default: 0
-                      description: By the last comparison of both sides.
+                      description: >-
+                        The number of rows that were checked in the last comparison of the old and new
+                        servers.
                       minimum: 0.0
                       type: integer
                   type: object
                 type: array
               observedGeneration:
-                description: The `metadata.generation` this status speaks of.
+                description: The `metadata.generation` that this status describes.
                 format: int64
                 type: integer
               policies:
-                description: Each policy for traffic that the spec has.
+                description: The state of each traffic policy in `spec.policies`.
                 items:
+                  description: The observed state of one traffic policy.
                   properties:
                     conditions:
                       default: []
-                      description: "`Accepted` and `Programmed`."
+                      description: >-
+                        The conditions of the policy. `Accepted` reports whether it is valid, and
+                        `Programmed` whether it is in effect.
                       items:
+                        description: >-
+                          One aspect of the observed state, in the format of a standard Kubernetes
+                          condition.
                         properties:
                           lastTransitionTime:
+                            description: The time at which the status last changed, in RFC 3339 format.
                             type: string
                           message:
+                            description: A human-readable explanation of the current status. It can be empty.
                             type: string
                           observedGeneration:
+                            description: The `metadata.generation` on which the condition is based.
                             format: int64
                             type: integer
                           reason:
+                            description: A machine-readable reason for the current status, in CamelCase.
                             type: string
                           status:
-                            description: "`True`, `False` or `Unknown`."
+                            description: "The status of the condition: `True`, `False` or `Unknown`."
                             type: string
                           type:
+                            description: The type of the condition, in CamelCase.
                             type: string
                         required:
                         - lastTransitionTime
@@ -6520,7 +7181,9 @@ spec:
                       x-kubernetes-list-type: map
                     name:
                       default: ""
-                      description: "Its path below `spec.policies`: `rateLimit`, `services.product`."
+                      description: >-
+                        The path of the policy under `spec.policies`, such as `rateLimit` or
+                        `services.product`.
                       type: string
                   type: object
                 type: array
@@ -6529,26 +7192,34 @@ spec:
                 x-kubernetes-list-type: map
               primaries:
                 default: ""
+                description: >-
+                  The number of primaries across all databases and the desired number, in the
+                  form `ready/desired`.
                 type: string
               restore:
-                description: How far `spec.backup.restoreTo` has come.
+                description: The progress of the in-place restore requested by `spec.backup.restoreTo`.
                 properties:
                   confirmation:
-                    description: >-
-                      For the annotation `shop-operator.io/confirm-restore`, while the point is
-                      loaded and waits for that.
+                    description: |-
+                      The value to set in the `shop-operator.io/confirm-restore` annotation to confirm the restore. It is present
+                      while the restore point is loaded and awaits confirmation.
                     type: string
                   generation:
                     default: 0
-                    description: Of the spec that has asked for it.
+                    description: The `metadata.generation` of the spec that requested the restore.
                     format: int64
                     type: integer
                   lastPoint:
-                    description: "Made when the shop had closed, if that succeeded: going back to it undoes this restore."
+                    description: |-
+                      The restore point that was created after the shop stopped serving, if creating it succeeded. Restoring to it
+                      undoes this restore.
                     type: string
                   phase:
                     default: Loading
-                    description: It can be called off until it is `Switching`.
+                    description: |-
+                      The phase of the restore. In `Loading`, the restore point is loaded alongside the live data and then awaits
+                      confirmation. In `Stopping`, the gateway and the services are stopped. In `Switching`, the databases switch to
+                      the restored data, and the restore can no longer be cancelled. `Done` means that all databases have switched.
                     enum:
                     - Loading
                     - Stopping
@@ -6557,38 +7228,48 @@ spec:
                     type: string
                   point:
                     default: ""
+                    description: The restore point that is being restored.
                     type: string
                 type: object
               restoredAt:
-                description: "When it last went back to a point; RFC 3339. Earlier access tokens are refused: their accounts and roles may be gone."
+                description: |-
+                  The time of the last in-place restore, in RFC 3339 format. Access tokens issued before this time are rejected,
+                  because their accounts and roles may no longer exist.
                 type: string
               services:
                 default: ""
+                description: >-
+                  The number of services that are serving and the total number, in the form
+                  `ready/desired`.
                 type: string
               shardMapGeneration:
-                description: The generation of the published shard map.
+                description: The generation of the published shard map, which assigns customers to shards.
                 minimum: 0.0
                 type: integer
               shards:
                 default: ""
-                description: "`ready/wanted`, for the printer columns."
+                description: >-
+                  The number of `orders` shards that have a primary and the desired number, in
+                  the form `ready/desired`.
                 type: string
               summary:
                 default: ""
-                description: "Components that are ready, of all: `7/9 ready`."
+                description: The number of ready components out of all components, such as `7/9 ready`.
                 type: string
               unwellBeforeUpgrade:
-                description: >-
-                  It had a problem when this upgrade began, so no other shop waits until it is
-                  over.
+                description: |-
+                  True if the shop was already unhealthy when the current upgrade began. In that case, other shops do not wait for
+                  this upgrade to finish.
                 type: boolean
               upgradingTo:
-                description: The release it is being upgraded to; absent when `version` is all it runs.
+                description: >-
+                  The release to which the shop is being upgraded. It is absent when the whole
+                  shop runs `version`.
                 type: string
               version:
                 default: ""
                 description: |-
-                  The release that all of the shop runs: the operator's version and a digest of the images, such as
+                  The release that the whole shop runs. It consists of the operator version and a digest of the images, such as
                   `0.1.0+1a2b3c4d`.
                 type: string
             type: object

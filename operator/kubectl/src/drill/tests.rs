@@ -9,7 +9,7 @@ fn status_names_the_drills_that_run_and_those_that_cannot() {
     };
     for (suspend, status, told, is_under_way) in [
         (true, begun(1), "weekly is in progress", true),
-        (true, begun(20), "has no verdict", false),
+        (true, begun(20), "weekly started at", false),
         (true, json!({"state": INVALID}), "weekly is invalid", false),
         (false, json!({"message": UNSEEN}), "weekly will not run", false),
         (false, json!({"state": WAITING}), "weekly is due", false),

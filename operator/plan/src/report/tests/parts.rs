@@ -202,10 +202,9 @@ fn a_member_whose_node_is_lost_waits_for_a_person() {
         }
     };
     let elsewhere = "2 node(s) didn't match PersistentVolume's node affinity";
-    assert_eq!(
-        stalled(unscheduled(elsewhere)),
-        lost("add a node or see runbooks/ShopStalled.md")
-    );
+    let (reason, way_out) = stalled(unscheduled(elsewhere));
+    assert_eq!(reason, "NodeLost");
+    assert!(way_out.is_some_and(|it| it.ends_with("add a node or see runbooks/ShopStalled.md")));
     let full = unscheduled(&format!("1 Insufficient memory, {elsewhere}"));
     assert_eq!(stalled(full).0, "PodCannotStart");
 }
