@@ -113,7 +113,9 @@ pub fn program_keys(checkout: &Path, build: Build, programs: &[Program]) -> Resu
     let read = |file: &str| std::fs::read_to_string(checkout.join(file)).with_context(|| format!("cannot read {file}"));
     let (lock, manifest) = (read("Cargo.lock")?, read("Cargo.toml")?);
     let profiles = manifest.find("[profile.").map_or("", |start| &manifest[start..]);
-    common.text(profiles).text(&read(".cargo/config.toml").unwrap_or_default());
+    common
+        .text(profiles)
+        .text(&read(".cargo/config.toml").unwrap_or_default());
     let key = |program: &Program| {
         let mut hash = common.clone();
         for entry in locked(&lock, program.package) {

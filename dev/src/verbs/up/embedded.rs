@@ -99,6 +99,7 @@ impl Platform {
         self.choice.is_minimal = false;
         let demo = demo_of(&self.choice);
         screen.step("add-ons", |step| {
+            step.say("checking which images are missing");
             let (_, text) = steps::images(place, step, REGISTRY, &demo.unused_images())?;
             start_metrics_server(&Cluster::new(place, self.choice.nodes)?, step)?;
             Ok(((), format!("metrics-server, {text}")))
