@@ -1,6 +1,7 @@
 //! A database that was interrupted during bootstrap or cloning is recreated: Patroni alone would run half of it, or wait for a
 //! person, for ever.
 
+use anyhow::Context;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{Api, AttachParams};
 use serde_json::json;
@@ -8,10 +9,11 @@ use shop_e2e::fixture::minutes;
 use shop_e2e::pod::run;
 use shop_e2e::status::summary;
 use shop_e2e::{Shop, TIMEOUT, eventually};
+use tokio::io::AsyncReadExt;
 
 /// Waits until some of it is there, without taking the processor from those it waits for, and ends everything in the
 /// container as a power cut would.
-const INTERRUPT: &str = "until test -d /data/postgres/base/1; do sleep 0.02; done; kill -9 -1";
+const INTERRUPT: &str = "echo; until test -d /data/postgres/base/1; do sleep 0.02; done; kill -9 -1";
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
@@ -51,8 +53,12 @@ async fn interrupt(shop: &Shop, pod: &str) {
     let pods: Api<Pod> = shop.cluster.api(shop.namespace());
     let name = format!("{}-{pod}", shop.name);
     let container = AttachParams::default().container("postgres");
-    let cut = eventually(TIMEOUT, format!("{name} runs"), || {
-        pods.exec(&name, ["/bin/sh", "-c", INTERRUPT], &container)
+    let (cut, _output) = eventually(TIMEOUT, format!("{name} runs"), || async {
+        let mut cut = pods.exec(&name, ["/bin/sh", "-c", INTERRUPT], &container).await?;
+        // The API server of Kubernetes 1.34 accepts the connection even if the container has not started.
+        let mut output = cut.stdout().context("no output is attached")?;
+        output.read_u8().await.context("the command did not start")?;
+        anyhow::Ok((cut, output))
     })
     .await;
     // The connection ends with the container.
