@@ -610,7 +610,7 @@ spec:
                           maxLength: 49
                           type: string
                           x-kubernetes-validations:
-                          - message: "must not be all addresses: that would be every customer"
+                          - message: "must not cover all addresses, because that would include every customer"
                             rule: "!self.endsWith('/0')"
                         maxItems: 256
                         type: array
@@ -2919,7 +2919,7 @@ spec:
                           maxLength: 49
                           type: string
                           x-kubernetes-validations:
-                          - message: "must not be all addresses: that would be every customer"
+                          - message: "must not cover all addresses, because that would include every customer"
                             rule: "!self.endsWith('/0')"
                         maxItems: 256
                         type: array
@@ -3208,7 +3208,7 @@ spec:
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .retry.perTryTimeout
-                        message: must be shorter than timeout, or no time is left for another try
+                        message: must be shorter than timeout, or no time is left for a retry
                         rule: "!has(self.retry) || !has(self.retry.perTryTimeout) || duration(self.retry.perTryTimeout) < duration(has(self.timeout) ? self.timeout : '15s')"
                       - fieldPath: .admissionControl.latencyTarget
                         message: must be shorter than timeout, or requests would time out before load is shed
@@ -6501,11 +6501,11 @@ spec:
             x-kubernetes-validations:
             - fieldPath: .policies.services
               message: >-
-                a policy needs a built-in service, or one of spec.services, of its name (built
+                each policy must name a built-in service or an entry of spec.services (built
                 in are user, product, order, inventory, payment, recommendation, reconciliation)
               rule: "!has(self.policies) || !has(self.policies.services) || self.policies.services.all(name, name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation'] || (has(self.services) && name in self.services))"
             - fieldPath: .policies.rateLimit
-              message: "needs the customers' addresses, or all who have not logged in would share one limit: set spec.gateway.externalTrafficPolicy to Local, name your proxies in spec.gateway.clientAddress, or set shadowMode"
+              message: "requires the client addresses, or all anonymous customers would share one limit: set spec.gateway.externalTrafficPolicy to Local, name your proxies in spec.gateway.clientAddress, or set shadowMode"
               rule: "!has(self.policies) || !has(self.policies.rateLimit) || self.policies.rateLimit.shadowMode || has(self.gateway) && (has(self.gateway.clientAddress) || has(self.gateway.externalTrafficPolicy) && self.gateway.externalTrafficPolicy == 'Local')"
             - message: >-
                 spec.payment cannot be removed, because all orders would be free; if that is

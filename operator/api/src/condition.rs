@@ -27,7 +27,7 @@ pub const CAPACITY_SUFFICIENT: &str = "CapacitySufficient";
 /// A traffic policy is valid. The condition is reported for each entry of `status.policies`, and follows the Gateway
 /// API condition of the same name.
 pub const ACCEPTED: &str = "Accepted";
-/// The operator is still working to bring the shop to the desired state. Tools that use kstatus, such as Flux, Argo CD
+/// The operator is still working to bring the shop to the desired state. Tools that use kstatus, such as Flux
 /// and Helm, wait while this condition is true.
 pub const RECONCILING: &str = "Reconciling";
 /// The operator cannot make progress, for example because the spec was rejected or a pod cannot start. This usually

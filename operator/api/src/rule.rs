@@ -271,7 +271,7 @@ pub fn max_not_below_min() -> Rule {
 pub const NEEDS_NODE_PORTS: &str = "needs serviceType NodePort or LoadBalancer";
 pub const NEEDS_A_HOSTNAME: &str = "needs spec.gateway.hostname";
 pub const NEEDS_NAMED_ORIGINS: &str = "needs named origins: with * any web page could act with a customer's cookies";
-pub const NOT_EVERYBODY: &str = "must not be all addresses: that would be every customer";
+pub const NOT_EVERYBODY: &str = "must not cover all addresses, because that would include every customer";
 pub const BODY_SIZE: &str = "must be between 64Ki and 16Mi";
 pub const A_SECOND_TO_AN_HOUR: Bounds = ["1s", "1h"];
 

@@ -19,13 +19,13 @@ impl OrderMetrics {
             registry.register(Box::new(gauge.clone()))?;
             Ok::<_, prometheus::Error>(gauge)
         };
-        let unpaid = "Orders that wait for their payment, by how long they have waited";
+        let unpaid = "Orders that are waiting for payment, by age.";
         Ok(Self {
             progress: Progress::new(registry)?,
             unpaid: gauge("shop_orders_placed", unpaid, &["shard", "age"])?,
             months_ahead: gauge(
                 "shop_orders_months_ahead",
-                "Coming months that have their partition",
+                "Number of future months for which an order partition exists.",
                 &["shard"],
             )?,
         })

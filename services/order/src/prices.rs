@@ -32,7 +32,7 @@ pub struct Prices {
 
 impl Prices {
     pub fn new(product: ServiceClient, registry: &Registry) -> prometheus::Result<Self> {
-        let name = Opts::new("shop_order_prices_total", "Prices looked up, by where they were found");
+        let name = Opts::new("shop_order_prices_total", "Price lookups, by source.");
         let lookups = IntCounterVec::new(name, &["from"])?;
         registry.register(Box::new(lookups.clone()))?;
         Ok(Self {

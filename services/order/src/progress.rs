@@ -22,7 +22,7 @@ struct Step {
 impl Progress {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
         use OrderStatus::{Cancelled, Confirmed, Delivered, Packing, Placed, Shipped};
-        let help = "Orders that reached a status, without synthetic ones";
+        let help = "Orders that reached each status, excluding synthetic orders.";
         let statuses = [Placed, Confirmed, Packing, Shipped, Delivered, Cancelled];
         counters(registry, "shop_orders_total", help, "status", statuses).map(Self)
     }

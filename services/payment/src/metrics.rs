@@ -27,11 +27,11 @@ pub struct PaymentMetrics {
 impl PaymentMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
         let money = |name, help| counters(registry, name, help, "currency", CURRENCIES);
-        let help = "Payments by outcome, without synthetic ones";
+        let help = "Payments, by outcome, excluding synthetic orders.";
         Ok(Self {
             payments: counters(registry, "shop_payments_total", help, "outcome", OUTCOMES)?,
-            revenue: money("shop_revenue_minor_total", "Captured amounts in minor units")?,
-            refunds: money("shop_refunds_minor_total", "Refunded amounts in minor units")?,
+            revenue: money("shop_revenue_minor_total", "Captured amounts, in minor units.")?,
+            refunds: money("shop_refunds_minor_total", "Refunded amounts, in minor units.")?,
         })
     }
 

@@ -18,17 +18,20 @@ pub struct ReconciliationMetrics {
 impl ReconciliationMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
         let gauge = |name: &str, help: &str| IntGaugeVec::new(Opts::new(name, help), &["invariant"]);
-        let violations = gauge("shop_reconciliation_violations", "Findings that last, by invariant")?;
+        let violations = gauge(
+            "shop_reconciliation_violations",
+            "Violations that persist between checks, by invariant.",
+        )?;
         let checked = gauge(
             "shop_reconciliation_checked_timestamp_seconds",
-            "When the invariant was last checked",
+            "Time at which the invariant was last checked.",
         )?;
         registry.register(Box::new(violations.clone()))?;
         registry.register(Box::new(checked.clone()))?;
         for invariant in Invariant::ALL {
             violations.with_label_values(&[&invariant.to_string()]).set(0);
         }
-        let (name, help) = ("shop_reconciliation_repairs_total", "Repairs, by invariant");
+        let (name, help) = ("shop_reconciliation_repairs_total", "Automatic repairs, by invariant.");
         let repairs = counters(registry, name, help, "invariant", Invariant::ALL)?;
         Ok(Self {
             violations,

@@ -48,7 +48,7 @@ impl AppState {
         registry: &Registry,
     ) -> prometheus::Result<Self> {
         let name = "shop_refresh_tokens_reused_total";
-        let reused = IntCounter::new(name, "Refresh tokens that came a second time and ended their session")?;
+        let reused = IntCounter::new(name, "Sessions that were ended because a refresh token was reused.")?;
         registry.register(Box::new(reused.clone()))?;
         Ok(Self {
             shards: shards.clone(),

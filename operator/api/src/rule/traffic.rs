@@ -13,9 +13,9 @@ pub const STALENESS: Bounds = ["0s", "24h"];
 pub const OUTBOX: (u32, u32) = (100, 1_000_000);
 pub const DEFAULT_TIMEOUT_SECONDS: u16 = 15;
 
-pub const SHORTER_THAN_TIMEOUT: &str = "must be shorter than timeout, or no time is left for another try";
-pub const NO_SUCH_SERVICE: &str = "a policy needs a built-in service, or one of spec.services, of its name";
-pub const NEEDS_ADDRESSES: &str = "needs the customers' addresses, or all who have not logged in would share one limit: set \
+pub const SHORTER_THAN_TIMEOUT: &str = "must be shorter than timeout, or no time is left for a retry";
+pub const NO_SUCH_SERVICE: &str = "each policy must name a built-in service or an entry of spec.services";
+pub const NEEDS_ADDRESSES: &str = "requires the client addresses, or all anonymous customers would share one limit: set \
     spec.gateway.externalTrafficPolicy to Local, name your proxies in spec.gateway.clientAddress, or set shadowMode";
 pub const TARGET_BELOW_TIMEOUT: &str = "must be shorter than timeout, or requests would time out before load is shed";
 pub const BODY_NEEDS_DEFAULT: &str = "is only for the mode Default";

@@ -11,10 +11,10 @@ pub struct BatchMetrics {
 
 impl BatchMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
-        let help = "Orders that asked for stock, by outcome";
+        let help = "Stock reservation requests, by outcome.";
         let outcomes = ["reserved", "out_of_stock", "known", "contended", "failed"];
         let outcomes = counters(registry, "shop_reservations_total", help, "outcome", outcomes)?;
-        let help = "Orders reserved for in one transaction";
+        let help = "Number of orders whose stock is reserved in one transaction.";
         let sizes = HistogramOpts::new("shop_reservation_batch_orders", help);
         let metrics = Self {
             outcomes,

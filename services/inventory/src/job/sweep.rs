@@ -14,7 +14,7 @@ const BATCH: i64 = 50;
 pub fn due_gauge(registry: &Registry) -> prometheus::Result<IntGauge> {
     let gauge = IntGauge::new(
         "shop_reservations_overdue",
-        "Reservations that are over and still hold stock",
+        "Expired reservations that still hold stock.",
     )?;
     registry.register(Box::new(gauge.clone()))?;
     Ok(gauge)

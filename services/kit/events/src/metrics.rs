@@ -67,23 +67,38 @@ impl EventMetrics {
     fn unregistered() -> prometheus::Result<Self> {
         let counter = |name, help, labels| IntCounterVec::new(Opts::new(name, help), labels);
         let gauge = |name, help, labels| GaugeVec::new(Opts::new(name, help), labels);
-        let handling = HistogramOpts::new("shop_queue_handling_seconds", "Time to handle a batch of messages");
+        let handling = HistogramOpts::new(
+            "shop_queue_handling_seconds",
+            "Time taken to process a batch of messages.",
+        );
         Ok(Self {
-            published: counter("shop_outbox_published_total", "Events RabbitMQ confirmed", OUTBOX)?,
+            published: counter(
+                "shop_outbox_published_total",
+                "Published events that RabbitMQ confirmed.",
+                OUTBOX,
+            )?,
             refused: counter(
                 "shop_outbox_refused_total",
-                "Events returned or refused, to be published again",
+                "Events that RabbitMQ returned or rejected. They are published again.",
                 OUTBOX,
             )?,
-            waiting: gauge("shop_outbox_waiting", "Events not published yet", OUTBOX)?,
+            waiting: gauge(
+                "shop_outbox_waiting",
+                "Number of unpublished events in the outbox.",
+                OUTBOX,
+            )?,
             oldest: gauge(
                 "shop_outbox_oldest_seconds",
-                "Age of the oldest event not published yet",
+                "Age of the oldest unpublished event in the outbox.",
                 OUTBOX,
             )?,
-            deliveries: counter("shop_queue_deliveries_total", "Messages taken from a queue", QUEUE)?,
-            retries: counter("shop_queue_retries_total", "Messages put off to be tried again", QUEUE)?,
-            dead_letters: counter("shop_queue_dead_letters_total", "Messages given up", QUEUE)?,
+            deliveries: counter("shop_queue_deliveries_total", "Messages received from a queue.", QUEUE)?,
+            retries: counter("shop_queue_retries_total", "Messages scheduled for a retry.", QUEUE)?,
+            dead_letters: counter(
+                "shop_queue_dead_letters_total",
+                "Messages moved to a dead-letter queue.",
+                QUEUE,
+            )?,
             stream: StreamMetrics::new()?,
             handling: HistogramVec::new(handling.buckets(BUCKETS.to_vec()), QUEUE)?,
         })

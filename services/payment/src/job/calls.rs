@@ -140,7 +140,7 @@ impl<P: Provider> Calls<P> {
 }
 
 fn call_counters(registry: &Registry) -> prometheus::Result<IntCounterVec> {
-    let help = "Calls to the provider for customers, by operation and answer";
+    let help = "Calls to the payment provider for customers' orders, by operation and response.";
     let count = IntCounterVec::new(Opts::new("shop_payment_calls_total", help), &["operation", "answer"])?;
     registry.register(Box::new(count.clone()))?;
     for operation in [

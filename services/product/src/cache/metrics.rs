@@ -20,13 +20,17 @@ impl CacheMetrics {
         Ok(Self {
             reads: counter(
                 "shop_cache_reads_total",
-                "Reads by outcome: local (in this process), hit, negative (known not to exist), miss, down",
+                "Cache reads, by outcome: local (in-process hit), hit, negative (cached absence), miss or down.",
                 &["cache", "outcome"],
             )?,
-            loads: counter("shop_database_reads_total", "Reads that asked the database", &["cache"])?,
+            loads: counter(
+                "shop_database_reads_total",
+                "Reads that required a database query.",
+                &["cache"],
+            )?,
             saved: counter(
                 "shop_database_reads_saved_total",
-                "Reads answered by the cache or by another reader's load",
+                "Reads that were served from the cache or shared a concurrent database query.",
                 &["cache"],
             )?,
         })

@@ -36,11 +36,11 @@ impl Clicks {
             offer: Arc::new(offer),
             shown: by_reason(
                 "shop_recommendations_shown_total",
-                "Recommended products that were on a screen",
+                "Recommended products that were displayed to customers.",
             )?,
             clicked: by_reason(
                 "shop_recommendations_clicked_total",
-                "Recommended products that were clicked",
+                "Recommended products that customers clicked.",
             )?,
         })
     }

@@ -33,28 +33,32 @@ impl Gauges {
             has_stream,
             recall: gauge(
                 "shop_recommendation_recall_ratio",
-                "Held-out purchases among the first ten recommendations",
+                "Share of held-out purchases that are among the top ten recommendations.",
                 &["kind"],
             )?,
             coverage: gauge(
                 "shop_recommendation_coverage_ratio",
-                "Products of the model that are recommended to somebody",
+                "Share of the model's products that appear in any recommendation.",
                 &[],
             )?,
             trained: gauge(
                 "shop_recommendation_trained_timestamp_seconds",
-                "When a training last came to its end; 0 before the first",
+                "Time at which training last finished, or 0 if it has never finished.",
                 &[],
             )?,
             money: gauge(
                 "shop_analytics_today_minor",
-                "Money since midnight UTC",
+                "Sales amounts since midnight UTC, in minor units.",
                 &["currency", "kind"],
             )?,
-            steps: gauge("shop_analytics_today", "The funnel since midnight UTC", &["step"])?,
+            steps: gauge(
+                "shop_analytics_today",
+                "Count of each stage of the sales funnel since midnight UTC.",
+                &["step"],
+            )?,
             returning: gauge(
                 "shop_analytics_returning_ratio",
-                "Customers who order again so many months after their first",
+                "Share of customers who order again, by months since their first order.",
                 &["age"],
             )?,
         })

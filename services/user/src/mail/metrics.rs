@@ -8,7 +8,8 @@ pub struct MailMetrics(IntCounterVec);
 
 impl MailMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
-        let help = "Mails by what became of them: sent, to be retried, refused for good, kept because there is no mail server, or too old when there was one again";
+        let help =
+            "Emails, by outcome: sent, retried, rejected, held for lack of a mail server, or expired while held.";
         let outcomes = ["sent", "retried", "failed", "unsent", "expired"];
         counters(registry, "shop_mails_total", help, "outcome", outcomes).map(Self)
     }

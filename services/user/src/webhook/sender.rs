@@ -51,7 +51,7 @@ pub struct WebhookMetrics(IntCounterVec);
 
 impl WebhookMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
-        let help = "Calls of webhooks by what became of them: delivered, failed, or given up";
+        let help = "Webhook calls, by outcome: delivered, failed or abandoned.";
         let outcomes = ["delivered", "failed", "given_up"];
         counters(registry, "shop_webhooks_total", help, "outcome", outcomes).map(Self)
     }

@@ -91,7 +91,7 @@
   answer: ["spec.policies.rateLimit", "clientAddress"]
 - what: a policy for a misspelt service
   change: {policies: {services: {orders: {timeout: 1s}}}}
-  answer: ["spec.policies.services", "of its name"]
+  answer: ["spec.policies.services", "must name a built-in service"]
 - what: a try that outlasts its request
   change: {policies: {services: {order: {timeout: 1s, retry: {perTryTimeout: 2s}}}}}
   answer: ["spec.policies.services", "retry.perTryTimeout", "shorter than timeout"]

@@ -15,11 +15,11 @@ impl StreamMetrics {
     pub fn new() -> prometheus::Result<Self> {
         let delay = HistogramOpts::new(
             "shop_stream_delay_seconds",
-            "From the beginning of an event's transaction until Kafka has it",
+            "Time from the start of an event's transaction until Kafka acknowledges the event.",
         );
         let oldest = Opts::new(
             "shop_stream_oldest_seconds",
-            "Age of the oldest event that Kafka does not have",
+            "Age of the oldest event that has not been delivered to Kafka.",
         );
         let of_consumer = |name, help| IntGaugeVec::new(Opts::new(name, help), &["consumer", "partition"]);
         Ok(Self {
@@ -30,9 +30,12 @@ impl StreamMetrics {
             oldest: GaugeVec::new(oldest, &["outbox", "tier"])?,
             lag: of_consumer(
                 "shop_stream_lag_seconds",
-                "Age of the record that a consumer is at, or for how long it has failed",
+                "Age of the record that a consumer is processing, or the time for which it has been failing.",
             )?,
-            set_aside: of_consumer("shop_stream_set_aside", "Records that a consumer could not handle")?,
+            set_aside: of_consumer(
+                "shop_stream_set_aside",
+                "Records that a consumer skipped because it could not process them.",
+            )?,
         })
     }
 

@@ -35,7 +35,7 @@ impl Stream {
     pub fn sender(&self, topic: Topic, registry: &Registry, stop: CancellationToken) -> prometheus::Result<Sender> {
         let dropped = IntCounter::new(
             "shop_stream_dropped_total",
-            "Events without an outbox that Kafka did not get",
+            "Events that have no outbox and could not be delivered to Kafka.",
         )?;
         registry.register(Box::new(dropped.clone()))?;
         let (queue, waiting) = mpsc::channel(WAITING);

@@ -49,7 +49,7 @@ impl Metrics {
     pub fn new(service: &str) -> anyhow::Result<Self> {
         let labels = [("service".to_owned(), service.to_owned())].into();
         let registry = Registry::new_custom(None, Some(labels))?;
-        let requests = HistogramOpts::new(REQUESTS, "Time to answer a request, by route template and status");
+        let requests = HistogramOpts::new(REQUESTS, "Duration of HTTP requests, by route template and status.");
         let requests = HistogramVec::new(requests.buckets(BUCKETS.to_vec()), &REQUEST_LABELS)?;
         registry.register(Box::new(requests.clone()))?;
         Ok(Self {

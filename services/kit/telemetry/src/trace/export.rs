@@ -32,7 +32,7 @@ struct Exporter {
 /// Turns tracing on, once in a process and inside a runtime. A wrong `endpoint` is like a collector that is down.
 pub fn start(endpoint: &str, resource: Resource, registry: &Registry) -> anyhow::Result<()> {
     let (help, outcomes) = (
-        "Spans to export, by what became of them",
+        "Trace spans queued for export, by outcome.",
         [EXPORTED, DROPPED, RATE_LIMITED],
     );
     let exporter = Exporter {

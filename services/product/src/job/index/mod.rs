@@ -27,7 +27,7 @@ const IDLE_PAUSE: Duration = Duration::from_millis(250);
 const ORDER_SECONDS: i32 = 10;
 
 pub fn rebuilds(registry: &Registry) -> prometheus::Result<IntCounterVec> {
-    let help = "Indexes that were built and taken into use, and attempts that failed";
+    let help = "Rebuilds of the search index, by outcome.";
     counters(
         registry,
         "shop_search_rebuilds_total",

@@ -42,10 +42,10 @@ pub struct Engine {
 
 impl Engine {
     pub fn new(client: Client, postgres: Arc<PostgresSearch>, registry: &Registry) -> prometheus::Result<Self> {
-        let help = "How long searches for words took that no cache answered";
+        let help = "Duration of full-text searches that were not served from a cache.";
         let duration = Histogram::with_opts(HistogramOpts::new("shop_search_duration_seconds", help))?;
         registry.register(Box::new(duration.clone()))?;
-        let help = "Searches for words that no cache answered, by who did";
+        let help = "Full-text searches that were not served from a cache, by search backend.";
         Ok(Self {
             client,
             postgres,
