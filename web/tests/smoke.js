@@ -10,6 +10,8 @@ const name = `${brand} <img src=x onerror=alert(1)>`;
 
 test("a merchant adds a product with a picture from a file, and a script in its name", () =>
   visit(DESKTOP, async (I) => {
+    // The first attempt to log in meets a failover.
+    await I.page.route("**/api/v1/sessions", (route) => route.fulfill({ status: 503 }), { times: 1 });
     await I.logIn(admin, "/office/products/new");
     await I.fill({ Name: name, Price: "12,50" });
     await I.field("Add pictures").setInputFiles({ name: "mug.png", mimeType: "image/png", buffer: newPicture() });

@@ -8,7 +8,7 @@ const ATTEMPT_MS = 35_000;
 const PATIENCE_MS = 25_000;
 /** For the catalogue, whose pages try again by themselves. */
 const LITTLE_PATIENCE_MS = 1000;
-const REPEATABLE = /^\/api\/v1\/(cart|sessions\/refresh|users\/guests|products\/pictures)/;
+const REPEATABLE = /^\/api\/v1\/(cart|sessions$|sessions\/refresh|users\/guests|products\/pictures)/;
 
 /** RFC 9457. The status is 0 when there was no answer. */
 export class Problem extends Error {
