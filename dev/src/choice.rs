@@ -81,11 +81,11 @@ impl Choice {
             >> 20;
         match (self.engines, self.size) {
             (Some(Switch::On), _) => None,
-            (Some(Switch::Off), _) => Some("they were switched off".into()),
-            (None, Size::Tiny | Size::Lean) => Some("this size goes without".into()),
+            (Some(Switch::Off), _) => Some("they are turned off".into()),
+            (None, Size::Tiny | Size::Lean) => Some("a demo of this size does not include them".into()),
             (None, _) => (processors < LEAST.0 || gib < LEAST.1).then(|| {
                 format!(
-                    "this machine has {processors} processors and {gib} GiB, of {} and {} that they want",
+                    "they need {} CPUs and {} GiB of memory, and this machine has {processors} and {gib}",
                     LEAST.0, LEAST.1
                 )
             }),

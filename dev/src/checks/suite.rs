@@ -166,7 +166,10 @@ impl Run<'_> {
             platform
                 .open_shop(place, &Screen::within(2, step, log.clone()))
                 .map_err(fails)?;
-            Ok(((), "it is Ready and took an order".into()))
+            // A shop is Ready before its standbys and Redis replicas have started, and they take the CPUs until then.
+            step.say("waiting until it has settled");
+            wreck::wait_until_settled(place).map_err(|error| wreck::explain(place, &error))?;
+            Ok(((), "it has settled and confirmed an order".into()))
         });
         if opened.is_some() {
             self.on_demo_shop();
@@ -178,7 +181,7 @@ impl Run<'_> {
         self.step("browser", |_| browser::check(place));
         self.step("isolation", |step| soak::check(place, step, RoundKind::Isolation, &[]));
         self.step("end-to-end", |step| cargo::on_the_demo_shop(place, step, &self.tally));
-        if self.has_failed("end-to-end") && !wreck::settles(place) {
+        if self.has_failed("end-to-end") && wreck::wait_until_settled(place).is_err() {
             screen_line!("The demo shop does not recover, so the remaining steps are not run.");
             return;
         }

@@ -1,24 +1,31 @@
 //! What a check has left of the cluster. On a broken shop every further try waits for all of its time, and says nothing new.
 
 use std::process::Command;
+use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Context, Result, anyhow};
 
 use crate::cluster::Cluster;
 use crate::command;
 use crate::failure::Failure;
 use crate::kube::{self, Kube};
 use crate::place::Place;
-use crate::shop::act::Admin;
+use crate::shop::{demo, progress};
+use crate::wait;
 
 /// Of each kind of line.
 const SHOWN: usize = 6;
 const COLUMNS: usize = 300;
 
-/// Gives the demo shop some minutes to settle.
-pub fn settles(place: &Place) -> bool {
-    let settle = |kube: Kube| Admin::new(place, &kube, 0)?.wait_until_settled();
-    Cluster::kube(place).and_then(settle).is_ok()
+/// Waits until the demo shop is redundant and the operator has nothing left to do.
+pub fn wait_until_settled(place: &Place) -> Result<()> {
+    /// Long enough for a rolling restart of all databases on a slow machine.
+    const LIMIT: Duration = Duration::from_secs(600);
+    let kube = Cluster::kube(place)?;
+    wait::until_ok("the demo shop settles", LIMIT, Duration::from_secs(2), || {
+        let shop = demo::get(&kube)?.context("there is no demo shop")?;
+        progress::unsettled(&shop).map_or(Ok(()), |why| Err(anyhow!(why)))
+    })
 }
 
 /// The error, with what is wrong in the cluster.

@@ -4,6 +4,7 @@
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
 
+use super::backups;
 use crate::choice;
 use crate::cluster::address::{Node, host_port};
 use crate::kube::{self, Kube};
@@ -31,6 +32,8 @@ pub struct Demo {
     /// Only what an order needs: no object storage, no observability, no engines.
     pub is_minimal: bool,
     pub has_engines: bool,
+    /// To the shop's own object store, so a minimal demo has none.
+    pub has_backups: bool,
     /// Only where the nodes' addresses can be reached from here.
     pub has_node_port: bool,
 }
@@ -47,6 +50,9 @@ impl Demo {
 }
 
 pub fn apply(place: &Place, kube: &Kube, demo: Demo) -> Result<()> {
+    if demo.has_backups {
+        backups::ensure_key(kube)?;
+    }
     kube.apply(&manifests(place, demo)?)
 }
 
@@ -69,6 +75,9 @@ fn manifests(place: &Place, demo: Demo) -> Result<[Value; 2]> {
         shop["spec"]["observability"]["mode"] = json!("none");
         shop["spec"]["postgres"]["orders"]["shards"] = json!(1);
         shop["spec"]["redis"] = json!({"shards": 1, "replicas": 0});
+    }
+    if demo.has_backups {
+        backups::add_to(&mut shop["spec"]);
     }
     let spec = shop["spec"].as_object_mut().context("the example has no spec")?;
     if demo.is_minimal {
@@ -160,6 +169,7 @@ mod tests {
                 size: Size::Small,
                 is_minimal,
                 has_engines,
+                has_backups: !is_minimal,
                 has_node_port: true,
             };
             let [shop, _] = manifests(&place, demo).unwrap();

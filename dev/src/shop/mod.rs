@@ -2,6 +2,7 @@
 
 pub mod account;
 pub mod act;
+pub mod backups;
 pub mod datastores;
 pub mod demo;
 pub mod fault;

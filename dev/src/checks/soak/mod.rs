@@ -30,8 +30,8 @@ use crate::kube::Kube;
 use crate::owner;
 use crate::place::Place;
 use crate::screen::{self, Step};
-use crate::shop::act;
 use crate::shop::fault::Injected;
+use crate::shop::{act, backups};
 use crate::verbs::{browser, images};
 
 #[derive(clap::Args, Debug)]
@@ -125,6 +125,13 @@ struct Round<'a> {
 
 pub fn run(place: &Place, flags: &Soak) -> Result<()> {
     owner::running(place)?;
+    let kube = Cluster::kube(place)?;
+    if backups::disable(&kube)? {
+        screen_line!(
+            "Disabling the demo's backups, because the soak tests configure their own. ./shop up enables them again."
+        );
+        wreck::wait_until_settled(place)?;
+    }
     let (what, names) = match (&flags.acts[..], &flags.alerts[..]) {
         _ if !flags.faults.is_empty() => (RoundKind::Failover, &flags.faults[..]),
         _ if !flags.drills.is_empty() => (RoundKind::Drills, &flags.drills[..]),

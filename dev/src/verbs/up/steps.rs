@@ -92,7 +92,7 @@ pub fn shop(place: &Place, screen: &Screen<'_>, kube: &Kube, images: &References
             // A shop goes on serving while its pods are replaced after a change of images.
             let old = progress::with_old_images(&demo::pods(kube)?, images);
             if old > 0 {
-                let line = format!("{old} pods still have the images of before");
+                let line = format!("{old} pods still run the previous images");
                 step.say(&line);
                 return Ok(Look::NotYet(line));
             }
@@ -117,7 +117,7 @@ pub fn shop(place: &Place, screen: &Screen<'_>, kube: &Kube, images: &References
             told.details
                 .extend(kube::pod_problems(kube, demo::NAMESPACE).unwrap_or_default());
             told.details.extend(failure::explain(&error, 0));
-            told.way_out("kubectl describe shop demo says more; ./shop up goes on waiting")
+            told.way_out("see kubectl describe shop demo, or run ./shop up again to keep waiting")
         })?;
         Ok(((), line))
     })

@@ -90,7 +90,7 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
     });
     if round.is_check {
         wanted.iter().try_for_each(|(case, _)| drill(round, case).map(drop))?;
-        return Ok("one passes and agrees with the books, one is deleted and restores".into());
+        return Ok("one passed and matches the audit; one was deleted and reverted its fault".into());
     }
     let (case, earlier) = wanted
         .iter()

@@ -1,0 +1,44 @@
+//! The demo's backups, which go to a bucket in its own object store.
+
+use std::process::Command;
+
+use anyhow::Result;
+use serde_json::{Value, json};
+
+use super::demo::{self, NAME, NAMESPACE};
+use crate::command;
+use crate::kube::Kube;
+
+const BUCKET: &str = "archive";
+const KEY_SECRET: &str = "demo-backup-key";
+
+pub fn add_to(spec: &mut Value) {
+    if let Some(buckets) = spec["storage"]["buckets"].as_array_mut() {
+        buckets.push(json!(BUCKET));
+    }
+    spec["backup"] = json!({"bucket": BUCKET, "keySecretRef": {"name": KEY_SECRET}});
+}
+
+/// An existing key is kept, because the backups that were encrypted with it cannot be read with another.
+pub fn ensure_key(kube: &Kube) -> Result<()> {
+    if kube.get(NAMESPACE, "secret", KEY_SECRET)?.is_some() {
+        return Ok(());
+    }
+    let key = command::output(Command::new("openssl").args(["rand", "-hex", "32"]))?;
+    kube.apply(&[json!({
+        "apiVersion": "v1",
+        "kind": "Secret",
+        "metadata": {"name": KEY_SECRET, "namespace": NAMESPACE},
+        "stringData": {"encryption-key": key.trim()},
+    })])
+}
+
+/// Returns whether they were enabled. Backups that the user configured are left alone, and so is the bucket.
+pub fn disable(kube: &Kube) -> Result<bool> {
+    let is_enabled = demo::get(kube)?.is_some_and(|shop| shop["spec"]["backup"]["keySecretRef"]["name"] == KEY_SECRET);
+    if is_enabled {
+        let patch = r#"--patch={"spec":{"backup":null}}"#;
+        kube.run(&["-n", NAMESPACE, "patch", "shopdeployment", NAME, "--type=merge", patch])?;
+    }
+    Ok(is_enabled)
+}
