@@ -55,6 +55,16 @@ static CLUSTER: RwLock<()> = RwLock::const_new(());
 type Shared = (SemaphorePermit<'static>, RwLockReadGuard<'static, ()>);
 type Alone = RwLockWriteGuard<'static, ()>;
 
+/// The sole use of the cluster.
+pub struct Exclusive(Alone);
+
+impl Exclusive {
+    /// Lets other tests start. Those that must run alone wait until the result is dropped.
+    pub fn share(self) -> RwLockReadGuard<'static, ()> {
+        self.0.downgrade()
+    }
+}
+
 /// How a promise is tested.
 #[derive(Clone, Copy)]
 pub struct Fixture {
@@ -101,6 +111,22 @@ impl Fixture {
         self.in_namespace(name, async |cluster, namespace| {
             let shop = Shop::tiny(&cluster, &namespace, change);
             self.test_on(&shop, test).await;
+        })
+        .await;
+    }
+
+    /// A tiny shop for a test that disrupts nodes. No other test runs until it calls [`Exclusive::share`].
+    pub async fn with_exclusive_start<F: Future<Output = ()>>(
+        self,
+        name: &str,
+        change: Value,
+        test: impl FnOnce(Shop, Exclusive) -> F,
+    ) {
+        LazyLock::force(&BEGAN);
+        let exclusive = Exclusive(CLUSTER.write().await);
+        Self::in_new_namespace(name, async |cluster, namespace| {
+            let shop = Shop::tiny(&cluster, &namespace, change);
+            self.test_on(&shop, |shop| test(shop, exclusive)).await;
         })
         .await;
     }
@@ -181,6 +207,10 @@ impl Fixture {
 
     async fn in_namespace(self, name: &str, test: impl AsyncFnOnce(Cluster, String)) {
         let _turn = self.turn(&TINY_SHOP).await;
+        Self::in_new_namespace(name, test).await;
+    }
+
+    async fn in_new_namespace(name: &str, test: impl AsyncFnOnce(Cluster, String)) {
         let (begun, cluster) = (Instant::now(), Cluster::connect().await);
         let namespace = format!("e2e-{name}");
         cluster.create_namespace(&namespace).await;

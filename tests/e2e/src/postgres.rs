@@ -41,12 +41,41 @@ pub async fn through(shop: &Shop, database: &str, pooler: &Pod) -> Result<PgConn
     log_in(shop, database, address, port.container_port.try_into()?).await
 }
 
+/// The user name and the password that the services use at present.
+pub async fn credentials(shop: &Shop, database: &str) -> Result<[String; 2]> {
+    let user = format!("{database}{}", shop.in_use("login-suffix").await?);
+    Ok([user, shop.in_use(&format!("{database}-password")).await?])
+}
+
+/// Whether the primary of shard 0 accepts the credentials. Any failure other than a rejected login is an error.
+pub async fn accepts(shop: &Shop, database: &str, credentials: &[String; 2]) -> Result<bool> {
+    const INVALID_AUTHORIZATION: &str = "28";
+    let (host, port) = primary_address(shop, database, 0).await?;
+    let Err(error) = log_in_as(shop, database, &host, port, credentials).await else {
+        return Ok(true);
+    };
+    let answer = error.downcast_ref().and_then(sqlx::Error::as_database_error);
+    let code = answer.and_then(|answer| answer.code());
+    let is_rejected = code.is_some_and(|code| code.starts_with(INVALID_AUTHORIZATION));
+    if is_rejected { Ok(false) } else { Err(error) }
+}
+
 async fn log_in(shop: &Shop, database: &str, host: &str, port: u16) -> Result<PgConnection> {
+    log_in_as(shop, database, host, port, &credentials(shop, database).await?).await
+}
+
+async fn log_in_as(
+    shop: &Shop,
+    database: &str,
+    host: &str,
+    port: u16,
+    [user, password]: &[String; 2],
+) -> Result<PgConnection> {
     let options = PgConnectOptions::new()
         .host(host)
         .port(port)
-        .username(&format!("{database}{}", shop.in_use("login-suffix").await?))
-        .password(&shop.in_use(&format!("{database}-password")).await?)
+        .username(user)
+        .password(password)
         .database(database);
     Ok(shop_kit_tls::postgres_options(options, shop.tls().await?.as_ref())
         .connect()

@@ -151,6 +151,12 @@ impl Shop {
         edited.metadata.generation.expect("the API server counts generations")
     }
 
+    pub async fn annotate(&self, key: &str, value: &str) {
+        let patch = Patch::Merge(json!({"metadata": {"annotations": {key: value}}}));
+        let annotated = self.api().patch(&self.name, &PatchParams::default(), &patch).await;
+        annotated.expect("the shop can be annotated");
+    }
+
     /// Asks for deletion; the error is the API server's answer.
     pub async fn delete(&self) -> Result<(), kube::Error> {
         self.api()

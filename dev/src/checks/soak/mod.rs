@@ -100,7 +100,7 @@ pub enum RoundKind {
 }
 
 /// Promises that choose moments or victims at random, beside those that are too long for each run.
-const RANDOM: &[&str] = &["repairs_children"];
+const RANDOM: &[&str] = &["drift_repair::"];
 
 /// For all of them and the long ones.
 const MINUTES: u64 = 290;

@@ -1,6 +1,6 @@
 //! A custom service runs beside the built-in ones and is reached through the gateway.
 
-use crate::{gateway_admits, gateway_caches, gateway_policies};
+use crate::{gateway_admission, gateway_caches, gateway_policies};
 use anyhow::ensure;
 use k8s_openapi::api::apps::v1::Deployment;
 use kube::api::Api;
@@ -19,7 +19,7 @@ async fn a_custom_service_is_routed_and_removed() {
             let image = image_of(&shop, &format!("{}-all-in-one", shop.name)).await;
             let custom =
                 json!({"image": image, "port": 8080, "route": "/mine", "replicas": 1, "env": {"GREETING": "hello"}});
-            let gateway = gateway_admits::section();
+            let gateway = gateway_admission::section();
             shop.edit(json!({"services": {"mine": custom}, "gateway": gateway}))
                 .await;
             let deployments: Api<Deployment> = shop.cluster.api(shop.namespace());
@@ -33,7 +33,7 @@ async fn a_custom_service_is_routed_and_removed() {
             })
             .await;
             let pods = gateway_policies::Pods::of(&shop, &mine).await;
-            gateway_admits::what_its_section_says(&shop, pods.address).await;
+            gateway_admission::what_its_section_says(&shop, pods.address).await;
             gateway_caches::what_is_public(&shop, &pods.origin).await;
             gateway_policies::what_they_promise(&shop, &pods).await;
             let storefront = shop.storefront().await;

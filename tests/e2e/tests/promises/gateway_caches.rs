@@ -1,7 +1,7 @@
 //! The edge cache keeps what is public and nothing else, hears of changes, and answers for a service that fails. Part of
 //! `custom_service`, whose shop it shares.
 
-use crate::gateway_admits::echo;
+use crate::gateway_admission::echo;
 use crate::gateway_policies::{EXEMPT, ask, log_in, program};
 use anyhow::{Context, Result, ensure};
 use axum::Router;

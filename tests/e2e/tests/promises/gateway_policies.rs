@@ -1,6 +1,6 @@
 //! Rules, limits and policies go in while the gateway runs, and hold. Part of `custom_service`, whose shop it shares.
 
-use crate::gateway_admits::echo;
+use crate::gateway_admission::echo;
 use crate::gateway_caches::Origin;
 use anyhow::{Context, Result, ensure};
 use axum::body::Bytes;

@@ -3,70 +3,18 @@
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 use anyhow::{Context, Result, ensure};
-use futures::future::join_all;
 use k8s_openapi::api::core::v1::{ConfigMap, PersistentVolumeClaim};
 use serde_json::{Value, json};
 use shop_api::moves::{MoveStatus, Phase, REPORT_FILE, Report};
-use shop_e2e::catalogue::PRODUCT;
+use shop_e2e::customers::under_load;
 use shop_e2e::fixture::minutes;
 use shop_e2e::operator::Operator;
-use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault, ledger};
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-use std::time::{Duration, Instant};
+use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault};
+use std::time::Duration;
 use tokio::time::sleep;
 
-/// Customers buy about once a second each. Afterwards the books agree. Returns the checkouts that failed.
-pub async fn under_load(shop: &Shop, customers: usize, work: impl Future<Output = ()>) -> Vec<String> {
-    shop.comes_up().await;
-    let (storefront, is_done) = (shop.storefront().await, AtomicBool::new(false));
-    let customer = async |_| {
-        let mut checkouts = Vec::new();
-        while !is_done.load(Relaxed) {
-            let customer = eventually(TIMEOUT, "a customer registers", || storefront.register()).await;
-            for _ in (0..60).take_while(|_| !is_done.load(Relaxed)) {
-                sleep(Duration::from_secs(1)).await;
-                let begun = Instant::now();
-                let outcome = customer
-                    .buy()
-                    .await
-                    .map_err(|it| format!("{}: {it}", jiff::Timestamp::now()));
-                checkouts.push((outcome.map(|it| it.id), begun.elapsed()));
-            }
-        }
-        checkouts
-    };
-    let work = async {
-        work.await;
-        is_done.store(true, Relaxed);
-    };
-    let (outcomes, mut times): (Vec<_>, Vec<_>) = tokio::join!(join_all((0..customers).map(customer)), work)
-        .0
-        .into_iter()
-        .flatten()
-        .unzip();
-    times.sort();
-    let orders = Vec::from_iter(outcomes.iter().flatten().copied());
-    let failed = Vec::from_iter(outcomes.into_iter().filter_map(Result::err));
-    let [median, p99, worst] = [50, 99, 100].map(|rank| times[(times.len() - 1) * rank / 100].as_millis());
-    eprintln!(
-        "{} orders, {} failed; median {median} ms, p99 {p99} ms, worst {worst} ms",
-        orders.len(),
-        failed.len()
-    );
-    let sales = eventually(TIMEOUT, "the books agree", || {
-        ledger::is_balanced(shop, PRODUCT, 100_000, &orders)
-    })
-    .await;
-    assert!(
-        sales.len() <= orders.len() + failed.len(),
-        "{} orders are there",
-        sales.len()
-    );
-    failed
-}
-
 /// Until only so many volumes of databases are left.
-async fn complete(shop: &Shop, postgres: Value, volumes: usize) {
+pub async fn complete(shop: &Shop, postgres: Value, volumes: usize) {
     shop.edit(json!({"postgres": postgres})).await;
     eventually(2 * TIMEOUT, "all have moved", || async {
         sleep(Duration::from_secs(1)).await;

@@ -6,12 +6,12 @@ mod learning;
 mod search;
 mod stream;
 
-use crate::moves::under_load;
 use anyhow::{Context, ensure};
 use kube::ResourceExt;
 use serde_json::{Value, json};
 use shop_api::condition::DEGRADED;
 use shop_api::status::ComponentState;
+use shop_e2e::customers::under_load;
 use shop_e2e::fixture::minutes;
 use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault};
 use std::time::{Duration, Instant};

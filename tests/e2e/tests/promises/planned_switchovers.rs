@@ -1,6 +1,6 @@
 //! No acknowledged order is lost when a shard's nodes are drained one after the other, nor when a change of the spec
 //! restarts or removes its servers: first a member takes over that has every commit a customer was told of. What
-//! happens when a primary dies is promised in `faults_leave_the_books_right`.
+//! happens when a primary dies is promised in `consistency_under_faults`.
 
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{Api, EvictParams};

@@ -39,7 +39,7 @@ const AFTER: Duration = Duration::from_millis(2500);
 async fn every_acknowledged_order_ends_well() {
     minutes(10)
         .with_demo_shop(|demo| async move {
-            let mut random = seed::generator("faults_leave_the_books_right");
+            let mut random = seed::generator("consistency_under_faults");
             let storefront = demo.storefront().await;
             let product = Uuid::now_v7();
             catalogue::add_product(&demo, product, PIECES).await.expect("stock");
