@@ -63,7 +63,10 @@ impl Platform {
         // The tools and the cluster read their version and their addresses there.
         choice.keep(place)?;
         let early = build_images_early(place, skipped)?;
-        steps::tools(place, screen, list::CLUSTER)?;
+        let meanwhile = early
+            .as_ref()
+            .map(|_| "building the operator, the services and their images");
+        steps::tools(place, screen, list::CLUSTER, meanwhile)?;
         let cluster = Cluster::new(place, choice.nodes)?;
         owner::claim(place, choice.nodes)?;
         let references = screen.step("images", |step| {

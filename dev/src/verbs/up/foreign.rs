@@ -15,7 +15,7 @@ pub const STEPS: usize = 7;
 
 pub fn run(place: &Place, flags: &Up, context: &str, screen: &Screen<'_>) -> Result<()> {
     let registry = flags.registry.as_deref().context("--context needs --registry")?;
-    steps::tools(place, screen, list::CLIENTS)?;
+    steps::tools(place, screen, list::CLIENTS, None)?;
     let kube = Kube {
         kubectl: tools::path(place, &list::KUBECTL)?,
         helm: tools::path(place, &list::HELM)?,

@@ -25,10 +25,14 @@ const PROGRAMS: [&str; 2] = ["kubectl-shop", "shop-operator"];
 /// Longest wait for a shop on a busy machine.
 const SHOP_LIMIT: Duration = Duration::from_secs(900);
 
-/// Installs what is missing, and links kubectl and helm into `.shop/bin`.
-pub fn tools(place: &Place, screen: &Screen<'_>, wanted: &[&Tool]) -> Result<()> {
+/// Installs what is missing, and links kubectl and helm into `.shop/bin`. `meanwhile` names other work that has the CPUs.
+pub fn tools(place: &Place, screen: &Screen<'_>, wanted: &[&Tool], meanwhile: Option<&str>) -> Result<()> {
     screen.step("tools", |step| {
-        tools::ensure(place, wanted, &place.log("tools"), &|text| step.say(text))?;
+        let say = |text: &str| match meanwhile {
+            Some(other) => step.say(&format!("{other}; {text}")),
+            None => step.say(text),
+        };
+        tools::ensure(place, wanted, &place.log("tools"), &say)?;
         for tool in list::CLIENTS {
             link(&tools::path(place, tool)?, &place.bin().join(tool.name))?;
         }
