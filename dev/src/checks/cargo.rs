@@ -78,13 +78,24 @@ pub fn unit(place: &Place, step: &Step<'_>, tally: &Tally) -> Result<((), String
     envs.extend(servers.map(|root| ("SHOP_TEST_SERVERS", root)));
     step.say("running");
     let log = fresh_log(place, "test-unit");
-    let all = ["--all-targets", "--no-fail-fast"];
-    let mut outcome = run(place, &all, &envs, &log)?;
-    // A plain `cargo test` ignores these, because it does not build the binaries that they run.
-    let others = fresh_log(place, "test-binaries");
-    let args = [&all[..], &["--", "--ignored", "with_binaries::"]].concat();
-    outcome.add(run(place, &args, &envs, &others)?);
-    verdict(&outcome, tally, &log).map(|((), text)| ((), text + note))
+    // A plain `cargo test` ignores the tests that need servers or the workspace's binaries.
+    let mut args = vec!["--all-targets", "--no-fail-fast", "--", "--include-ignored", "--exact"];
+    let on_cluster = cluster_tests(place)?;
+    args.extend(on_cluster.iter().flat_map(|name| ["--skip", name]));
+    verdict(&run(place, &args, &envs, &log)?, tally, &log).map(|((), text)| ((), text + note))
+}
+
+/// The full names of the end-to-end tests that need a cluster.
+fn cluster_tests(place: &Place) -> Result<Vec<String>> {
+    let workspace = Workspace::of(&place.checkout, &place.cache)?;
+    let list = command::output(
+        workspace
+            .quick("test")
+            .args(END_TO_END)
+            .args(["--", "--list", "--ignored"]),
+    )?;
+    let names = list.lines().filter_map(|line| line.strip_suffix(": test"));
+    Ok(names.map(str::to_owned).collect())
 }
 
 /// Installs them, and gives the variable by which the stories find them.
@@ -106,37 +117,38 @@ pub const LONG: [&str; 26] = [
     "idle_shop_is_quiet",
     "sixty_customers",
     "stories_under_failover",
-    "rehearses_restores",
+    "restore_drills::",
     "restore_point",
-    "follows_its_load",
-    "degradation_ladder",
+    "autoscaling::",
+    "graceful_degradation::",
     "policies_under_load",
-    "edited_by_hand",
+    "patroni_drift::",
     "fenced_member",
-    "hard_days",
+    "database_edge_cases::",
     "hung_broker",
     "lost_broker_volume",
-    "faults_leave_the_books_right",
+    "consistency_under_faults::",
     "rate_limit_is_exact",
-    "redis_heals",
+    "redis_recovery::",
     "databases_that_cannot_start",
     "external_mode",
     "survives_operator_kill",
     "two_drains_in_a_row",
-    "names_the_tier",
+    "readiness_reasons::",
 ];
 
 /// They make shops of their own, and need no demo shop.
-const ON_TINY_SHOPS: [&str; 11] = [
+const ON_TINY_SHOPS: [&str; 12] = [
+    "lifecycle::",
     "engines::",
-    "goes_back",
+    "restore_in_place::",
     "all_in_one",
     "changes_that_restart_and_remove_servers",
     "custom_service",
     "datastore_without_redundancy",
     "deletion",
     "interrupted_bootstrap",
-    "leaves_others_alone",
+    "foreign_objects::",
     "refused_pods",
     "two_installations",
 ];

@@ -13,15 +13,6 @@ pub struct Outcome {
     pub broken: bool,
 }
 
-impl Outcome {
-    pub fn add(&mut self, other: Outcome) {
-        self.passed += other.passed;
-        self.failed.extend(other.failed);
-        self.words.extend(other.words);
-        self.broken |= other.broken;
-    }
-}
-
 /// Of each failed test's words, and of all together.
 const LINES_OF_ONE: usize = 8;
 const LINES_OF_ALL: usize = 40;

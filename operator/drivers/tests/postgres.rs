@@ -49,6 +49,7 @@ async fn run(login: &Login, statement: String) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn makes_role_and_database_and_then_nothing_more() {
     let (login, database) = (superuser().await, wanted("new"));
     let first = ensure_database(&login, &database).await.unwrap();
@@ -68,6 +69,7 @@ async fn makes_role_and_database_and_then_nothing_more() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn others_may_not_connect() {
     let (login, mine, other) = (superuser().await, wanted("mine"), wanted("other"));
     ensure_database(&login, &mine).await.unwrap();
@@ -84,6 +86,7 @@ async fn others_may_not_connect() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn repairs_just_what_somebody_changed() {
     let (login, database) = (superuser().await, wanted("repair"));
     ensure_database(&login, &database).await.unwrap();
@@ -121,6 +124,7 @@ async fn repairs_just_what_somebody_changed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_role_at_its_connection_limit_is_not_taken_for_a_wrong_password() {
     let (login, database) = (
         superuser().await,
@@ -135,6 +139,7 @@ async fn a_role_at_its_connection_limit_is_not_taken_for_a_wrong_password() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_server_has_the_wal_it_is_writing_and_not_the_first() {
     let login = superuser().await;
     let mut server = connect(&login).await.unwrap();
@@ -151,6 +156,7 @@ async fn a_server_has_the_wal_it_is_writing_and_not_the_first() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn free_space_is_told_also_where_transactions_do_not_write() {
     let (login, database) = (superuser().await, wanted("room"));
     ensure_database(&login, &database).await.unwrap();
@@ -165,6 +171,7 @@ async fn free_space_is_told_also_where_transactions_do_not_write() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn free_space_is_told_also_while_the_standby_is_lost() {
     let (login, database) = (superuser().await, wanted("alone"));
     ensure_database(&login, &database).await.unwrap();
@@ -185,6 +192,7 @@ async fn free_space_is_told_also_while_the_standby_is_lost() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn two_at_once_do_not_disturb_each_other() {
     let (login, database) = (superuser().await, wanted("twice"));
     let (one, two) = tokio::join!(ensure_database(&login, &database), ensure_database(&login, &database));
@@ -192,6 +200,7 @@ async fn two_at_once_do_not_disturb_each_other() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn failures_name_host_and_class() {
     let (login, database) = (superuser().await, wanted("fails"));
     let wrong = Login {

@@ -66,6 +66,7 @@ async fn channel(node: &RabbitMq, user: &str, password: &str) -> (Connection, Ch
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn makes_the_topology_and_then_writes_nothing() {
     let _turn = ONE_AT_A_TIME.lock().await;
     let (_, admin, wanted) = node().await;
@@ -76,6 +77,7 @@ async fn makes_the_topology_and_then_writes_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn repairs_just_what_somebody_removed_or_changed() {
     let _turn = ONE_AT_A_TIME.lock().await;
     let (_, admin, wanted) = node().await;
@@ -132,6 +134,7 @@ async fn repairs_just_what_somebody_removed_or_changed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refused_message_reaches_its_dead_letters() {
     let _turn = ONE_AT_A_TIME.lock().await;
     let (node, admin, wanted) = node().await;
@@ -186,6 +189,7 @@ async fn a_refused_message_reaches_its_dead_letters() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_delayed_message_comes_back_to_its_work_queue() {
     let _turn = ONE_AT_A_TIME.lock().await;
     let (node, admin, wanted) = node().await;
@@ -221,6 +225,7 @@ async fn a_delayed_message_comes_back_to_its_work_queue() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn services_may_not_make_queues() {
     let _turn = ONE_AT_A_TIME.lock().await;
     let (node, admin, wanted) = node().await;
@@ -241,6 +246,7 @@ async fn services_may_not_make_queues() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn makes_queues_only_when_all_nodes_run_and_leaves_foreign_kinds_alone() {
     let _turn = ONE_AT_A_TIME.lock().await;
     let (_, admin, wanted) = node().await;
@@ -277,6 +283,7 @@ async fn makes_queues_only_when_all_nodes_run_and_leaves_foreign_kinds_alone() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn failures_name_host_and_class() {
     let (_, admin, wanted) = node().await;
     let wrong = Admin {

@@ -86,6 +86,7 @@ fn assert_pairs_apart(view: &View, members: &[Server]) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn forms_a_cluster_with_pairs_apart_and_then_does_nothing() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let cluster = RedisCluster::start(6).await.unwrap();
@@ -102,6 +103,7 @@ async fn forms_a_cluster_with_pairs_apart_and_then_does_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn waits_without_logging_in_again_and_again() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let cluster = RedisCluster::start(6).await.unwrap();
@@ -129,6 +131,7 @@ async fn waits_without_logging_in_again_and_again() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn forms_nothing_while_a_server_is_missing() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let mut cluster = RedisCluster::start(6).await.unwrap();
@@ -143,6 +146,7 @@ async fn forms_nothing_while_a_server_is_missing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn heals_after_a_restart_that_changes_every_address() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let mut cluster = RedisCluster::start(6).await.unwrap();
@@ -156,6 +160,7 @@ async fn heals_after_a_restart_that_changes_every_address() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn takes_in_a_replaced_replica_and_a_replaced_primary() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let mut cluster = RedisCluster::start(6).await.unwrap();
@@ -183,6 +188,7 @@ async fn takes_in_a_replaced_replica_and_a_replaced_primary() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn survives_the_loss_of_most_primaries() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let mut cluster = RedisCluster::start(6).await.unwrap();
@@ -204,6 +210,7 @@ async fn survives_the_loss_of_most_primaries() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn fails_over_to_its_replica() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let cluster = RedisCluster::start(6).await.unwrap();
@@ -244,6 +251,7 @@ fn member_id(view: &View, member: &Server) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn fails_over_to_a_replica_of_another() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let cluster = RedisCluster::start(6).await.unwrap();
@@ -261,6 +269,7 @@ async fn fails_over_to_a_replica_of_another() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_single_server_answers_or_is_named() {
     let server = Redis::shared().await.unwrap();
     let member = Server {
@@ -309,6 +318,7 @@ async fn a_single_server_answers_or_is_named() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn gains_a_shard_and_parts_with_it() {
     let _turn = FEW_AT_A_TIME.acquire().await.unwrap();
     let mut cluster = RedisCluster::start(4).await.unwrap();

@@ -36,6 +36,7 @@ async fn run(connection: &mut PgConnection, statements: &'static str) {
 
 /// One story, because a server has one monitoring role.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn postgres_tells_its_monitor_statistics_and_no_data() {
     let server = Postgres::start().await.unwrap();
     let login = |user: &str, password: &str, database: &str| Login {
@@ -98,6 +99,7 @@ async fn postgres_tells_its_monitor_statistics_and_no_data() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn redis_tells_its_monitor_statistics_and_no_data() {
     let server = Redis::start().await.unwrap();
     let pod = instance(cache::NAME, &server.host(), (cache::PORT, server.port()));
@@ -128,6 +130,7 @@ async fn redis_tells_its_monitor_statistics_and_no_data() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_server_that_never_answers_is_down_and_nothing_else_is_known() {
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let port = (postgres::POOLER_PORT, silent.local_addr().unwrap().port());

@@ -226,6 +226,7 @@ async fn buy(shards: &ShardedPool) -> Uuid {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn customers_are_split_and_merged_while_they_buy() {
     let servers = Servers::start("orders", 6, &["user", "order"]).await;
     // This file never changes.
@@ -338,6 +339,7 @@ async fn customers_are_split_and_merged_while_they_buy() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_database_moves_past_obstacles_and_comes_back() {
     let servers = Servers::start("catalog", 2, &["product", "inventory", "recommendation"]).await;
     let (pool, order) = (servers.settings().pool(), servers.order([0, 1, 2]));

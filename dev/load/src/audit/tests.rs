@@ -80,6 +80,7 @@ async fn confirmed(sources: &Sources, shard: u16, order: Uuid, user: Uuid) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_good_order_is_found_and_a_tampered_one_is_reported() {
     let two = TwoShards::start(&[(orders, "order_migrations"), (users, "user_migrations")])
         .await

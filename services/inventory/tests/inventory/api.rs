@@ -9,6 +9,7 @@ use std::path::Path;
 use uuid::Uuid;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn customers_see_about_how_many_there_are_and_merchants_exactly() {
     let shop = Shop::start().await;
     for (units, available, level) in [
@@ -39,6 +40,7 @@ async fn customers_see_about_how_many_there_are_and_merchants_exactly() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_stock_is_seen_while_the_replica_is_away() {
     let lost = OneDatabase::start(&[]).await.unwrap().pool("postgres/catalog/replica");
     lost.close().await;
@@ -49,6 +51,7 @@ async fn the_stock_is_seen_while_the_replica_is_away() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn unknown_products_are_not_found() {
     let shop = Shop::start().await;
     let unknown = Uuid::now_v7();
@@ -64,6 +67,7 @@ async fn unknown_products_are_not_found() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_ledger_is_paged_newest_first() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(10, 1).await, Uuid::now_v7());
@@ -97,6 +101,7 @@ async fn the_ledger_is_paged_newest_first() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_lost_database_is_named() {
     let shop = Shop::start().await;
     shop.pool.close().await;
@@ -112,6 +117,7 @@ async fn a_lost_database_is_named() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_description_is_served_and_committed() {
     let document = shop_inventory::router::openapi();
     let committed = Path::new(env!("CARGO_MANIFEST_DIR")).join("openapi.json");

@@ -23,6 +23,7 @@ async fn slots(shop: &Shop, product: Uuid) -> i64 {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_restock_happens_once_and_slots_grow_with_the_stock() {
     let shop = Shop::start().await;
     let product = shop.new_product().await;
@@ -50,6 +51,7 @@ async fn a_restock_happens_once_and_slots_grow_with_the_stock() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_restock_ends_though_its_client_left() {
     let shop = Shop::start().await;
     let product = shop.product(10, 1).await;
@@ -79,6 +81,7 @@ async fn a_restock_ends_though_its_client_left() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn restocks_of_a_new_product_at_the_same_time_all_count() {
     let shop = Shop::start().await;
     let product = shop.new_product().await;
@@ -93,6 +96,7 @@ async fn restocks_of_a_new_product_at_the_same_time_all_count() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_adjustment_has_a_reason_and_takes_nothing_orders_hold() {
     let shop = Shop::start().await;
     let product = shop.product(10, 2).await;
@@ -148,6 +152,7 @@ async fn an_adjustment_has_a_reason_and_takes_nothing_orders_hold() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn bad_changes_are_refused_by_field_and_leave_nothing() {
     let shop = Shop::start().await;
     let product = shop.product(10, 1).await;
@@ -195,6 +200,7 @@ async fn bad_changes_are_refused_by_field_and_leave_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_product_has_a_most() {
     let shop = Shop::start().await;
     let product = shop.product(999_999_999, 16).await;

@@ -17,6 +17,7 @@ const REQUESTS: usize = 10;
 const UNITS: i32 = 500;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn two_hundred_at_once_buy_exactly_the_five_hundred_there_are() {
     let shop = Shop::start().await;
     let product = shop.product(UNITS, 8).await;
@@ -68,6 +69,7 @@ struct Wanted {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_data_agree_whatever_happens_at_the_same_time() {
     let seed = std::env::var("SEED").ok().and_then(|seed| seed.parse().ok());
     let seed: u64 = seed.unwrap_or_else(|| rand::rng().random());

@@ -90,6 +90,7 @@ impl Unlocked {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_checker_sees_a_lost_update() {
     let shop = Shop::start().await;
     let product = shop.product(10, 1).await;
@@ -107,6 +108,7 @@ async fn the_checker_sees_a_lost_update() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_checker_sees_units_without_an_entry_and_a_sale_without_an_order() {
     let shop = Shop::start().await;
     let product = shop.product(10, 1).await;
@@ -126,6 +128,7 @@ async fn the_checker_sees_units_without_an_entry_and_a_sale_without_an_order() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_database_itself_refuses_to_oversell_and_to_forget() {
     let shop = Shop::start().await;
     let product = shop.product(10, 1).await;

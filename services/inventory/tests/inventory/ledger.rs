@@ -12,6 +12,7 @@ const CLAIM: &str = "insert into stock_movements (product_id, order_id, kind, qu
     returning tableoid::regclass::text";
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_sale_lies_in_its_month_and_needs_none() {
     let shop = Shop::start().await;
     let claim = async |order: Uuid| {
@@ -42,6 +43,7 @@ async fn a_sale_lies_in_its_month_and_needs_none() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_balance_waits_for_a_movement_that_commits_late() {
     let shop = Shop::start().await;
     let product = shop.product(10, 1).await;
@@ -72,6 +74,7 @@ async fn a_balance_waits_for_a_movement_that_commits_late() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_ledger_from_before_its_months_is_kept_and_goes_on() {
     let before = || {
         let mut before = migrator();

@@ -16,6 +16,7 @@ const KILL_ONE: &str = "select count(pg_terminate_backend(pid)) from (select pid
      and pid <> pg_backend_pid() order by random() limit 1) as victim";
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_claim_that_dies_before_its_commit_did_nothing_and_is_done_again() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(5, 1).await, Uuid::now_v7());
@@ -50,6 +51,7 @@ async fn a_claim_that_dies_before_its_commit_did_nothing_and_is_done_again() {
 
 /// Every order commands until it has an answer; a killer ends connections meanwhile.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn nothing_is_lost_or_sold_twice_when_connections_die() {
     let shop = Shop::start().await;
     let product = shop.product(60, 4).await;

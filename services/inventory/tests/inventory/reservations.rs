@@ -10,6 +10,7 @@ use shop_inventory::store::reserve::reserve;
 use uuid::Uuid;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_same_order_again_is_the_same_reservation() {
     let shop = Shop::start().await;
     let (lamp, kettle) = (shop.product(10, 2).await, shop.product(3, 1).await);
@@ -29,6 +30,7 @@ async fn the_same_order_again_is_the_same_reservation() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_line_that_is_short_is_named_and_nothing_is_held() {
     let shop = Shop::start().await;
     let (lamp, kettle) = (shop.product(10, 1).await, shop.product(3, 1).await);
@@ -52,6 +54,7 @@ async fn every_line_that_is_short_is_named_and_nothing_is_held() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn bad_reservations_are_refused_by_field() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(10, 1).await, Uuid::now_v7());
@@ -80,6 +83,7 @@ async fn bad_reservations_are_refused_by_field() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_released_order_gives_back_and_cannot_reserve_again() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(5, 1).await, Uuid::now_v7());
@@ -98,6 +102,7 @@ async fn a_released_order_gives_back_and_cannot_reserve_again() {
 
 /// The checkout was given up before its request arrived, and its order was placed all the same.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_release_that_comes_first_prevents_the_reservation_but_not_the_sale() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(5, 1).await, Uuid::now_v7());
@@ -111,6 +116,7 @@ async fn a_release_that_comes_first_prevents_the_reservation_but_not_the_sale() 
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_was_sold_is_not_released() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(5, 1).await, Uuid::now_v7());
@@ -123,6 +129,7 @@ async fn what_was_sold_is_not_released() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_gathers_from_several_slots_before_it_is_short() {
     let shop = Shop::start().await;
     let product = shop.product(12, 4).await;
@@ -143,6 +150,7 @@ async fn an_order_gathers_from_several_slots_before_it_is_short() {
 
 /// Another transaction has locked the only slot: the batch statement leaves the order out, and executing it waits.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_batch_never_waits_for_a_slot() {
     let shop = Shop::start().await;
     let (product, free) = (shop.product(5, 1).await, shop.product(5, 1).await);
@@ -176,6 +184,7 @@ async fn a_batch_never_waits_for_a_slot() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn unpaid_reservations_expire_once_with_two_workers() {
     let shop = Shop::start().await;
     let product = shop.product(130, 4).await;

@@ -48,6 +48,7 @@ async fn call(shop: &Shop, method: &str, path: &str, product: Uuid, authorizatio
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_route_serves_its_roles_only() {
     let shop = Shop::start().await;
     let product = shop.product(10, 1).await;

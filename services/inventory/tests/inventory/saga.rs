@@ -7,6 +7,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_paid_order_is_sold_what_it_holds_once() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(5, 1).await, Uuid::now_v7());
@@ -25,6 +26,7 @@ async fn a_paid_order_is_sold_what_it_holds_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn payment_after_expiry_claims_free_stock_or_is_rejected() {
     let shop = Shop::start().await;
     let product = shop.product(10, 2).await;
@@ -51,6 +53,7 @@ async fn payment_after_expiry_claims_free_stock_or_is_rejected() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn payment_of_an_order_that_never_reserved_claims_free_stock() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(3, 1).await, Uuid::now_v7());
@@ -64,6 +67,7 @@ async fn payment_of_an_order_that_never_reserved_claims_free_stock() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_cancelled_order_gives_back_what_it_was_sold() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(5, 2).await, Uuid::now_v7());
@@ -80,6 +84,7 @@ async fn a_cancelled_order_gives_back_what_it_was_sold() {
 
 /// Whatever came before and however often: a cancelled order ends with nothing, and reserves nothing afterwards.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn after_a_cancellation_nothing_is_held_in_any_order_of_events() {
     let shop = Shop::start().await;
     for plan in [
@@ -109,6 +114,7 @@ async fn after_a_cancellation_nothing_is_held_in_any_order_of_events() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_payment_that_comes_after_the_cancellation_is_rejected() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(4, 1).await, Uuid::now_v7());
@@ -122,6 +128,7 @@ async fn a_payment_that_comes_after_the_cancellation_is_rejected() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn test_orders_are_claimed_at_once_and_touch_nothing() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(4, 1).await, Uuid::now_v7());
@@ -139,6 +146,7 @@ async fn test_orders_are_claimed_at_once_and_touch_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_batch_that_cannot_be_read_does_nothing() {
     use shop_inventory::job::saga::Saga;
     use shop_kit_events::{HandleError, Handler};
@@ -162,6 +170,7 @@ async fn a_batch_that_cannot_be_read_does_nothing() {
 
 /// Two workers handle the payment of an order without a reservation: the second finds that of the first and tries again.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_payment_handled_by_two_workers_at_once_sells_once() {
     let shop = Shop::start().await;
     let (product, id) = (shop.product(5, 1).await, Uuid::now_v7());

@@ -6,6 +6,7 @@ use shop_inventory::job::seed::{seed_catalogue, set_products};
 use uuid::Uuid;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn seeding_again_adds_only_what_is_missing() {
     let shop = Shop::start().await;
     for (new, total) in [(20, 20), (5_010, 5_030)] {
@@ -19,6 +20,7 @@ async fn seeding_again_adds_only_what_is_missing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn named_products_are_set_and_only_published_ones_are_seeded() {
     let shop = Shop::start().await;
     let (known, new, published, hidden) = (

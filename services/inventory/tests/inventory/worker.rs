@@ -40,6 +40,7 @@ impl Worker {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn paid_orders_are_claimed_once_though_the_connection_is_cut() {
     let shop = Shop::start().await;
     let broker = TestBroker::start_with(&[INVENTORY_WORK, PAYMENT_WORK]).await;
@@ -80,6 +81,7 @@ async fn paid_orders_are_claimed_once_though_the_connection_is_cut() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn unreadable_events_become_dead_letters_and_delay_no_other() {
     let shop = Shop::start().await;
     let broker = TestBroker::start_with(&[INVENTORY_WORK, PAYMENT_WORK]).await;

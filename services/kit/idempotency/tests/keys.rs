@@ -64,6 +64,7 @@ async fn age(pool: &Pool, by: &str) {
 
 /// As after a crash of a primary that is cut off from its standby.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_answer_that_the_standby_may_lack_is_not_repeated() {
     let database = OneDatabase::start(&[]).await.unwrap();
     let before = database.pool("postgres/test");
@@ -88,6 +89,7 @@ async fn an_answer_that_the_standby_may_lack_is_not_repeated() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_repeated_request_gets_the_kept_answer() {
     let pool = pool().await;
     let first = ticket(&pool, "k", b"one").await.unwrap();
@@ -105,6 +107,7 @@ async fn a_repeated_request_gets_the_kept_answer() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn only_the_answer_waits_until_it_is_durable() {
     let database = OneDatabase::start(&[]).await.unwrap();
     let pool = database.pool("postgres/test");
@@ -118,6 +121,7 @@ async fn only_the_answer_waits_until_it_is_durable() {
 
 /// Its process is gone, or waits for a database that is: the next one need not wait for anything.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_request_that_was_cut_off_is_repeated_at_once_under_the_same_id() {
     let pool = pool().await;
     let lost = ticket(&pool, "k", b"one").await.unwrap();
@@ -129,6 +133,7 @@ async fn a_request_that_was_cut_off_is_repeated_at_once_under_the_same_id() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_key_without_an_answer_is_free_for_another_body() {
     let pool = pool().await;
     let first = ticket(&pool, "k", b"one").await.unwrap();
@@ -141,6 +146,7 @@ async fn a_key_without_an_answer_is_free_for_another_body() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn only_the_last_request_with_an_id_closes_it() {
     let pool = pool().await;
     let first = ticket(&pool, "a", b"x").await.unwrap();
@@ -162,6 +168,7 @@ async fn only_the_last_request_with_an_id_closes_it() {
 
 /// Its client was told that nothing was done.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn after_a_refusal_no_other_request_with_the_key_can_finish() {
     let pool = pool().await;
     let slow = ticket(&pool, "k", b"one").await.unwrap();
@@ -206,6 +213,7 @@ async fn pool_with_things() -> Pool {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn of_many_at_once_one_has_an_effect_and_all_have_its_answer() {
     let pool = pool_with_things().await;
     let answers = futures::future::join_all((0..8).map(|_| create(&pool, "many", false))).await;
@@ -218,6 +226,7 @@ async fn of_many_at_once_one_has_an_effect_and_all_have_its_answer() {
 
 /// A client that repeats because the answer is late adds no work.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn requests_with_one_key_take_turns() {
     let (pool, begun) = (pool().await, Arc::new(AtomicU32::new(0)));
     let repeat = || {
@@ -248,6 +257,7 @@ async fn requests_with_one_key_take_turns() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_request_goes_to_its_end_without_its_client() {
     let pool = pool_with_things().await;
     let left = timeout(MOMENT / 2, create(&pool, "left", false)).await;
@@ -262,6 +272,7 @@ async fn a_request_goes_to_its_end_without_its_client() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_request_that_failed_can_be_repeated() {
     let pool = pool_with_things().await;
     let fail = |_| async { Err(ApiError::unavailable("service/test", "not now")) };
@@ -274,6 +285,7 @@ async fn a_request_that_failed_can_be_repeated() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_request_without_a_key_is_done_each_time() {
     let pool = pool().await;
     for _ in 0..2 {
@@ -295,6 +307,7 @@ async fn a_request_without_a_key_is_done_each_time() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_rolled_back_effect_leaves_no_answer() {
     let pool = pool().await;
     let first = ticket(&pool, "k", b"one").await.unwrap();
@@ -308,6 +321,7 @@ async fn a_rolled_back_effect_leaves_no_answer() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn answers_are_kept_for_two_days() {
     let pool = pool().await;
     let first = ticket(&pool, "k", b"one").await.unwrap();
@@ -321,6 +335,7 @@ async fn answers_are_kept_for_two_days() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn whatever_is_too_old_is_removed_at_once() {
     let pool = pool().await;
     let fill = "insert into idempotency (owner, key, fingerprint, token, created_at) \
@@ -330,6 +345,7 @@ async fn whatever_is_too_old_is_removed_at_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_malformed_key_is_400() {
     let read = async |values: &[&[u8]]| {
         let mut request = Request::builder();

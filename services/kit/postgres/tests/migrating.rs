@@ -30,6 +30,7 @@ async fn migrated(two: &TwoShards) -> Vec<bool> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_shard_that_is_away_is_migrated_when_it_is_back() {
     let two = TwoShards::start(&[]).await.unwrap();
     let whole = std::fs::read_to_string(&two.settings.shard_map).unwrap();
@@ -53,6 +54,7 @@ async fn a_shard_that_is_away_is_migrated_when_it_is_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn without_any_shard_nothing_is_well() {
     let two = TwoShards::start(&[]).await.unwrap();
     let nobody = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -90,6 +92,7 @@ async fn run(database: &OneDatabase, migrator: Migrator) -> Result<(), StoreErro
 
 /// As after a rollback, or when a pod is replaced during a rolling update.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_earlier_release_starts_while_a_later_one_migrates_and_afterwards() {
     let database = OneDatabase::start(&[(migrator, TABLE)]).await.unwrap();
     let (pool, own) = (database.pool("test"), database.clone());
@@ -112,6 +115,7 @@ async fn an_earlier_release_starts_while_a_later_one_migrates_and_afterwards() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_migration_that_waits_for_a_lock_lets_others_pass() {
     let database = OneDatabase::start(&[(migrator, TABLE)]).await.unwrap();
     let pool = database.pool("test");

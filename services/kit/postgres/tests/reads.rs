@@ -29,6 +29,7 @@ async fn sleep(pool: Pool) -> Result<(), StoreError> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_read_that_takes_too_long_fails_and_the_replica_stays_in_use() {
     let database = database().await;
     let reads = Reads::new(database.pool("primary"), Some(database.pool("replica")));
@@ -41,6 +42,7 @@ async fn a_read_that_takes_too_long_fails_and_the_replica_stays_in_use() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_limit_ends_with_its_transaction() {
     let mut database = database().await;
     database.timeouts.connections = 1;
@@ -51,6 +53,7 @@ async fn a_limit_ends_with_its_transaction() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_primary_is_read_while_the_replica_is_lost() {
     let database = database().await;
     let replica = database.pool("replica");
@@ -60,6 +63,7 @@ async fn the_primary_is_read_while_the_replica_is_lost() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_replica_that_says_nothing_is_lost() {
     let database = database().await;
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

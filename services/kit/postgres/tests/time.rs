@@ -5,6 +5,7 @@ use shop_kit_postgres::Time;
 use shop_kit_testshards::OneDatabase;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_time_is_what_postgres_says() {
     let pool = OneDatabase::start(&[]).await.unwrap().pool("primary");
     let text = "to_char(at at time zone 'utc', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')";

@@ -11,6 +11,7 @@ use tracing_subscriber::fmt::MakeWriter;
 use uuid::Uuid;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn bad_orders_name_every_field() {
     let shop = Shop::start().await;
     let token = bearer(shop.two.user_in(0), Role::Customer);
@@ -145,6 +146,7 @@ async fn bad_orders_name_every_field() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn bad_cart_lines_name_the_field() {
     let shop = Shop::start().await;
     let token = bearer(shop.two.user_in(0), Role::Customer);
@@ -180,6 +182,7 @@ async fn bad_cart_lines_name_the_field() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_is_no_json_or_too_large_is_told_from_what_is_wrong() {
     let shop = Shop::start().await;
     let token = bearer(shop.two.user_in(0), Role::Customer);
@@ -211,6 +214,7 @@ async fn what_is_no_json_or_too_large_is_told_from_what_is_wrong() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_card_number_is_refused_and_appears_nowhere() {
     const DIGITS: &str = "4111111111111111";
     let shop = Shop::start().await;

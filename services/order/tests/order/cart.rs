@@ -34,6 +34,7 @@ impl Shop {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_cart_keeps_what_is_put_in_order() {
     let shop = Shop::start().await;
     let (user, other) = (shop.two.user_in(1), shop.two.user_in(1));
@@ -61,6 +62,7 @@ async fn a_cart_keeps_what_is_put_in_order() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_full_cart_takes_no_other_product() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -79,6 +81,7 @@ async fn a_full_cart_takes_no_other_product() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_checkout_takes_the_cart_and_empties_it() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -101,6 +104,7 @@ async fn a_checkout_takes_the_cart_and_empties_it() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_cart_that_cannot_be_ordered_stays() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -132,6 +136,7 @@ async fn a_cart_that_cannot_be_ordered_stays() {
 
 /// Two checkouts of one cart: the lock on its row decides, and the other learns that the cart is not what it was.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn one_cart_is_ordered_once() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(1);
@@ -162,6 +167,7 @@ async fn one_cart_is_ordered_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn without_the_catalogue_a_cart_has_its_lines_and_no_total() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);

@@ -20,6 +20,7 @@ fn steps(story: &[(String, String)]) -> Vec<(&str, &str)> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_is_seen_through() {
     let shop = Shop::start().await;
     let (user, merchant) = (shop.two.user_in(1), shop.two.user_in(0));
@@ -54,6 +55,7 @@ async fn an_order_is_seen_through() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_is_not_paid_is_not_shipped() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -68,6 +70,7 @@ async fn what_is_not_paid_is_not_shipped() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn customers_cancel_their_own_and_support_anybodys() {
     let shop = Shop::start().await;
     let (user, neighbour, support) = (shop.two.user_in(0), shop.two.user_in(0), shop.two.user_in(1));
@@ -108,6 +111,7 @@ async fn customers_cancel_their_own_and_support_anybodys() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_key_changes_once_and_answers_the_same() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -125,6 +129,7 @@ async fn a_key_changes_once_and_answers_the_same() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn support_lists_and_reads_a_customers_orders() {
     let shop = Shop::start().await;
     let (user, support) = (shop.two.user_in(0), shop.two.user_in(1));

@@ -10,6 +10,7 @@ use shop_order::stock::Stock;
 use std::time::Duration;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_is_out_of_stock_is_named_and_nothing_is_written() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -27,6 +28,7 @@ async fn what_is_out_of_stock_is_named_and_nothing_is_written() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_connection_that_breaks_is_tried_once_more_for_the_same_order() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -50,6 +52,7 @@ async fn a_connection_that_breaks_is_tried_once_more_for_the_same_order() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn inventory_that_answers_after_the_deadline_is_told_to_let_go() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -92,6 +95,7 @@ async fn inventory_that_answers_after_the_deadline_is_told_to_let_go() {
 
 /// What a checkout costs at the database; a new round trip has to be wanted.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_checkout_is_two_round_trips() {
     let shop = Shop::start().await;
     let (proxy, user) = (Proxy::default(), shop.two.user_in(0));
@@ -127,6 +131,7 @@ async fn a_checkout_is_two_round_trips() {
 
 /// A client that hangs up does not cut a checkout in the middle.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_client_that_hangs_up_has_its_order_all_the_same() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(1);

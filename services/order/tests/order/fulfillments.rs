@@ -47,6 +47,7 @@ impl Shop {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_merchant_lists_orders_to_ship_of_all_shards_oldest_first() {
     let shop = Shop::start().await;
     let mut orders = Vec::new();
@@ -114,6 +115,7 @@ async fn a_merchant_lists_orders_to_ship_of_all_shards_oldest_first() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn test_orders_are_not_to_be_shipped() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -129,6 +131,7 @@ async fn test_orders_are_not_to_be_shipped() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_list_without_one_of_the_shards_is_no_list() {
     let shop = Shop::start().await;
     shop.confirmed_order(shop.two.user_in(0)).await;
@@ -144,6 +147,7 @@ async fn a_list_without_one_of_the_shards_is_no_list() {
 
 /// As it was when the order was placed, whatever the account keeps.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_keeps_the_address_it_is_shipped_to() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(1);
@@ -170,6 +174,7 @@ async fn an_order_keeps_the_address_it_is_shipped_to() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_that_is_paid_late_is_packed_late() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);

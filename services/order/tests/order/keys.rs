@@ -12,6 +12,7 @@ fn kettle() -> Value {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_key_places_one_order_however_often_it_comes() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(1);
@@ -37,6 +38,7 @@ async fn a_key_places_one_order_however_often_it_comes() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_key_belongs_to_one_body_and_one_customer() {
     let shop = Shop::start().await;
     let (user, other) = (shop.two.user_in(1), shop.two.user_in(1));
@@ -64,6 +66,7 @@ async fn a_key_belongs_to_one_body_and_one_customer() {
 
 /// Without a key every request is an order of its own.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn without_a_key_two_requests_are_two_orders() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -73,6 +76,7 @@ async fn without_a_key_two_requests_are_two_orders() {
 
 /// As if the pod had died between the reservation and the order.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_checkout_that_was_cut_off_is_repeated_at_once_with_its_stock() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);

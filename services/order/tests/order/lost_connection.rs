@@ -24,6 +24,7 @@ async fn orders(shop: &Shop) -> i64 {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_whose_answer_is_lost_is_found_again() {
     let shop = Shop::start().await;
     let app = app_behind(&shop, &Proxy::failing_at(EVENT, Fault::DropAnswer)).await;
@@ -35,6 +36,7 @@ async fn an_order_whose_answer_is_lost_is_found_again() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_that_never_arrived_leaves_nothing() {
     let shop = Shop::start().await;
     let app = app_behind(&shop, &Proxy::failing_at(EVENT, Fault::DropRequest).twice()).await;
@@ -59,6 +61,7 @@ async fn an_order_that_never_arrived_leaves_nothing() {
 
 /// The failed request lets go of the stock later than the repeated one has reserved it.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_repeated_checkout_keeps_the_stock_of_the_failed_one() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -89,6 +92,7 @@ async fn a_repeated_checkout_keeps_the_stock_of_the_failed_one() {
 
 /// A pooler or a primary that stops closes its connections.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_is_sent_again_over_another_connection() {
     let shop = Shop::start().await;
     for fault in [Fault::DropRequest, Fault::DelayRequest] {
@@ -107,6 +111,7 @@ async fn an_order_is_sent_again_over_another_connection() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_cannot_be_known_is_said_and_its_stock_stays() {
     let shop = Shop::start().await;
     for (headers, way_out) in [(HEADERS.as_slice(), "with the same key"), (&[], "look at your orders")] {

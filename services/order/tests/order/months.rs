@@ -98,6 +98,7 @@ impl Shop {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_is_in_the_partition_of_its_id_and_found_there() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -146,6 +147,7 @@ async fn an_order_is_in_the_partition_of_its_id_and_found_there() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_id_finds_its_one_partition() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -171,6 +173,7 @@ async fn an_id_finds_its_one_partition() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn partitions_are_created_ahead_by_migration_and_worker() {
     let shop = Shop::start().await;
     let (pool, current) = (shop.pool(1), Month::of(Timestamp::now()));
@@ -197,6 +200,7 @@ async fn partitions_are_created_ahead_by_migration_and_worker() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn migrating_again_changes_nothing() {
     let shop = Shop::start().await;
     let order = shop.order(shop.two.user_in(0)).await;
@@ -216,6 +220,7 @@ async fn migrating_again_changes_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn old_months_are_detached_by_policy_and_stay_as_tables() {
     let shop = Shop::start().await;
     let (user, pool) = (shop.two.user_in(0), shop.pool(0));
@@ -265,6 +270,7 @@ async fn old_months_are_detached_by_policy_and_stay_as_tables() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn orders_that_wait_are_counted_by_age() {
     let shop = Shop::start().await;
     let (user, registry) = (shop.two.user_in(0), Registry::new());

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_lies_in_its_customers_shard_with_its_event() {
     let shop = Shop::start().await;
     for shard in [0, 1] {
@@ -49,6 +50,7 @@ async fn an_order_lies_in_its_customers_shard_with_its_event() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_customer_sees_own_orders_only_newest_first() {
     let shop = Shop::start().await;
     let (mine, other) = (shop.two.user_in(0), shop.two.user_in(0));
@@ -96,6 +98,7 @@ async fn a_customer_sees_own_orders_only_newest_first() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn orders_are_listed_by_status() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -123,6 +126,7 @@ async fn orders_are_listed_by_status() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_new_price_is_charged_within_its_second() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -142,6 +146,7 @@ async fn a_new_price_is_charged_within_its_second() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_synthetic_order_needs_customer_and_key_takes_no_stock_and_is_swept() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -178,6 +183,7 @@ async fn a_synthetic_order_needs_customer_and_key_takes_no_stock_and_is_swept() 
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_tier_that_failed_is_named_and_nothing_is_left_behind() {
     let shop = Shop::start().await;
     let (user, there) = (shop.two.user_in(0), shop.two.user_in(1));

@@ -8,6 +8,7 @@ use shop_contract::degradation::DEGRADED;
 use shop_contract::policy::{EXEMPT, ORDER_POLICY};
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn calls_of_a_service_are_repeated_and_then_given_up_as_its_policy_says() {
     let shop = Shop::start().await;
     let (url, requests) = behind_proxy(&shop.services, 4).await;
@@ -28,6 +29,7 @@ async fn calls_of_a_service_are_repeated_and_then_given_up_as_its_policy_says() 
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_pod_of_inventory_that_answers_500_fails_no_checkout() {
     let shop = Shop::start().await;
     let inventory = beside_a_broken_pod(&shop.services).await;
@@ -39,6 +41,7 @@ async fn a_pod_of_inventory_that_answers_500_fails_no_checkout() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_full_outbox_refuses_new_orders_in_its_shard_alone() {
     let shop = Shop::start().await;
     let (user, policy) = (shop.two.user_in(0), (ORDER_POLICY, r#"{"max_outbox_events": 1}"#));
@@ -62,6 +65,7 @@ async fn a_full_outbox_refuses_new_orders_in_its_shard_alone() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_customer_with_too_many_unpaid_orders_waits_until_one_is_paid() {
     let shop = Shop::start().await;
     let (user, policy) = (shop.two.user_in(0), (ORDER_POLICY, r#"{"max_unpaid_orders": 1}"#));
@@ -94,6 +98,7 @@ async fn a_customer_with_too_many_unpaid_orders_waits_until_one_is_paid() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_that_stays_unpaid_is_shown_as_held() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);

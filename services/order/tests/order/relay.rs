@@ -65,6 +65,7 @@ async fn until_published(shop: &Shop, shard: u16) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn orders_of_every_shard_are_told_and_confirmed() {
     let (shop, broker) = (Shop::start().await, TestBroker::start_with(QUEUES).await);
     let worker = Worker::start(&shop, shop.pools.clone(), &broker);
@@ -82,6 +83,7 @@ async fn orders_of_every_shard_are_told_and_confirmed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_placed_while_rabbitmq_is_away_is_told_after_its_return() {
     let (shop, broker) = (Shop::start().await, TestBroker::start_with(QUEUES).await);
     let worker = Worker::start(&shop, shop.pools.clone(), &broker);
@@ -104,6 +106,7 @@ async fn an_order_placed_while_rabbitmq_is_away_is_told_after_its_return() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_cannot_be_read_goes_to_the_dead_letters_alone() {
     let (shop, broker) = (Shop::start().await, TestBroker::start_with(QUEUES).await);
     let user = shop.two.user_in(0);
@@ -117,6 +120,7 @@ async fn what_cannot_be_read_goes_to_the_dead_letters_alone() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_lost_shard_holds_up_nobody_else_and_loses_nothing() {
     let (shop, broker) = (Shop::start().await, TestBroker::start_with(QUEUES).await);
     let (here, there) = (shop.two.user_in(0), shop.two.user_in(1));

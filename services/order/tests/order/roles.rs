@@ -15,6 +15,7 @@ fn the_committed_description_is_the_one_that_is_served() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_description_is_served() {
     let shop = Shop::start().await;
     let served = call(&shop.app, "GET", "/api/v1/orders/openapi.json", "", &[], None).await;
@@ -41,6 +42,7 @@ fn expected(operation: &str) -> ([u16; 4], [u16; 4]) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_route_serves_the_roles_it_names() {
     let shop = Shop::start().await;
     // In the callers' own shard: it is not the shard that keeps orders apart.

@@ -30,6 +30,7 @@ async fn shop_with_later_pod() -> (Shop, Uuid, Uuid, Uuid) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_in_a_state_of_a_later_version_is_shown_as_it_is() {
     let (shop, user, packed, other) = shop_with_later_pod().await;
     let shown = shop.get(user, &format!("/api/v1/orders/{packed}")).await;
@@ -59,6 +60,7 @@ async fn an_order_in_a_state_of_a_later_version_is_shown_as_it_is() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn such_an_order_is_not_changed_and_the_request_may_be_repeated() {
     let (shop, user, packed, _) = shop_with_later_pod().await;
     for (role, verb) in [
@@ -103,6 +105,7 @@ async fn such_an_order_is_not_changed_and_the_request_may_be_repeated() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn events_about_such_an_order_wait_and_delay_no_other() {
     let (shop, user, packed, other) = shop_with_later_pod().await;
     let (about, beside) = (

@@ -102,6 +102,7 @@ impl Shop {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_captured_payment_confirms_once_however_often_it_comes() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(1);
@@ -153,6 +154,7 @@ async fn a_captured_payment_confirms_once_however_often_it_comes() {
 /// Three events that exclude each other lead to the same status in every order, in one batch and one after another, in
 /// both shards at the same time.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_order_of_events_does_not_matter() {
     let shop = Shop::start().await;
     let saga = shop.saga();
@@ -195,6 +197,7 @@ async fn the_order_of_events_does_not_matter() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refusal_cancels_with_its_reason() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -225,6 +228,7 @@ async fn a_refusal_cancels_with_its_reason() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn unknown_orders_are_ignored_and_unreadable_events_are_poison() {
     let shop = Shop::start().await;
     let (user, stranger) = (shop.two.user_in(0), shop.two.user_in(0));
@@ -246,6 +250,7 @@ async fn unknown_orders_are_ignored_and_unreadable_events_are_poison() {
 
 /// It fails its own events only, and differently from an event that cannot be read.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_unavailable_shard_is_not_the_events_fault() {
     let shop = Shop::start().await;
     let (here, there) = (shop.two.user_in(0), shop.two.user_in(1));
@@ -268,6 +273,7 @@ async fn an_unavailable_shard_is_not_the_events_fault() {
 
 /// The row's lock decides; both wait for it here before either may have it.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn cancelling_while_the_payment_is_captured_ends_cancelled() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(0);
@@ -312,6 +318,7 @@ async fn cancelling_while_the_payment_is_captured_ends_cancelled() {
 
 /// Many at once, in whatever order the scheduler likes.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn cancellations_and_captures_at_the_same_time_cancel_once() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(1);

@@ -33,6 +33,7 @@ async fn rush(shop: &Shop, users: &[Uuid]) -> Vec<Answer> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn all_customers_together_use_it_so_often() {
     let shop = shop(json!({"percent_off": 10, "max_uses": 3})).await;
     let users = Vec::from_iter((0..12).map(|n| shop.two.user_in(n % 2)));
@@ -44,6 +45,7 @@ async fn all_customers_together_use_it_so_often() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_use_without_its_order_ends_but_not_at_once() {
     let shop = shop(json!({"percent_off": 10, "once_per_customer": true})).await;
     let (user, other) = (shop.two.user_in(0), shop.two.user_in(0));
@@ -61,6 +63,7 @@ async fn a_use_without_its_order_ends_but_not_at_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_checkout_that_fails_gives_its_use_back() {
     let shop = shop(json!({"percent_off": 10, "max_uses": 1})).await;
     let user = shop.two.user_in(0);

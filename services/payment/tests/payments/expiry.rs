@@ -6,6 +6,7 @@ use std::time::Duration;
 use uuid::{NoContext, Timestamp, Uuid};
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_that_is_too_old_is_declined_wherever_it_had_got_to() {
     let shop = Shop::start().await;
     for (state, token, end) in [

@@ -61,6 +61,7 @@ async fn claim_all<P: Provider>(shop: &Shop, worker: &Worker<P>, orders: &[Order
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn with_a_third_of_the_calls_unanswered_each_confirmed_order_is_captured_once() {
     let shop = Shop::start().await;
     let settings = TestSettings {
@@ -108,6 +109,7 @@ async fn with_a_third_of_the_calls_unanswered_each_confirmed_order_is_captured_o
 
 /// The checker has to see what the keys prevent; here they do not.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_provider_that_forgets_keys_is_caught() {
     let (shop, order) = (Shop::start().await, Order::new("tok_ok"));
     let worker = shop.worker_with(Forgetful(shop.provider()), fast());
@@ -145,6 +147,7 @@ async fn until_in_ledger(shop: &Shop, sql: &'static str) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_crash_between_the_provider_and_the_record_leads_to_the_same_call_again() {
     let (shop, order) = (Shop::start().await, Order::new("tok_ok"));
     let dying = CallSettings {
@@ -190,6 +193,7 @@ async fn a_crash_between_the_provider_and_the_record_leads_to_the_same_call_agai
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_call_lost_in_a_crash_is_made_later() {
     let (shop, order) = (Shop::start().await, Order::new("tok_ok"));
     let calls = shop.apply(&order.placed(), Duration::ZERO).await;

@@ -28,6 +28,7 @@ async fn held(shop: &Shop) -> (Order, Uuid) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_payment_in_a_state_of_a_later_version_is_shown_as_it_is() {
     let shop = Shop::start().await;
     let (order, payment) = held(&shop).await;
@@ -43,6 +44,7 @@ async fn a_payment_in_a_state_of_a_later_version_is_shown_as_it_is() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn its_events_wait_and_delay_no_others() {
     let shop = Shop::start().await;
     let (order, _) = held(&shop).await;
@@ -64,6 +66,7 @@ async fn its_events_wait_and_delay_no_others() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn its_answers_are_left_to_the_later_version() {
     let shop = Shop::start().await;
     let (order, payment) = held(&shop).await;
@@ -96,6 +99,7 @@ async fn its_answers_are_left_to_the_later_version() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn it_cannot_be_refunded() {
     let shop = Shop::start().await;
     let (_, payment) = held(&shop).await;

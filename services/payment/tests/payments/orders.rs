@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_event_that_comes_twice_has_one_effect() {
     let (shop, order) = (Shop::start().await, Order::new("tok_ok"));
     let worker = shop.worker();
@@ -34,6 +35,7 @@ async fn an_event_that_comes_twice_has_one_effect() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_cancellation_ends_a_payment_in_any_state() {
     let shop = Shop::start().await;
     let worker = shop.worker();
@@ -82,6 +84,7 @@ async fn a_cancellation_ends_a_payment_in_any_state() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_claim_that_overtakes_its_order_is_kept() {
     let (shop, order) = (Shop::start().await, Order::new("tok_ok"));
     let worker = shop.worker();
@@ -101,6 +104,7 @@ async fn a_claim_that_overtakes_its_order_is_kept() {
 
 /// Two workers, the same orders, every event in both and in opposite orders.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn two_workers_with_the_same_events_agree() {
     let shop = Shop::start().await;
     let (left, right) = (shop.worker(), shop.worker());
@@ -140,6 +144,7 @@ async fn two_workers_with_the_same_events_agree() {
 
 /// Neither sees the other's row until it is committed; the second must not lose its fact over it.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_another_worker_adds_meanwhile_is_seen() {
     let (shop, order) = (Shop::start().await, Order::new("tok_ok"));
     let mut other = shop.pool.begin().await.unwrap();
@@ -165,6 +170,7 @@ async fn an_order_another_worker_adds_meanwhile_is_seen() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_cannot_be_read_is_poison() {
     let shop = Shop::start().await;
     let worker = shop.worker();

@@ -18,6 +18,7 @@ async fn publish(broker: &TestBroker, message: &Message) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_is_paid_through_the_queues_and_once() {
     let shop = Shop::start().await;
     let broker = TestBroker::start_with(&[PAYMENT_WORK, INVENTORY_WORK, ORDER_WORK]).await;

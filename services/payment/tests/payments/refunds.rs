@@ -38,6 +38,7 @@ async fn shown(shop: &Shop, payment: Uuid) -> Value {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn parts_are_given_back_until_nothing_is_left() {
     let shop = Shop::start().await;
     let (order, payment) = captured(&shop, "tok_flaky").await;
@@ -118,6 +119,7 @@ async fn parts_are_given_back_until_nothing_is_left() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn many_concurrency_never_give_back_more_than_was_captured() {
     let shop = Shop::start().await;
     let (order, payment) = captured(&shop, "tok_ok").await;
@@ -147,6 +149,7 @@ async fn many_concurrency_never_give_back_more_than_was_captured() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn bad_requests_name_what_is_wrong() {
     let shop = Shop::start().await;
     let (_, payment) = captured(&shop, "tok_ok").await;
@@ -199,6 +202,7 @@ async fn bad_requests_name_what_is_wrong() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_key_of_a_refund_that_failed_is_free_concurrency() {
     let shop = Shop::start().await;
     let (_, payment) = captured(&shop, "tok_ok").await;
@@ -212,6 +216,7 @@ async fn the_key_of_a_refund_that_failed_is_free_concurrency() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refund_is_made_though_its_client_hangs_up() {
     let shop = Arc::new(Shop::start().await);
     let (_, payment) = captured(&shop, "tok_ok").await;
@@ -236,6 +241,7 @@ async fn a_refund_is_made_though_its_client_hangs_up() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn one_that_the_bank_sends_back_is_taken_from_the_total_once() {
     let shop = Shop::start().await;
     let (_, payment) = captured(&shop, "tok_ok").await;

@@ -36,6 +36,7 @@ fn the_committed_description_is_the_codes() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_route_serves_the_roles_it_names() {
     let shop = Shop::start().await;
     let payment = captured(&shop, Order::new("tok_ok")).await;
@@ -84,6 +85,7 @@ fn ids(page: &Value) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn customers_see_their_own_and_support_sees_all() {
     let shop = Shop::start().await;
     let (mine, theirs) = (Order::new("tok_ok"), Order::new("tok_ok"));
@@ -126,6 +128,7 @@ async fn customers_see_their_own_and_support_sees_all() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_lost_database_is_named() {
     let shop = Shop::start().await;
     shop.pool.close().await;

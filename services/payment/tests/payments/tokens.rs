@@ -43,12 +43,14 @@ async fn pays(token: &'static str, settings: CallSettings) -> (Shop, Order) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn ok_needs_one_attempt() {
     let (shop, order) = pays("tok_ok", fast()).await;
     assert_eq!(attempts(&shop, &order).await, each(1));
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn slow_is_waited_for() {
     let patient = CallSettings {
         timeout: Duration::from_secs(60),
@@ -60,6 +62,7 @@ async fn slow_is_waited_for() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_timeout_that_took_effect_is_repeated_under_its_key() {
     let (shop, order) = pays("tok_timeout", fast()).await;
     let done = attempts(&shop, &order).await;
@@ -70,6 +73,7 @@ async fn a_timeout_that_took_effect_is_repeated_under_its_key() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn flaky_succeeds_at_the_third_attempt() {
     let (shop, order) = pays("tok_flaky", fast()).await;
     let done = attempts(&shop, &order).await;
@@ -80,6 +84,7 @@ async fn flaky_succeeds_at_the_third_attempt() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_webhook_that_comes_twice_counts_once() {
     let (shop, order) = pays("tok_twice", fast()).await;
     let worker = shop.worker();
@@ -91,6 +96,7 @@ async fn a_webhook_that_comes_twice_counts_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn declined_and_unknown_tokens_are_published_and_never_captured() {
     let shop = Shop::start().await;
     let worker = shop.worker();
@@ -119,6 +125,7 @@ async fn declined_and_unknown_tokens_are_published_and_never_captured() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_synthetic_order_is_paid_concurrency_and_swept() {
     let shop = Shop::start().await;
     let worker = shop.worker();

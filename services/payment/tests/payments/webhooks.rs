@@ -33,6 +33,7 @@ async fn waiting(shop: &Shop) -> (Order, Uuid) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn forged_old_and_unsigned_webhooks_are_refused() {
     let shop = Shop::start().await;
     let (order, payment) = waiting(&shop).await;
@@ -70,6 +71,7 @@ async fn forged_old_and_unsigned_webhooks_are_refused() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_webhook_answers_once_however_often_it_comes() {
     let shop = Shop::start().await;
     let (order, payment) = waiting(&shop).await;
@@ -87,6 +89,7 @@ async fn a_webhook_answers_once_however_often_it_comes() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn webhooks_out_of_order_or_about_strangers_change_nothing() {
     let shop = Shop::start().await;
     let (order, payment) = waiting(&shop).await;
@@ -103,6 +106,7 @@ async fn webhooks_out_of_order_or_about_strangers_change_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_follows_from_a_webhook_is_done_by_the_worker() {
     let shop = Shop::start().await;
     let (order, payment) = waiting(&shop).await;
@@ -118,6 +122,7 @@ async fn what_follows_from_a_webhook_is_done_by_the_worker() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn signed_nonsense_is_named() {
     let shop = Shop::start().await;
     for (body, status) in [

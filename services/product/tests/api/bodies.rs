@@ -34,6 +34,7 @@ fn spoilt(good: &Value, wrong: &[&Value]) -> Vec<(String, Value)> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_field_of_every_body_may_be_wrong() {
     let shop = shop().await;
     shop.create(json!({"sku": "TAKEN"})).await;

@@ -11,6 +11,7 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_product_is_cached_when_it_was_read() {
     let shop = Catalogue::cached().await;
     let id = uuid::Uuid::now_v7();
@@ -25,6 +26,7 @@ async fn a_product_is_cached_when_it_was_read() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_does_not_exist_is_cached_too() {
     let shop = Catalogue::cached().await;
     let id = uuid::Uuid::now_v7();
@@ -39,6 +41,7 @@ async fn what_does_not_exist_is_cached_too() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn without_redis_products_come_from_postgres() {
     let shop = Catalogue::uncached().await;
     let id = uuid::Uuid::now_v7();
@@ -56,6 +59,7 @@ async fn without_redis_products_come_from_postgres() {
 
 /// Two servers with half of the slots each.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_cluster_is_found_from_one_seed_and_only_the_keys_of_a_lost_server_miss() {
     let mut servers = RedisCluster::start(2).await.unwrap();
     join(&servers).await;
@@ -77,6 +81,7 @@ async fn a_cluster_is_found_from_one_seed_and_only_the_keys_of_a_lost_server_mis
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn without_redis_a_product_comes_from_a_replica_and_its_price_from_the_primary() {
     let (replica, id) = (database().await, uuid::Uuid::now_v7());
     insert(&replica, id, "Of the replica").await;
@@ -141,6 +146,7 @@ async fn ask<T: redis::FromRedisValue>(connection: &mut redis::aio::MultiplexedC
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn without_a_redis_that_stopped_products_are_still_read() {
     let server = Redis::start().await.unwrap();
     let at = HostPort {
@@ -161,6 +167,7 @@ async fn without_a_redis_that_stopped_products_are_still_read() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_redis_that_was_late_is_not_logged_in_to_again() {
     let server = Redis::start().await.unwrap();
     let settings = RedisSettings {

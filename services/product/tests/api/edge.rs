@@ -10,6 +10,7 @@ use shop_contract::edge::{FILLS, PRODUCT_CHANGES, SURROGATE_KEY};
 use tower::ServiceExt;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_tag_holds_until_the_product_changes_and_prices_to_charge_are_not_kept() {
     let shop = Catalogue::cached().await;
     let id = shop.create(json!({})).await;
@@ -32,6 +33,7 @@ async fn a_tag_holds_until_the_product_changes_and_prices_to_charge_are_not_kept
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_edge_cache_hears_of_a_change_and_then_gets_the_new_page() {
     let (shop, id) = (Catalogue::cached().await, uuid::Uuid::now_v7());
     shop.insert(id, "Samovar").await;
@@ -63,6 +65,7 @@ async fn the_edge_cache_hears_of_a_change_and_then_gets_the_new_page() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_search_that_fails_lists_the_category_that_it_names() {
     let shop = Catalogue::uncached().await;
     for (slug, name) in [("desk", "Desk lamps"), ("floor", "Floor lamps")] {

@@ -54,6 +54,7 @@ fn hung() -> (String, TcpListener) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn postgres_answers_without_an_index_and_without_the_engine() {
     let shop = Catalogue::with_engine(DEAD).await;
     shop.create(json!({})).await;
@@ -72,6 +73,7 @@ async fn postgres_answers_without_an_index_and_without_the_engine() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn few_searches_wait_for_an_engine_that_hangs() {
     let (url, listener) = hung();
     let shop = Catalogue::with_engine(&url).await;
@@ -85,6 +87,7 @@ async fn few_searches_wait_for_an_engine_that_hangs() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_index_that_is_behind_is_not_asked() {
     let (url, listener) = hung();
     let shop = Catalogue::with_engine(&url).await;
@@ -97,6 +100,7 @@ async fn an_index_that_is_behind_is_not_asked() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_change_is_pending_until_the_holder_of_the_lease_has_written_it() {
     let shop = Catalogue::with_engine(DEAD).await;
     let (pool, holder, other) = (&shop.pool, note_index(&shop).await, Uuid::now_v7());
@@ -119,6 +123,7 @@ async fn a_change_is_pending_until_the_holder_of_the_lease_has_written_it() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn synonyms_are_replaced_whole_or_not_at_all() {
     let shop = Catalogue::uncached().await;
     let good = json!({"groups": [["Sofa", "couch"], ["TV", "télé", "television set"]]});
@@ -138,6 +143,7 @@ async fn synonyms_are_replaced_whole_or_not_at_all() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_query_of_ten_thousand_characters_is_refused_by_name() {
     let shop = Catalogue::with_engine(DEAD).await;
     for below in ["", "/suggestions"] {

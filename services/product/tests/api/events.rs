@@ -11,6 +11,7 @@ use shop_product::job::work::work;
 use tokio_util::sync::CancellationToken;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_change_reaches_a_cache_that_missed_it() {
     let (shop, broker) = (Catalogue::cached().await, TestBroker::start_with(&[PRODUCT_WORK]).await);
     let id = shop.create(json!({})).await;
@@ -52,6 +53,7 @@ async fn a_change_reaches_a_cache_that_missed_it() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_cannot_be_read_goes_to_the_dead_letters() {
     let (shop, broker) = (
         Catalogue::uncached().await,

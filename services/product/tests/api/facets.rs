@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 /// Counting a million products takes longer than anybody waits.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn counts_of_very_many_products_are_estimated_from_a_sample() {
     let shop = Catalogue::uncached().await;
     for statement in [

@@ -60,6 +60,7 @@ fn without_ids(mut products: Value) -> Value {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_file_of_shopify_becomes_products_that_are_found() {
     let shop = Catalogue::uncached().await;
     let accepted = shop.upload("currency=EUR&dry_run=true", FILE).await.body;
@@ -89,6 +90,7 @@ async fn a_file_of_shopify_becomes_products_that_are_found() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_export_changes_nothing_here_and_gives_the_same_products_elsewhere() {
     let (shop, other) = (Catalogue::uncached().await, Catalogue::uncached().await);
     imported(&shop, "currency=EUR", FILE).await;
@@ -110,6 +112,7 @@ async fn an_export_changes_nothing_here_and_gives_the_same_products_elsewhere() 
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_file_changes_only_what_it_names_and_only_when_told_to() {
     let shop = Catalogue::uncached().await;
     imported(&shop, "currency=EUR", FILE).await;
@@ -162,6 +165,7 @@ async fn a_file_changes_only_what_it_names_and_only_when_told_to() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_sheet_that_was_filtered_filled_down_or_sorted_loses_nothing() {
     let shop = Catalogue::uncached().await;
     shop.send("PUT", "/api/v1/categories/tops", json!({"name": "Shirts & tops"}))
@@ -201,6 +205,7 @@ async fn a_sheet_that_was_filtered_filled_down_or_sorted_loses_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_wrong_product_is_named_by_row_and_column_and_leaves_nothing() {
     let shop = Catalogue::uncached().await;
     shop.create(json!({"sku": "TAKEN"})).await;
@@ -233,6 +238,7 @@ fine,Fine,,,,,,1,
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_file_that_is_wrong_as_a_whole_is_refused() {
     let shop = Catalogue::uncached().await;
     let long = format!("Title\n{}", "a\n".repeat(20_001));
@@ -265,6 +271,7 @@ async fn a_file_that_is_wrong_as_a_whole_is_refused() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn workers_side_by_side_write_each_product_once_and_files_in_their_order() {
     let shop = Catalogue::uncached().await;
     let file = |price: i32, last: i32| String::from_iter((0..=last).rev().map(|n| format!("Cup {n},{price}\n")));
@@ -283,6 +290,7 @@ async fn workers_side_by_side_write_each_product_once_and_files_in_their_order()
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_large_export_comes_in_files_that_can_be_imported() {
     let shop = Catalogue::uncached().await;
     let insert = "insert into products (id, name, description, price_minor, currency) \

@@ -23,6 +23,7 @@ use shop_contract::api::Role;
 use shop_contract::probe::SYNTHETIC_PRODUCT;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_synthetic_product_is_there_for_orders_only() {
     let shop = Catalogue::uncached().await;
     let path = format!("/api/v1/products/{SYNTHETIC_PRODUCT}");
@@ -53,6 +54,7 @@ async fn the_synthetic_product_is_there_for_orders_only() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn unknown_products_are_not_found() {
     let shop = Catalogue::uncached().await;
     let unknown = format!("/api/v1/products/{}", uuid::Uuid::now_v7());
@@ -68,6 +70,7 @@ async fn unknown_products_are_not_found() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_lost_database_is_named() {
     let shop = Catalogue::uncached().await;
     shop.pool.close().await;

@@ -23,6 +23,7 @@ pub async fn shop() -> Catalogue {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_product_lives_from_creation_to_removal() {
     let shop = shop().await;
     let made = shop.send("POST", "/api/v1/products", kettle()).await;
@@ -75,6 +76,7 @@ async fn a_product_lives_from_creation_to_removal() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_repeated_creation_makes_one_product() {
     let shop = shop().await;
     let post = |key: &'static str, body: Value| {
@@ -112,6 +114,7 @@ async fn a_repeated_creation_makes_one_product() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_creation_that_failed_leaves_its_key_free() {
     let shop = shop().await;
     let refuse = "create function refuse() returns trigger language plpgsql as $$ begin raise 'on purpose'; end $$; \
@@ -125,6 +128,7 @@ async fn a_creation_that_failed_leaves_its_key_free() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_creation_ends_though_its_client_left() {
     let shop = shop().await;
     let mut other = shop.pool.begin().await.unwrap();
@@ -157,6 +161,7 @@ async fn create_under(shop: &Catalogue, key: &str) -> Answer {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_tree_of_categories_has_two_levels() {
     let shop = shop().await;
     let put = |slug: &'static str, body: Value| {

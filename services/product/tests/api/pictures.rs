@@ -21,6 +21,7 @@ async fn is_swept(shop: &Catalogue) -> bool {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_picture_goes_with_the_last_product_that_has_it() {
     let (shop, pictures) = (Catalogue::uncached().await, json!({"image_urls": [url(NAME)]}));
     announce(&shop.pool, NAME).await.unwrap();
@@ -35,6 +36,7 @@ async fn a_picture_goes_with_the_last_product_that_has_it() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_shop_without_a_bucket_says_so() {
     let file = json!({"content_type": "image/webp", "bytes": 1, "sha256": "A".repeat(43) + "="});
     let refused = Catalogue::uncached()

@@ -29,6 +29,7 @@ async fn load(shop: &Catalogue, id: Uuid) -> Entry {
 
 /// A reader sees the old price in the database, the merchant changes it, and only then the reader fills the cache.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_late_fill_does_not_bring_an_old_price_back() {
     let shop = Catalogue::cached().await;
     let id = shop.create(json!({})).await;
@@ -69,6 +70,7 @@ async fn a_late_fill_does_not_bring_an_old_price_back() {
 
 /// Many readers miss the cache while the price rises: nobody who asks after an answer sees less than what was answered.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn nobody_reads_a_price_from_before_the_last_answer() {
     let shop = Arc::new(Catalogue::cached().await);
     let mut connection = redis_connection().await;
@@ -126,6 +128,7 @@ pub async fn redis_connection() -> redis::aio::MultiplexedConnection {
 
 /// This process may show the old price for a second, but never to a checkout.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_price_another_process_set_is_seen_within_a_second_and_charged_at_once() {
     let shop = Catalogue::cached().await;
     let id = shop.create(json!({})).await;
@@ -158,6 +161,7 @@ async fn a_price_another_process_set_is_seen_within_a_second_and_charged_at_once
 
 /// Redis fails over before its replica has the new price.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_price_redis_lost_is_charged_all_the_same() {
     let shop = Catalogue::cached().await;
     let id = shop.create(json!({})).await;
@@ -191,6 +195,7 @@ async fn a_price_redis_lost_is_charged_all_the_same() {
 
 /// Redis is down during the change and comes back with the old price.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_event_updates_a_redis_that_missed_the_change() {
     let shop = Catalogue::cached().await;
     let id = shop.create(json!({})).await;
@@ -212,6 +217,7 @@ async fn the_event_updates_a_redis_that_missed_the_change() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_event_waits_for_redis() {
     let server = Redis::start().await.unwrap();
     let at = HostPort {

@@ -40,6 +40,7 @@ const ROUTES: [(&str, &str, bool); 28] = [
 ];
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_route_serves_the_roles_it_names_and_no_other() {
     let shop = Catalogue::uncached().await;
     let id = shop.create(json!({})).await;
@@ -76,6 +77,7 @@ async fn every_route_serves_the_roles_it_names_and_no_other() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn forged_and_foreign_tokens_are_refused() {
     let shop = Catalogue::uncached().await;
     for token in [
@@ -98,6 +100,7 @@ async fn forged_and_foreign_tokens_are_refused() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_description_names_every_route_and_is_committed() {
     let document = description();
     let mut described: Vec<_> = document

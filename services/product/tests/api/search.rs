@@ -41,6 +41,7 @@ async fn shop() -> Catalogue {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn words_find_their_forms_and_names_come_before_descriptions() {
     let shop = shop().await;
     assert_eq!(names(&shop, "q=kettles&sort=relevance").await.len(), 2);
@@ -56,6 +57,7 @@ async fn words_find_their_forms_and_names_come_before_descriptions() {
 
 /// Such a search would rank the whole catalogue.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_only_excludes_finds_nothing() {
     let shop = shop().await;
     for nothing in [
@@ -71,6 +73,7 @@ async fn what_only_excludes_finds_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn filters_narrow_and_sorts_sort() {
     let shop = shop().await;
     assert_eq!(
@@ -96,6 +99,7 @@ async fn filters_narrow_and_sorts_sort() {
 
 /// A client that escapes what a facet shows finds as many products as the facet counts.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn whatever_a_facet_shows_can_be_filtered_by() {
     let shop = Catalogue::uncached().await;
     let odd = [
@@ -164,6 +168,7 @@ async fn found_by(shop: &Catalogue, query: &str) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn facets_count_all_that_was_found() {
     let shop = shop().await;
     let (_, page) = shop.get("/api/v1/products?category=kitchen&facets=true&limit=1").await;
@@ -188,6 +193,7 @@ async fn facets_count_all_that_was_found() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn pages_hold_every_product_once_in_every_order() {
     let shop = Catalogue::uncached().await;
     assert_eq!(seed(&shop.pool, 60).await.unwrap(), 60);
@@ -234,6 +240,7 @@ async fn all(shop: &Catalogue, query: &str) -> (Vec<String>, Vec<i64>) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn many_ids_come_in_the_order_asked() {
     let shop = Catalogue::cached().await;
     let (one, two) = (
@@ -253,6 +260,7 @@ async fn many_ids_come_in_the_order_asked() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn bad_queries_are_400() {
     let shop = Catalogue::uncached().await;
     let ids = vec![Uuid::now_v7().to_string(); 1].join(",");
@@ -301,6 +309,7 @@ async fn bad_queries_are_400() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn first_pages_are_kept_for_a_moment_and_later_ones_are_not() {
     let shop = Catalogue::cached().await;
     let brand = format!("brand-{}", Uuid::now_v7());
@@ -320,6 +329,7 @@ async fn first_pages_are_kept_for_a_moment_and_later_ones_are_not() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn lists_come_from_the_replica_and_from_the_primary_when_it_is_lost() {
     let replica = database().await;
     let shop = Catalogue::start_with(&nowhere(), "none", false, Some(replica.clone())).await;

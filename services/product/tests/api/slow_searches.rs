@@ -27,6 +27,7 @@ async fn asleep(pool: &Pool) -> i64 {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_search_that_takes_too_long_fails_alone() {
     let replica = database().await;
     let shop = Catalogue::start_with(&nowhere(), "none", false, Some(replica.clone())).await;
@@ -44,6 +45,7 @@ async fn a_search_that_takes_too_long_fails_alone() {
 
 /// As while the poolers hold everybody back for a switchover.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn searches_wait_for_a_database_that_pauses() {
     let shop = Catalogue::uncached().await;
     let held = futures::future::try_join_all((0..4).map(|_| shop.pool.begin())).await;
@@ -58,6 +60,7 @@ async fn searches_wait_for_a_database_that_pauses() {
 
 /// Also when nobody waits for their answers any more.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn slow_searches_leave_connections_for_everybody_else() {
     let shop = Catalogue::uncached().await;
     let id = shop.create(json!({"name": "Kettle"})).await;
@@ -85,6 +88,7 @@ async fn slow_searches_leave_connections_for_everybody_else() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn while_all_searches_time_out_one_is_tried_at_a_time() {
     let shop = Catalogue::uncached().await;
     shop.create(json!({"name": "Kettle"})).await;

@@ -5,6 +5,7 @@ use crate::search::{escaped, names};
 use serde_json::json;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_product_is_found_however_it_is_typed() {
     let shop = Catalogue::uncached().await;
     let table = [
@@ -64,6 +65,7 @@ async fn a_product_is_found_however_it_is_typed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn only_what_can_be_found_is_suggested() {
     let shop = Catalogue::uncached().await;
     for name in ["Steel Kettle", "Tomato Ketchup"] {

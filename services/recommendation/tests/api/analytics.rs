@@ -24,6 +24,7 @@ fn at(kind: &str, at: &str, mut given: Value) -> Message {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn sales_are_summed_by_hour_and_currency() {
     let shop = Shop::start().await;
     let lines = json!([{"product_id": product(1), "quantity": 3, "price_minor": 50}]);
@@ -64,6 +65,7 @@ async fn sales_are_summed_by_hour_and_currency() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_funnel_counts_every_step_once() {
     let shop = Shop::start().await;
     let user = Uuid::now_v7();
@@ -105,6 +107,7 @@ async fn the_funnel_counts_every_step_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_is_no_event_is_poison_and_counts_nothing() {
     let shop = Shop::start().await;
     let (good, mut bad) = (
@@ -122,6 +125,7 @@ async fn what_is_no_event_is_poison_and_counts_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn bad_time_ranges_are_400() {
     let shop = Shop::start().await;
     let admin = Some((Uuid::now_v7(), Role::Admin));

@@ -28,6 +28,7 @@ async fn money(shop: &Shop) -> [i64; 2] {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_cent_counts_once_by_any_way_and_in_any_order() {
     // Of each order 100 were captured. Refunds with the payment's total after each.
     let orders: [(&str, &[(i64, i64)]); 8] = [
@@ -67,6 +68,7 @@ async fn every_cent_counts_once_by_any_way_and_in_any_order() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_replay_counts_nothing_that_the_inbox_has_forgotten() {
     let (shop, at) = (Shop::with_stream().await, Timestamp::now() - (31 * 24).hours());
     let order = Uuid::new_v7(uuid::Timestamp::from_unix(NoContext, at.as_second() as u64, 0));
@@ -86,6 +88,7 @@ async fn a_replay_counts_nothing_that_the_inbox_has_forgotten() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn customers_belong_to_the_month_of_their_first_order_also_as_a_guest() {
     let (shop, [ann, bob, guest]) = (Shop::with_stream().await, [1, 2, 3].map(Uuid::from_u128));
     let ago = |months: i64| (Timestamp::now().to_zoned(TimeZone::UTC) - months.months()).timestamp();

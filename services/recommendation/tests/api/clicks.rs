@@ -11,6 +11,7 @@ use shop_recommendation::store::viewed;
 use uuid::Uuid;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn reports_become_the_funnel_and_the_click_share() {
     let (shop, ann, visit) = (Shop::with_stream().await, Uuid::now_v7(), Uuid::new_v4());
     let liked = |n| json!({"product_id": product(n), "reason": "also_liked"});
@@ -45,6 +46,7 @@ async fn reports_become_the_funnel_and_the_click_share() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn nothing_is_kept_of_staff_of_those_who_object_or_of_a_report_that_is_too_long() {
     let (shop, post) = (Shop::with_stream().await, || Request::post(CLICK_REPORTS));
     shop.pool.close().await;
@@ -64,6 +66,7 @@ async fn nothing_is_kept_of_staff_of_those_who_object_or_of_a_report_that_is_too
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn views_follow_the_account_and_end_with_it_however_late_they_come() {
     let shop = Shop::with_stream().await;
     let kept = async |user| viewed::of_user(&shop.pool, user).await.unwrap().len();

@@ -13,6 +13,7 @@ use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_confirmed_order_reaches_recommendations_and_analytics() {
     let queues = [RECOMMENDATION_WORK, ANALYTICS_WORK];
     let (shop, broker) = (Shop::start().await, TestBroker::start_with(&queues).await);

@@ -55,6 +55,7 @@ const TOGETHER: &str = "bought_together";
 const BEST: &str = "best_seller";
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_is_bought_together_is_recommended_together() {
     let shop = Shop::start().await;
     // 1 and 2 go together; 9 is in every order, so it says little about any of them.
@@ -76,6 +77,7 @@ async fn what_is_bought_together_is_recommended_together() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn customers_are_recommended_what_goes_with_what_they_bought() {
     let shop = Shop::start().await;
     let (ann, new) = (Uuid::now_v7(), Uuid::now_v7());
@@ -95,6 +97,7 @@ async fn customers_are_recommended_what_goes_with_what_they_bought() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_is_not_on_sale_any_more_is_not_recommended() {
     let shop = Shop::start().await;
     let ann = Uuid::now_v7();
@@ -142,6 +145,7 @@ async fn best(shop: &Shop) -> Vec<(u128, f64)> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_is_sold_out_in_all_its_variants_is_not_recommended() {
     let shop = Shop::start().await;
     handle(&shop, &[bought(&[1, 2, 3, 4])]).await;
@@ -167,6 +171,7 @@ async fn what_is_sold_out_in_all_its_variants_is_not_recommended() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn best_sellers_are_those_of_seven_days() {
     let shop = Shop::start().await;
     let late = json!({"placed_at": "2020-01-01T00:00:00Z", "lines": [{"product_id": product(4), "quantity": 9, "price_minor": 5}]});
@@ -188,6 +193,7 @@ async fn best_sellers_are_those_of_seven_days() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_empty_and_a_lost_database_give_empty_lists() {
     let shop = Shop::start().await;
     let ask = async || {
@@ -207,6 +213,7 @@ async fn an_empty_and_a_lost_database_give_empty_lists() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn best_sellers_that_were_never_read_are_no_empty_list() {
     let shop = Shop::start().await;
     handle(&shop, &[bought(&[1, 2])]).await;
@@ -217,6 +224,7 @@ async fn best_sellers_that_were_never_read_are_no_empty_list() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn best_sellers_outlive_their_database() {
     let shop = Shop::start().await;
     handle(&shop, &[bought(&[1]), bought(&[1, 2])]).await;
@@ -228,6 +236,7 @@ async fn best_sellers_outlive_their_database() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_sequence_and_the_repetition_of_events_change_nothing() {
     let users: Vec<Uuid> = (0..3).map(|_| Uuid::now_v7()).collect();
     let mut orders = Vec::new();
@@ -278,6 +287,7 @@ fn sent_again(message: &Message) -> Message {
 
 /// Workers side by side on the same rows: nothing is lost and nobody deadlocks.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn workers_side_by_side_count_every_order() {
     let shop = Shop::start().await;
     let orders: Vec<Message> = (0..120_u128).map(|n| bought(&[n % 4, 4 + n % 3, 9])).collect();
@@ -298,6 +308,7 @@ async fn workers_side_by_side_count_every_order() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn synthetic_orders_do_not_count() {
     let shop = Shop::start().await;
     let lines = json!([{"product_id": product(1), "quantity": 1, "price_minor": 5}]);
@@ -307,6 +318,7 @@ async fn synthetic_orders_do_not_count() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_product_with_many_pairs_keeps_the_strongest() {
     let shop = Shop::start().await;
     sqlx::query(

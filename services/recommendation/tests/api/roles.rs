@@ -32,6 +32,7 @@ enum Who {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_route_serves_the_roles_it_names_and_no_other() {
     let shop = Shop::start().await;
     let report = json!({"visit_id": Uuid::new_v4()});
@@ -55,6 +56,7 @@ async fn every_route_serves_the_roles_it_names_and_no_other() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn bad_parameters_are_refused() {
     let shop = Shop::start().await;
     let caller = Some((Uuid::now_v7(), Role::Customer));
@@ -80,6 +82,7 @@ async fn bad_parameters_are_refused() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_description_names_every_route_and_is_committed() {
     let document = description();
     let mut described: Vec<_> = document

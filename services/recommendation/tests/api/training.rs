@@ -42,6 +42,7 @@ fn viewed_together(products: &[u128]) -> Vec<Message> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_model_comes_first_then_counts_the_category_and_best_sellers() {
     let learned = [
         (2, "also_liked"),
@@ -86,6 +87,7 @@ async fn the_model_comes_first_then_counts_the_category_and_best_sellers() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_is_served_is_what_was_measured_and_outlives_the_stream() {
     let (shop, ann, events) = (
         Shop::with_stream().await,
@@ -127,6 +129,7 @@ async fn what_is_served_is_what_was_measured_and_outlives_the_stream() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn one_worker_trains_at_a_time_and_one_that_lost_its_lease_changes_nothing() {
     let shop = Shop::with_stream().await;
     let slow = async {
@@ -144,6 +147,7 @@ async fn one_worker_trains_at_a_time_and_one_that_lost_its_lease_changes_nothing
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_training_stays_due_when_it_is_requested_during_another_or_fails() {
     let shop = Shop::with_stream().await;
     let overtaken = async {

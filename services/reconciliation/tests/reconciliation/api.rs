@@ -42,6 +42,7 @@ fn app(shop: &Shop) -> Router {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_route_serves_support_and_admin_only() {
     let shop = Shop::start().await;
     let app = app(&shop);
@@ -70,6 +71,7 @@ async fn every_route_serves_support_and_admin_only() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn findings_and_repairs_can_be_read() {
     let shop = Shop::start().await;
     let app = app(&shop);

@@ -6,6 +6,7 @@ use serde_json::json;
 use shop_reconciliation::job::reconcile::check_orders;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_lost_credit_is_sent_again() {
     let (shop, lamp) = (
         Shop::start().await,
@@ -35,6 +36,7 @@ async fn a_lost_credit_is_sent_again() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refund_that_came_back_is_a_finding() {
     let shop = Shop::start().await;
     let order = shop.confirmed(0).await.id;

@@ -29,6 +29,7 @@ fn of(invariants: &[Invariant], object: String) -> impl Iterator<Item = (Invaria
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn databases_that_agree_have_no_findings() {
     let shop = Shop::start().await;
     shop.confirmed(0).await;
@@ -62,6 +63,7 @@ async fn databases_that_agree_have_no_findings() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_violation_is_found_by_name() {
     let shop = Shop::start().await;
     let mut expected = BTreeSet::new();
@@ -145,6 +147,7 @@ async fn every_violation_is_found_by_name() {
 
 /// Each of these orders differs between two databases for a moment.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn refunds_in_progress_are_not_reported() {
     let shop = Shop::start().await;
     let captured = [("authorize", TOTAL), ("capture", TOTAL)];
@@ -180,6 +183,7 @@ async fn refunds_in_progress_are_not_reported() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn orders_of_a_detached_month_are_not_missed() {
     let shop = Shop::start().await;
     let order = shop.order(0, "delivered").await;
@@ -200,6 +204,7 @@ async fn orders_of_a_detached_month_are_not_missed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn stock_that_was_sold_twice_or_lost_an_update_is_found() {
     let shop = Shop::start().await;
     let (oversold, lost) = (Uuid::from_u128(8), Uuid::from_u128(9));
@@ -229,6 +234,7 @@ async fn stock_that_was_sold_twice_or_lost_an_update_is_found() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_of_a_shard_that_does_not_answer_is_unknown() {
     let shop = Shop::start().await;
     let (here, there) = (shop.confirmed(0).await, shop.confirmed(1).await);
@@ -245,6 +251,7 @@ async fn an_order_of_a_shard_that_does_not_answer_is_unknown() {
 
 /// The balance differs from the movements that it stands for, to show which of them is read.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn stock_is_its_balance_and_the_movements_after_it() {
     let shop = Shop::start().await;
     shop.catalog(format!(
@@ -256,6 +263,7 @@ async fn stock_is_its_balance_and_the_movements_after_it() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_money_of_today_is_added_up_while_earlier_days_are_still_being_read() {
     let shop = Shop::start().await;
     let now = jiff::Timestamp::now().as_second();

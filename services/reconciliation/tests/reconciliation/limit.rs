@@ -6,6 +6,7 @@ use shop_reconciliation::check::Limits;
 use shop_reconciliation::job::reconcile::reconcile_orders;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn repairs_stop_at_the_limit_until_it_is_raised() {
     let (shop, mut stuck) = (Shop::start().await, Vec::new());
     for _ in 0..5 {

@@ -128,6 +128,7 @@ fn assert_about(kind: &str, payload: Value, order: Placed) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_interrupted_order_gets_the_event_it_missed() {
     let shop = Shop::start().await;
     for interruption in INTERRUPTIONS {
@@ -164,6 +165,7 @@ async fn an_interrupted_order_gets_the_event_it_missed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_repair_has_an_audit_entry_with_before_and_after() {
     let shop = Shop::start().await;
     let order = shop.order(0, "placed").await;
@@ -202,6 +204,7 @@ async fn a_repair_has_an_audit_entry_with_before_and_after() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_absent_order_is_refunded_only_when_every_shard_answers() {
     let shop = Shop::start().await;
     let order = shop.confirmed(1).await;
@@ -221,6 +224,7 @@ async fn an_absent_order_is_refunded_only_when_every_shard_answers() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn many_lost_orders_wait_for_a_person_however_long() {
     let (shop, metrics) = (Shop::start().await, crate::shop::metrics());
     let mut ids = Vec::new();
@@ -296,6 +300,7 @@ async fn many_lost_orders_wait_for_a_person_however_long() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refunded_order_that_is_back_is_told_and_not_repaired() {
     let shop = Shop::start().await;
     let order = shop.order(0, "confirmed").await;
@@ -310,6 +315,7 @@ async fn a_refunded_order_that_is_back_is_told_and_not_repaired() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_order_of_a_detached_month_is_not_refunded() {
     let shop = Shop::start().await;
     let order = shop.order(0, "delivered").await;
@@ -323,6 +329,7 @@ async fn an_order_of_a_detached_month_is_not_refunded() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_round_continues_where_the_last_one_ended() {
     let shop = Shop::start().await;
     let now = jiff::Timestamp::now().as_second();
@@ -371,6 +378,7 @@ async fn a_round_continues_where_the_last_one_ended() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn one_instance_works_at_a_time() {
     let shop = Shop::start().await;
     let (one, other) = (Uuid::now_v7(), Uuid::now_v7());

@@ -11,6 +11,7 @@ use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_api_answers_and_every_metric_is_told_once() {
     let folder = tempfile::tempdir().expect("a folder");
     let env = Env::of(environment(&Servers::nobody(), folder.path()));

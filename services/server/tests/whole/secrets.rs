@@ -18,6 +18,7 @@ const URL_TOKEN: &str = "seeded-url-token";
 const CARD: &str = "4111111111111111";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn seeded_secrets_are_in_no_log_span_or_metric() -> Result<()> {
     let collector = Collector::start().await?;
     let shop = Shop::exporting_to(&collector.url).await?;

@@ -13,6 +13,7 @@ use shop_kit_testshards::TIMEOUT;
 use uuid::Uuid;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn orders_are_confirmed_declined_cancelled_and_sold_again() -> Result<()> {
     let shop = Shop::open().await?;
     let (_, customer) = shop.api.new_customer().await?;
@@ -49,6 +50,7 @@ async fn orders_are_confirmed_declined_cancelled_and_sold_again() -> Result<()> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_synthetic_order_goes_the_whole_way_whatever_merchants_do() -> Result<()> {
     let shop = Shop::open().await?;
     let removed = shop.merchant()?.remove_product(SYNTHETIC_PRODUCT).await;
@@ -94,6 +96,7 @@ async fn is_for_sale(customer: &Client, product: Uuid) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_staff_do_is_in_the_audit_trail_and_what_customers_do_is_not() -> Result<()> {
     let shop = Shop::open().await?;
     let (_, customer) = shop.api.new_customer().await?;

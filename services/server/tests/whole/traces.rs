@@ -43,6 +43,7 @@ const SERVER: &str = "POST /api/v1/orders";
 const PRICES: &str = "GET product";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn each_checkout_is_one_trace_with_every_hop() -> Result<()> {
     let collector = Collector::start().await?;
     let shop = Shop::exporting_to(&collector.url).await?;
@@ -76,6 +77,7 @@ async fn each_checkout_is_one_trace_with_every_hop() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn of_a_trace_that_is_not_sampled_only_the_errors_are_exported() -> Result<()> {
     let collector = Collector::start().await?;
     let shop = Shop::exporting_to(&collector.url).await?;
@@ -114,6 +116,7 @@ async fn of_a_trace_that_is_not_sampled_only_the_errors_are_exported() -> Result
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_collector_that_is_down_or_hangs_fails_nothing() -> Result<()> {
     // Refuses connections until it listens.
     let socket = TcpSocket::new_v4()?;

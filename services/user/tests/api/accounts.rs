@@ -7,6 +7,7 @@ use shop_user::job::sweep::sweep;
 use shop_user::{commands, store};
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_name_is_changed() {
     let shop = Shop::start().await;
     let (_, session) = shop.customer("ada@example.com").await;
@@ -24,6 +25,7 @@ async fn a_name_is_changed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_changed_password_ends_the_other_sessions() {
     let shop = Shop::start().await;
     let (_, session) = shop.customer("ada@example.com").await;
@@ -45,6 +47,7 @@ async fn a_changed_password_ends_the_other_sessions() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_deleted_account_names_nobody_and_its_address_is_free() {
     let shop = Shop::start().await;
     let (user, session) = shop.customer("ada@example.com").await;
@@ -86,6 +89,7 @@ async fn a_deleted_account_names_nobody_and_its_address_is_free() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_deletion_is_finished_by_the_sweep_when_the_directory_s_shard_was_lost() {
     let shop = Shop::start().await;
     let (email, made) = (shop.two.email_in(1), shop.two.user_in(0));
@@ -103,6 +107,7 @@ async fn a_deletion_is_finished_by_the_sweep_when_the_directory_s_shard_was_lost
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_admin_sets_roles_but_not_the_own_one() {
     let shop = Shop::start().await;
     let (admin, token) = shop.token_of(Role::Admin).await;
@@ -120,6 +125,7 @@ async fn an_admin_sets_roles_but_not_the_own_one() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_first_admin_is_made_from_outside() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;

@@ -18,6 +18,7 @@ async fn add(shop: &Shop, token: &str, key: Option<&str>, body: Value) -> Answer
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_address_is_added_read_replaced_and_removed() {
     let shop = Shop::start().await;
     let (_, session) = shop.customer("ada@example.com").await;
@@ -45,6 +46,7 @@ async fn an_address_is_added_read_replaced_and_removed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn somebody_else_s_address_is_unknown() {
     let shop = Shop::start().await;
     let (user, ada) = shop.customer("ada@example.com").await;
@@ -69,6 +71,7 @@ async fn somebody_else_s_address_is_unknown() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn there_are_twenty_at_most_and_pages_hold_each_once() {
     let shop = Shop::start().await;
     let (user, session) = shop.customer("ada@example.com").await;
@@ -101,6 +104,7 @@ async fn there_are_twenty_at_most_and_pages_hold_each_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_repeated_request_adds_once() {
     let shop = Shop::start().await;
     let (user, session) = shop.customer("ada@example.com").await;
@@ -119,6 +123,7 @@ async fn a_repeated_request_adds_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_address_is_added_though_its_client_hangs_up() {
     let shop = Shop::start().await;
     let (user, session) = shop.customer("ada@example.com").await;

@@ -43,6 +43,7 @@ impl Shop {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_reset_link_ends_with_time_and_with_any_new_password_and_few_are_sent() {
     let shop = Shop::start().await;
     let (user, _) = shop.customer(ADA).await;
@@ -77,6 +78,7 @@ async fn a_reset_link_ends_with_time_and_with_any_new_password_and_few_are_sent(
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_address_changes_to_another_shard_and_back() {
     let shop = Shop::start().await;
     let [old, new, taken, abandoned] = [0, 1, 1, 1].map(|shard| shop.two.email_in(shard));
@@ -104,6 +106,7 @@ async fn an_address_changes_to_another_shard_and_back() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn spellings_of_an_address_and_of_a_password_are_one() {
     let shop = Shop::start().await;
     let body = json!({"email": "Jo\u{308}rg@xn--bcher-kva.example", "password": "cre\u{300}me caramel", "name": "J"});
@@ -112,6 +115,7 @@ async fn spellings_of_an_address_and_of_a_password_are_one() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_code_holds_once_outlasts_a_reset_and_cannot_be_guessed() {
     let shop = Shop::start().await;
     let (user, token) = shop.token_of(Role::Admin).await;
@@ -156,6 +160,7 @@ async fn a_code_holds_once_outlasts_a_reset_and_cannot_be_guessed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn support_locks_customers_but_no_staff() {
     let shop = Shop::start().await;
     let ((admin, _), (own, token)) = (shop.token_of(Role::Admin).await, shop.token_of(Role::Support).await);
@@ -185,6 +190,7 @@ async fn support_locks_customers_but_no_staff() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_guest_is_deleted_after_a_year_and_an_account_is_not() {
     let shop = Shop::start().await;
     let (user, _) = shop.customer(ADA).await;
@@ -203,6 +209,7 @@ async fn a_guest_is_deleted_after_a_year_and_an_account_is_not() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_admin_gives_a_stolen_account_back() {
     let shop = Shop::start().await;
     let ((user, session), (_, admin)) = (shop.customer(ADA).await, shop.token_of(Role::Admin).await);

@@ -141,6 +141,7 @@ fn other_types() -> Vec<Value> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_field_of_every_body_is_checked() {
     let shop = Shop::start().await;
     let (_, token) = shop.token_of(Role::Admin).await;
@@ -182,6 +183,7 @@ async fn every_field_of_every_body_is_checked() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_body_that_is_none_is_named() {
     let shop = Shop::start().await;
     let (_, token) = shop.token_of(Role::Admin).await;
@@ -209,6 +211,7 @@ async fn a_body_that_is_none_is_named() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn all_fields_are_named_at_once() {
     let shop = Shop::start().await;
     let body = json!({"email": "x", "password": "short", "name": " "});
@@ -217,6 +220,7 @@ async fn all_fields_are_named_at_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn bad_queries_and_ids_are_named() {
     let shop = Shop::start().await;
     let (_, token) = shop.token_of(Role::Admin).await;

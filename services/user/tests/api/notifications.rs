@@ -20,6 +20,7 @@ async fn notify(shop: &Shop, user: Uuid, count: usize) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_feed_comes_in_pages_and_can_be_marked_as_read_by_its_owner_only() {
     let shop = Shop::start().await;
     let (ada, session) = shop.customer(&shop.two.email_in(0)).await;
@@ -52,6 +53,7 @@ async fn the_feed_comes_in_pages_and_can_be_marked_as_read_by_its_owner_only() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_webhook_has_a_public_address_and_its_secret_is_shown_once() {
     let shop = Shop::start().await;
     let (_, session) = shop.customer(&shop.two.email_in(0)).await;

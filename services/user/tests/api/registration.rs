@@ -9,6 +9,7 @@ const EVENTS: &str = "select count(*) from user_outbox where kind = 'user.regist
      and payload::json ->> 'user_id' = $1::text";
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_user_registers_logs_in_and_is_known() {
     let shop = Shop::start().await;
     let made = shop.register("  Ada@Example.com ").await;
@@ -35,6 +36,7 @@ async fn a_user_registers_logs_in_and_is_known() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_wrong_password_and_an_unknown_address_are_one_answer() {
     let shop = Shop::start().await;
     assert_eq!(shop.register("ada@example.com").await.status, 201);
@@ -52,6 +54,7 @@ async fn a_wrong_password_and_an_unknown_address_are_one_answer() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_customer_registers_and_logs_in_while_the_other_shard_is_lost() {
     let mut shop = Shop::start().await;
     shop.app = shop.without(1).await;
@@ -63,6 +66,7 @@ async fn a_customer_registers_and_logs_in_while_the_other_shard_is_lost() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_address_registers_once_however_many_try() {
     let shop = Shop::start().await;
     let answers = futures::future::join_all((0..6).map(|_| shop.register("ada@example.com"))).await;
@@ -78,6 +82,7 @@ async fn an_address_registers_once_however_many_try() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_registration_that_was_cut_short_is_finished_by_the_next() {
     let shop = Shop::start().await;
     let (email, user) = (shop.two.email_in(0), shop.two.user_in(1));
@@ -90,6 +95,7 @@ async fn a_registration_that_was_cut_short_is_finished_by_the_next() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_repeated_registration_gets_the_first_answer() {
     let shop = Shop::start().await;
     let register = async |name: &str, password: &str, key: &str| {
@@ -117,6 +123,7 @@ async fn a_repeated_registration_gets_the_first_answer() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_registration_is_finished_though_its_client_hangs_up() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(1);
@@ -144,6 +151,7 @@ async fn a_registration_is_finished_though_its_client_hangs_up() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn only_the_operator_chooses_ids() {
     let shop = Shop::start().await;
     let user = shop.two.user_in(1);
@@ -168,6 +176,7 @@ async fn only_the_operator_chooses_ids() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn only_the_operator_has_synthetic_customers() {
     let shop = Shop::start().await;
     let email = " Synthetic-1@SHOP.invalid ";
@@ -192,6 +201,7 @@ async fn only_the_operator_has_synthetic_customers() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_lost_shard_is_named_and_stops_nobody_else() {
     let shop = Shop::start().await;
     let app = shop.without(1).await;

@@ -62,6 +62,7 @@ fn allowed() -> BTreeMap<(&'static str, &'static str), Option<&'static [Role]>> 
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_route_lets_in_its_roles_and_nobody_else() {
     let shop = Shop::start().await;
     let mut allowed = allowed();

@@ -24,6 +24,7 @@ async fn delete(shop: &Shop, token: &Value, path: &str) -> u16 {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refresh_token_holds_once_and_its_reuse_ends_the_session() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
@@ -42,6 +43,7 @@ async fn a_refresh_token_holds_once_and_its_reuse_ends_the_session() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn two_tabs_get_the_same_token_but_only_for_a_while() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
@@ -62,6 +64,7 @@ async fn two_tabs_get_the_same_token_but_only_for_a_while() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_guessed_refresh_token_is_refused_and_ends_nothing() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
@@ -83,6 +86,7 @@ async fn a_guessed_refresh_token_is_refused_and_ends_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_expired_session_is_over_and_swept() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
@@ -98,6 +102,7 @@ async fn an_expired_session_is_over_and_swept() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn refreshing_does_not_prolong_a_session_for_ever() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
@@ -112,6 +117,7 @@ async fn refreshing_does_not_prolong_a_session_for_ever() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_customer_sees_and_ends_own_sessions() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
@@ -155,6 +161,7 @@ async fn a_customer_sees_and_ends_own_sessions() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn logging_out_everywhere_ends_every_session_of_this_account_only() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
@@ -171,6 +178,7 @@ async fn logging_out_everywhere_ends_every_session_of_this_account_only() {
 /// The change has ended the other sessions and is not committed when the log-in, which has seen the old hash, begins
 /// its own.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_log_in_under_way_does_not_survive_the_change_of_its_password() {
     let shop = Shop::start().await;
     let (user, _) = shop.customer("ada@example.com").await;
@@ -192,6 +200,7 @@ async fn a_log_in_under_way_does_not_survive_the_change_of_its_password() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_account_keeps_its_fifty_latest_sessions() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
@@ -209,6 +218,7 @@ async fn an_account_keeps_its_fifty_latest_sessions() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refresh_takes_up_a_new_role() {
     let shop = Shop::start().await;
     let (user, first) = shop.customer("ada@example.com").await;
@@ -224,6 +234,7 @@ async fn a_refresh_takes_up_a_new_role() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_session_is_not_refreshed_once_its_identity_provider_is_removed() {
     let shop = Shop::start().await;
     let (user, session) = shop.customer("ada@example.com").await;

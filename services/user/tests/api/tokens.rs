@@ -13,6 +13,7 @@ async fn me(app: &Router, token: &str) -> u16 {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_token_that_does_not_hold_is_refused() {
     let shop = Shop::start().await;
     let (user, session) = shop.customer("ada@example.com").await;
@@ -64,6 +65,7 @@ async fn a_token_that_does_not_hold_is_refused() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_token_of_nobody_finds_nothing() {
     let shop = Shop::start().await;
     let token = Signer::from_seed(SEED).unwrap().sign(&claims(Uuid::now_v7()));
@@ -71,6 +73,7 @@ async fn a_token_of_nobody_finds_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn keys_are_published_and_turned_without_logging_anyone_out() {
     let shop = Shop::start().await;
     let (_, session) = shop.customer("ada@example.com").await;

@@ -24,6 +24,7 @@ fn called(mail: &TestMail, change: impl FnOnce(&mut MailServer)) -> Smtp {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn mails_go_encrypted_and_after_a_log_in() {
     for tls in [Tls::StartTls, Tls::Tls] {
         let (setup, mail) = (Setup::start().await, TestMail::with(security(tls)));
@@ -42,6 +43,7 @@ async fn mails_go_encrypted_and_after_a_log_in() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn with_a_wrong_password_no_mail_is_lost_or_gives_up() {
     for tls in [Tls::StartTls, Tls::Tls] {
         let (setup, mail) = (Setup::start().await, TestMail::with(security(tls)));
@@ -66,6 +68,7 @@ async fn with_a_wrong_password_no_mail_is_lost_or_gives_up() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refused_log_in_is_reported_with_the_name_but_not_the_password() {
     let (setup, mail) = (Setup::start().await, TestMail::with(security(Tls::StartTls)));
     keep(&setup, "ada@example.com", 1).await;
@@ -79,6 +82,7 @@ async fn a_refused_log_in_is_reported_with_the_name_but_not_the_password() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_server_without_a_trusted_certificate_gets_neither_password_nor_mail() {
     for tls in [Tls::StartTls, Tls::Tls] {
         let (setup, mail) = (Setup::start().await, TestMail::with(security(tls)));
@@ -92,6 +96,7 @@ async fn a_server_without_a_trusted_certificate_gets_neither_password_nor_mail()
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_server_that_does_not_encrypt_gets_nothing_in_clear() {
     let (setup, mail) = (Setup::start().await, TestMail::start());
     keep(&setup, "ada@example.com", 1).await;

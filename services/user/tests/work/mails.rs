@@ -82,6 +82,7 @@ async fn refund(broker: &TestBroker, user: Uuid, amount_minor: i64) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_partial_refund_of_an_order_is_mailed() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let mail = TestMail::start();
@@ -102,6 +103,7 @@ async fn every_partial_refund_of_an_order_is_mailed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn every_fact_is_mailed_once_to_its_customer_as_text_and_html() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let mail = TestMail::start();
@@ -139,6 +141,7 @@ async fn every_fact_is_mailed_once_to_its_customer_as_text_and_html() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn test_customers_and_deleted_ones_get_no_mail() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let user = setup.customer(0, "gone@example.com").await;
@@ -160,6 +163,7 @@ async fn test_customers_and_deleted_ones_get_no_mail() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn without_a_server_mails_are_kept_as_unsent_and_counted() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let none = MailSettings {
@@ -180,6 +184,7 @@ async fn without_a_server_mails_are_kept_as_unsent_and_counted() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn mails_kept_without_a_server_are_sent_once_there_is_one_unless_they_are_old() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let none = MailSettings {
@@ -222,6 +227,7 @@ async fn mails_kept_without_a_server_are_sent_once_there_is_one_unless_they_are_
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn more_kept_mails_than_one_statement_takes_are_all_looked_at() {
     let setup = Setup::start().await;
     keep_as(&setup, "ada@example.com", 2_300, false).await;
@@ -231,6 +237,7 @@ async fn more_kept_mails_than_one_statement_takes_are_all_looked_at() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn old_mails_are_all_removed_however_many_there_are() {
     let setup = Setup::start().await;
     keep_as(&setup, "ada@example.com", 12_000, true).await;
@@ -242,6 +249,7 @@ async fn old_mails_are_all_removed_however_many_there_are() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn two_senders_never_send_the_same_mail() {
     let setup = Setup::start().await;
     let mail = TestMail::start();
@@ -255,6 +263,7 @@ async fn two_senders_never_send_the_same_mail() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_sender_killed_between_sending_and_recording_repeats_under_the_same_message_id() {
     let setup = Setup::start().await;
     let mail = TestMail::start();
@@ -277,6 +286,7 @@ async fn a_sender_killed_between_sending_and_recording_repeats_under_the_same_me
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn while_the_server_is_unreachable_mails_wait_and_lose_no_attempt() {
     let setup = Setup::start().await;
     let mut mail = TestMail::start();
@@ -298,6 +308,7 @@ async fn while_the_server_is_unreachable_mails_wait_and_lose_no_attempt() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refused_mail_is_given_up_and_a_deferred_one_is_retried() {
     let setup = Setup::start().await;
     let mail = TestMail::start();
@@ -319,6 +330,7 @@ async fn a_refused_mail_is_given_up_and_a_deferred_one_is_retried() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_address_that_the_server_cannot_take_holds_up_no_other() {
     let (setup, mail) = (Setup::start().await, TestMail::start());
     for (address, count) in [

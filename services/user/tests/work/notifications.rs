@@ -23,6 +23,7 @@ fn no_mail() -> MailSettings {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_happens_to_an_order_is_in_its_customer_s_feed_once() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let worker = Worker::start(&setup, &broker, no_mail());
@@ -64,6 +65,7 @@ async fn what_happens_to_an_order_is_in_its_customer_s_feed_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_webhook_is_called_with_a_signature_until_it_answers() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let receiver = Receiver::start(2).await;
@@ -94,6 +96,7 @@ async fn a_webhook_is_called_with_a_signature_until_it_answers() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_webhook_that_never_answers_holds_up_nobody_else() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let (stuck, healthy) = (Receiver::start(0).await, Receiver::start(0).await);
@@ -130,6 +133,7 @@ async fn a_webhook_that_never_answers_holds_up_nobody_else() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn old_entries_and_deliveries_are_all_removed_however_many_there_are() {
     let setup = Setup::start().await;
     let ada = setup.customer(0, "ada@example.com").await;
@@ -156,6 +160,7 @@ async fn old_entries_and_deliveries_are_all_removed_however_many_there_are() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_webhook_that_was_removed_is_not_called() {
     let (setup, broker) = tokio::join!(Setup::start(), broker());
     let receiver = Receiver::start(0).await;

@@ -53,6 +53,7 @@ async fn deliver(sender: &WebhookSender) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_webhook_that_fails_is_retried_later_and_given_up_in_the_end() {
     let (setup, broken, healthy) = (
         Setup::start().await,
@@ -81,6 +82,7 @@ async fn a_webhook_that_fails_is_retried_later_and_given_up_in_the_end() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn workers_at_the_same_moment_deliver_nothing_twice_and_one_at_a_time_to_each_customer() {
     let setup = Setup::start().await;
     let mut receivers = Vec::new();
@@ -107,6 +109,7 @@ async fn workers_at_the_same_moment_deliver_nothing_twice_and_one_at_a_time_to_e
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_worker_that_dies_is_replaced_when_its_lease_ends() {
     let (setup, receiver) = (Setup::start().await, Receiver::start(0).await);
     let ada = setup.customer_with("ada@example.com", &receiver.stuck_url(), 2).await;
@@ -127,6 +130,7 @@ async fn a_worker_that_dies_is_replaced_when_its_lease_ends() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_waits_goes_with_its_webhook() {
     let (setup, receiver) = (Setup::start().await, Receiver::start(0).await);
     let ada = setup.customer_with("ada@example.com", &receiver.url, 3).await;

@@ -37,6 +37,7 @@ async fn publish(broker: &TestBroker, word: &str) -> Uuid {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_waits_is_handled_in_batches_and_has_one_effect_each() {
     let (place, broker) = start().await;
     let twice = publish(&broker, "fine").await;
@@ -57,6 +58,7 @@ async fn what_waits_is_handled_in_batches_and_has_one_effect_each() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn who_does_not_hurry_gathers_what_comes_one_by_one() {
     let (place, broker) = start().await;
     let handler = Noting::new(place.pool(0), |_| None);
@@ -73,6 +75,7 @@ async fn who_does_not_hurry_gathers_what_comes_one_by_one() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn one_bad_message_does_not_hold_up_its_batch() {
     let (place, broker) = start().await;
     let bad = publish(&broker, "poison").await;
@@ -99,6 +102,7 @@ async fn publish_together(broker: &TestBroker, words: &[&str]) -> Vec<Uuid> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn of_events_that_came_together_each_has_its_own_fate() {
     let (place, broker) = start().await;
     let ids = publish_together(&broker, &["fine", "poison", "once", "fine", "always"]).await;
@@ -129,6 +133,7 @@ async fn of_events_that_came_together_each_has_its_own_fate() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn events_that_came_together_come_again_together_when_one_could_not_be_put_off() {
     let (place, broker) = start().await;
     let options = ExchangeDeleteOptions::default();
@@ -148,6 +153,7 @@ async fn events_that_came_together_come_again_together_when_one_could_not_be_put
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_message_nobody_lives_to_open_is_given_up_and_replayed_whole() {
     let (place, broker) = start().await;
     let ids = publish_together(&broker, &["fine", "fine"]).await;
@@ -175,6 +181,7 @@ async fn a_message_nobody_lives_to_open_is_given_up_and_replayed_whole() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_message_that_is_no_sequence_of_its_events_goes_to_the_dead_letters() {
     let (place, broker) = start().await;
     // The text separator is in the middle of the first event.
@@ -191,6 +198,7 @@ async fn a_message_that_is_no_sequence_of_its_events_goes_to_the_dead_letters() 
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_fails_is_tried_again_after_each_delay_and_then_given_up_with_its_reason() {
     let (place, broker) = start().await;
     let (bad, registry) = (publish(&broker, "bad").await, Registry::new());
@@ -221,6 +229,7 @@ async fn what_fails_is_tried_again_after_each_delay_and_then_given_up_with_its_r
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn what_fails_once_succeeds_after_a_delay() {
     let (place, broker) = start().await;
     let id = publish(&broker, "fine").await;
@@ -234,6 +243,7 @@ async fn what_fails_once_succeeds_after_a_delay() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_tier_that_is_down_never_counts_as_a_failure_of_the_message() {
     let (place, broker) = start().await;
     let stuck = publish(&broker, "stuck").await;
@@ -262,6 +272,7 @@ async fn a_tier_that_is_down_never_counts_as_a_failure_of_the_message() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_lost_connection_loses_nothing() {
     let (place, broker) = start().await;
     let handler = Noting::new(place.pool(0), |_| None);
@@ -282,6 +293,7 @@ async fn a_lost_connection_loses_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_consumer_killed_between_effect_and_acknowledgement_repeats_without_effect() {
     let (place, broker) = start().await;
     let mut handler = Noting::new(place.pool(0), |_| None);
@@ -304,6 +316,7 @@ async fn a_consumer_killed_between_effect_and_acknowledgement_repeats_without_ef
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_consumer_killed_before_the_effect_leaves_the_message() {
     let (place, broker) = start().await;
     let pool = place.pool(0);
@@ -326,6 +339,7 @@ async fn a_consumer_killed_before_the_effect_leaves_the_message() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_delivery_that_never_arrived_comes_again() {
     let (place, broker) = start().await;
     let handler = Noting::new(place.pool(0), |_| None);
@@ -344,6 +358,7 @@ async fn a_delivery_that_never_arrived_comes_again() {
 
 /// It would never get those back that RabbitMQ only believes to have delivered.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_busy_consumer_subscribes_again_too() {
     let (place, broker) = start().await;
     let handler = Noting::new(place.pool(0), |_| None);
@@ -364,6 +379,7 @@ async fn a_busy_consumer_subscribes_again_too() {
 
 /// As a successor is when its predecessor loses its connection. It would keep the messages that it is given.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_subscription_that_is_abandoned_at_any_step_ends() {
     let (place, broker) = start().await;
     let handler = Noting::new(place.pool(0), |_| None);
@@ -401,6 +417,7 @@ async fn a_subscription_that_is_abandoned_at_any_step_ends() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_missing_delay_leaves_the_message_in_its_queue() {
     let (place, broker) = start().await;
     let options = ExchangeDeleteOptions::default();
@@ -421,6 +438,7 @@ async fn a_missing_delay_leaves_the_message_in_its_queue() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_message_without_an_id_goes_to_the_dead_letters() {
     let (place, broker) = start().await;
     let handler = Noting::new(place.pool(0), |_| None);
@@ -437,6 +455,7 @@ async fn a_message_without_an_id_goes_to_the_dead_letters() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_handler_that_panics_loses_no_message_of_its_batch() {
     let (place, broker) = start().await;
     let bad = publish(&broker, "panic").await;

@@ -42,6 +42,7 @@ async fn with_letters(count: u32) -> (TestBroker, Vec<Uuid>) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn listing_leaves_them_where_they_are() {
     let (broker, ids) = with_letters(2).await;
     for _ in 0..3 {
@@ -60,6 +61,7 @@ async fn listing_leaves_them_where_they_are() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn one_or_all_go_back_to_their_queue() {
     let (broker, ids) = with_letters(3).await;
     assert_eq!(replay(&broker.broker, &QUEUES, Some(ids[1])).await.unwrap(), 1);
@@ -77,6 +79,7 @@ async fn one_or_all_go_back_to_their_queue() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn one_or_all_are_removed() {
     let (broker, ids) = with_letters(3).await;
     assert_eq!(drop_letters(&broker.broker, &QUEUES, Some(ids[0])).await.unwrap(), 1);
@@ -88,6 +91,7 @@ async fn one_or_all_are_removed() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn removing_all_has_to_be_confirmed_and_an_unknown_id_is_told() {
     let (broker, _) = with_letters(1).await;
     let refused = run(parsed("x drop --all").unwrap(), &broker.broker, &QUEUES).await;

@@ -21,6 +21,7 @@ fn metrics() -> EventMetrics {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn events_of_every_shard_are_published_once() {
     let (place, broker) = start().await;
     let (pools, to) = (place.pools.clone(), broker.broker.clone());
@@ -45,6 +46,7 @@ async fn events_of_every_shard_are_published_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_confirm_that_is_lost_leads_to_a_second_copy_and_never_to_none() {
     let (place, broker) = start().await;
     place.append(0, 1).await;
@@ -69,6 +71,7 @@ async fn a_confirm_that_is_lost_leads_to_a_second_copy_and_never_to_none() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn nothing_is_published_while_a_restore_point_is_made() {
     let (place, broker) = start().await;
     let (pool, (_connection, channel)) = (place.pool(0), broker.broker.open("test").await.unwrap());
@@ -84,6 +87,7 @@ async fn nothing_is_published_while_a_restore_point_is_made() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_relay_killed_between_publish_and_mark_loses_nothing() {
     let (place, broker) = start().await;
     let id = place.append(0, 1).await[0];
@@ -110,6 +114,7 @@ async fn a_relay_killed_between_publish_and_mark_loses_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_event_no_queue_takes_stays_until_one_does() {
     let (place, broker) = tokio::join!(Place::start(), TestBroker::bare());
     place.append(0, 1).await;
@@ -128,6 +133,7 @@ async fn an_event_no_queue_takes_stays_until_one_does() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn events_appended_while_rabbitmq_is_away_are_published_after_its_return() {
     let (place, broker) = start().await;
     let (pool, to) = (place.pool(0), broker.broker.clone());
@@ -153,6 +159,7 @@ async fn events_appended_while_rabbitmq_is_away_are_published_after_its_return()
 
 /// The other virtual host stands for a broker whose volume was lost.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_broker_that_lost_everything_is_filled_again_once() {
     let (place, before) = start().await;
     let after = TestBroker::start().await;
@@ -181,6 +188,7 @@ async fn a_broker_that_lost_everything_is_filled_again_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn two_relays_share_the_rows() {
     let (place, broker) = start().await;
     place.append(0, 400).await;
@@ -198,6 +206,7 @@ async fn two_relays_share_the_rows() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn only_what_was_published_long_ago_is_removed() {
     let place = Place::start().await;
     let ids = place.append(0, 3).await;

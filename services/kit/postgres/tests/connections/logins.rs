@@ -15,6 +15,7 @@ async fn two_logins(listener: &TcpListener) -> [TcpStream; 2] {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_login_on_the_second_way_is_not_thrown_away_when_the_first_is_sooner() {
     let mut database = database().await;
     database.timeouts.acquire = Duration::from_secs(600);
@@ -31,6 +32,7 @@ async fn a_login_on_the_second_way_is_not_thrown_away_when_the_first_is_sooner()
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_login_nobody_waits_for_any_more_serves_the_next_request() {
     let mut database = database().await;
     database.timeouts.connections = 1;
@@ -49,6 +51,7 @@ async fn a_login_nobody_waits_for_any_more_serves_the_next_request() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn requests_that_give_up_begin_no_more_logins_than_the_pool_has_places() {
     let mut database = database().await;
     (database.timeouts.connections, database.timeouts.acquire) = (2, Duration::from_secs(600));
@@ -75,6 +78,7 @@ async fn requests_that_give_up_begin_no_more_logins_than_the_pool_has_places() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn the_second_way_is_tried_again_after_a_failure() {
     let mut database = database().await;
     let (listener, there) = on_the_way(&mut database).await;
@@ -96,6 +100,7 @@ async fn the_second_way_is_tried_again_after_a_failure() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_slow_login_goes_on_while_other_attempts_to_connect_are_lost() {
     let mut database = database().await;
     database.timeouts.acquire = Duration::from_secs(30);
@@ -120,6 +125,7 @@ async fn a_slow_login_goes_on_while_other_attempts_to_connect_are_lost() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn when_logins_keep_coming_too_late_the_request_with_the_most_time_goes_first() {
     let mut database = database().await;
     (database.timeouts.connections, database.timeouts.acquire) = (1, Duration::from_secs(6));

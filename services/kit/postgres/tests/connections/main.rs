@@ -39,6 +39,7 @@ async fn number(pool: &Pool, statement: &'static str) -> i32 {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn one_connection_serves_one_statement_after_the_other() {
     let pool = one_connection().await;
     let first = number(&pool, "select pg_backend_pid()").await;
@@ -50,6 +51,7 @@ async fn one_connection_serves_one_statement_after_the_other() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_statement_on_a_warm_connection_is_one_round_trip() {
     let mut database = database().await;
     database.timeouts.connections = 1;
@@ -99,6 +101,7 @@ async fn count_on_the_way(database: &mut OneDatabase) -> Arc<AtomicU64> {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_statement_nobody_waits_for_any_more_answers_nobody_else() {
     let pool = one_connection().await;
     let slow = sqlx::query("select pg_sleep(1), 1").execute(pool.executor());
@@ -107,6 +110,7 @@ async fn a_statement_nobody_waits_for_any_more_answers_nobody_else() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_transaction_nobody_finished_is_undone() {
     let pool = one_connection().await;
     let mut transaction = pool.begin().await.unwrap();
@@ -136,6 +140,7 @@ async fn a_transaction_nobody_finished_is_undone() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_fleeting_transaction_is_one_alone() {
     let mut database = database().await;
     database.timeouts.connections = 1;
@@ -155,6 +160,7 @@ async fn a_fleeting_transaction_is_one_alone() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_refused_statement_leaves_a_connection_behind() {
     let pool = one_connection().await;
     run(&pool, "insert into thing values (1)").await;
@@ -168,6 +174,7 @@ async fn a_refused_statement_leaves_a_connection_behind() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_connection_that_was_lost_while_it_was_cold_troubles_nobody() {
     let database = database().await;
     let (pool, other) = (database.pool("postgres/test"), database.pool("postgres/test"));
@@ -183,6 +190,7 @@ async fn a_connection_that_was_lost_while_it_was_cold_troubles_nobody() {
 
 /// As after the loss of its node: the kernel would wait for a quarter of an hour.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_server_that_says_nothing_is_given_up() {
     let mut database = database().await;
     database.timeouts.statement = Duration::from_secs(1);
@@ -193,6 +201,7 @@ async fn a_server_that_says_nothing_is_given_up() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn who_finds_no_connection_in_time_is_told_so_and_many_wait_their_turn() {
     let mut database = database().await;
     database.timeouts.connections = 2;
@@ -251,6 +260,7 @@ async fn forward(mut client: TcpStream, mut server: TcpStream, away: Arc<AtomicB
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_change_of_primary_is_a_delay_and_no_error() {
     let mut database = database().await;
     let away = pooler(&mut database).await;
@@ -269,6 +279,7 @@ async fn a_change_of_primary_is_a_delay_and_no_error() {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn nobody_waits_long_for_a_server_that_has_long_been_away() {
     const PATIENCE: Duration = Duration::from_secs(1);
     let mut database = database().await;
@@ -294,6 +305,7 @@ async fn nobody_waits_long_for_a_server_that_has_long_been_away() {
 
 /// As after a change of primary, when a connection leads to the former one.
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_statement_waits_for_a_server_that_writes() {
     let mut database = database().await;
     database.timeouts.connections = 1;
@@ -314,6 +326,7 @@ async fn set_read_only(pool: &Pool, value: bool) {
 }
 
 #[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_worker_waits_only_once_for_a_server_that_is_away() {
     let mut database = database().await;
     (database.timeouts.connections, database.timeouts.acquire) = (1, COLD);

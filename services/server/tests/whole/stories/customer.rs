@@ -35,6 +35,7 @@ async fn furnish(merchant: &Person) -> anyhow::Result<[Uuid; 3]> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 #[rustfmt::skip]
 async fn a_customers_month() -> anyhow::Result<()> {
     let shop = Shop::open().await?;

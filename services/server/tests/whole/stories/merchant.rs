@@ -3,6 +3,7 @@ use crate::shop::Shop;
 use serde_json::json;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 #[rustfmt::skip]
 async fn a_merchants_week() -> anyhow::Result<()> {
     let shop = Shop::open().await?;

@@ -39,6 +39,7 @@ async fn visit(provider: &StandIn, nobody: &Person, groups: &[&str]) -> Result<V
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 #[rustfmt::skip]
 async fn a_shop_that_is_open() -> Result<()> {
     let (stripe, provider) = tokio::join!(Stripe::start(Ipv4Addr::LOCALHOST.into()), StandIn::identity_provider());

@@ -15,11 +15,13 @@ fn passes(file: &str, tests: usize) {
 }
 
 #[test]
+#[ignore = "needs Python; ./shop test runs it"]
 fn only_a_partial_database_is_touched() {
     passes("start_test.py", 19);
 }
 
 #[test]
+#[ignore = "needs Python; ./shop test runs it"]
 fn clients_wait_for_the_next_primary() {
     passes("switchover_test.py", 7);
 }

@@ -6,6 +6,7 @@ use std::process::Command;
 const MODULE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../images/rabbitmq/shop_membership.erl");
 
 #[test]
+#[ignore = "needs Erlang; ./shop test runs it"]
 fn an_empty_node_never_founds_a_second_cluster() {
     let test = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/shop_membership.escript");
     let done = Command::new("escript")

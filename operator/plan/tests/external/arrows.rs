@@ -63,7 +63,7 @@ const ALLOWED: [(&str, &[&str]); 12] = [
 /// What would let `plan` do something.
 const IMPURE: [&str; 8] = ["tokio", "sqlx", "redis", "lapin", "reqwest", "rand", "tracing", "axum"];
 
-fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
+pub fn metadata() -> Value {
     let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".into());
     let output = Command::new(cargo)
         .args(["metadata", "--format-version=1", "--no-deps", "--offline"])
@@ -75,7 +75,11 @@ fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
         "cargo metadata: {}",
         String::from_utf8_lossy(&output.stderr)
     );
-    let metadata: Value = serde_json::from_slice(&output.stdout).expect("cargo metadata prints JSON");
+    serde_json::from_slice(&output.stdout).expect("cargo metadata prints JSON")
+}
+
+fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
+    let metadata = metadata();
     let name = |value: &Value| value["name"].as_str().unwrap_or_default().to_owned();
     let normal = |package: &Value| {
         let all = package["dependencies"].as_array().cloned().unwrap_or_default();

@@ -1,0 +1,6 @@
+//! Checks of what lies outside the compiled planner: the manifests of the crates, and the code that runs in pods.
+
+mod arrows;
+mod membership;
+mod scripts;
+mod test_targets;
