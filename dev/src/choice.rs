@@ -94,7 +94,7 @@ impl Choice {
 
     pub fn keep(&self, place: &Place) -> Result<()> {
         user::make_folder(&place.state())?;
-        user::write_private(&file(place), &serde_json::to_vec(self)?).context("cannot note what was chosen")
+        user::write_private(&file(place), &serde_json::to_vec(self)?).context("cannot save the selected options")
     }
 }
 
@@ -125,7 +125,7 @@ pub fn build(place: &Place) -> Build {
 fn choose_version(created: Option<Kubernetes>, asked: Kubernetes) -> Result<Kubernetes, Failure> {
     if !HAS_PACKAGES && asked != Kubernetes::FromSource {
         let what = format!("Kubernetes {} is available for x86-64 only", asked.name());
-        return Err(Failure::new(what).way_out("leave out --kubernetes"));
+        return Err(Failure::new(what).way_out("omit --kubernetes"));
     }
     match created.filter(|it| *it != asked) {
         Some(created) => Err(only_anew(
@@ -141,12 +141,12 @@ fn choose(kept: Option<Choice>, nodes: Option<u8>, size: Option<Size>, ipv6: boo
     let nodes = nodes.unwrap_or(before.nodes);
     // Pods and volumes belong to nodes, and the cluster remembers them while it is down.
     if let Some(kept) = kept.filter(|kept| nodes < kept.nodes) {
-        let what = format!("{} nodes, {nodes} were asked for", kept.nodes);
+        let what = format!("{} nodes, but {nodes} were requested", kept.nodes);
         return Err(only_anew(&what, &format!("--nodes {nodes}")));
     }
     // Certificates and Services hold addresses.
     if ipv6 && kept.is_some_and(|kept| kept.family != Family::Ipv6) {
-        return Err(only_anew("IPv4 addresses, IPv6 was asked for", "--ipv6"));
+        return Err(only_anew("IPv4 addresses, but IPv6 was requested", "--ipv6"));
     }
     // Shards of orders and of Redis stay as they were made.
     match (kept.map(|kept| kept.size), size) {

@@ -109,7 +109,7 @@ fn finished(command: &Command, done: &std::process::Output) -> Result<String> {
     }
     let said = String::from_utf8_lossy(&done.stderr);
     let lines: Vec<&str> = said.lines().filter(|line| !line.trim().is_empty()).collect();
-    let last = lines.last().copied().unwrap_or("it said nothing");
+    let last = lines.last().copied().unwrap_or("no output");
     Err(Failure::new(format!("{} failed: {last}", short(command))).into())
 }
 

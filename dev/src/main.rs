@@ -48,7 +48,7 @@ use verbs::{browser, dashboards, down, fleet, fuzz, images as images_verb, load,
     name = "shop",
     bin_name = "./shop",
     version,
-    about = "A whole shop on a real Kubernetes cluster, on this machine",
+    about = "Run a complete shop on a local Kubernetes cluster",
     arg_required_else_help = true
 )]
 struct Cli {
@@ -60,9 +60,9 @@ struct Cli {
 enum Verb {
     /// Start everything: tools, images, cluster, operator, a demo shop, and a test order
     Up(up::Up),
-    /// Stop it; nothing is left running
+    /// Stop the embedded cluster and all of its processes
     Down(down::Down),
-    /// Show what is running
+    /// Show the status of the nodes and shops
     Status,
     /// Print exports for KUBECONFIG and PATH: eval "$(./shop env)"
     Env,
@@ -72,23 +72,23 @@ enum Verb {
     Images(images_verb::Images),
     /// Run every check: format, lints, tests, charts, cluster, end to end
     Test(suite::Test),
-    /// Load with random faults and an audit, and the long end-to-end tests, in rounds with printed seeds
+    /// Run soak tests in seeded rounds: load with random faults, an audit, and the long end-to-end tests
     Soak(soak::Soak),
-    /// Fill the demo shop: products with stock to sell
+    /// Add products and stock to the demo shop
     Seed(seed::Seed),
     /// Generate customer load on the running shop; ./shop load -- --help lists the settings
     Load(load::ShopLoadArgs),
-    /// Compare what the shop acknowledged under load with its orders, stock, payments and mails
+    /// Check the orders acknowledged under load against the stored orders, stock, payments and emails
     Audit(load::ShopLoadArgs),
-    /// Measure the running shop; ./shop bench -- --help lists the parts
+    /// Benchmark the running shop; ./shop bench -- --help lists the benchmarks
     Bench(load::ShopLoadArgs),
-    /// Measure what observability or TLS costs, with one shop that has it and one that has not
+    /// Measure the overhead of observability or TLS by comparing two shops, with the feature on and off
     Overhead(overhead::Overhead),
-    /// Measure the operator with many shops on simulated nodes, beside another operator
+    /// Benchmark the operator with many shops on simulated nodes, and compare it with another operator
     Fleet(fleet::Fleet),
-    /// Send generated requests to every operation of the running shop and check the answers against its OpenAPI documents
+    /// Fuzz every API operation of the running shop and validate the responses against its OpenAPI documents
     Fuzz(fuzz::Fuzz),
-    /// Use the storefront and the back office of the running shop in Chromium
+    /// Test the storefront and the back office of the running shop in Chromium
     Browser(browser::Browser),
     /// Inject a fault into one node: cut, heal, freeze, thaw, kill, start
     Node(node::NodeArgs),

@@ -50,7 +50,7 @@ pub fn claim(place: &Place, nodes: u8) -> Result<()> {
         checkout: place.checkout.clone(),
         nodes,
     };
-    std::fs::write(owner_file(), serde_json::to_vec(&owner)?).context("the owner's record cannot be written")
+    std::fs::write(owner_file(), serde_json::to_vec(&owner)?).context("cannot write the cluster's ownership record")
 }
 
 pub fn release() {
@@ -59,7 +59,7 @@ pub fn release() {
 
 /// Waits for nobody: either we are the only one at work, or the error says who is.
 pub fn lock(place: &Place, take_over: bool) -> Result<Lock> {
-    std::fs::create_dir_all(RUNTIME).with_context(|| format!("{RUNTIME} cannot be made: are you root?"))?;
+    std::fs::create_dir_all(RUNTIME).with_context(|| format!("cannot create {RUNTIME}: are you root?"))?;
     let path = Path::new(RUNTIME).join("lock");
     let mut file = OpenOptions::new()
         .read(true)
@@ -71,7 +71,7 @@ pub fn lock(place: &Place, take_over: bool) -> Result<Lock> {
     if let Some(worker) = try_lock(&mut file)? {
         if !take_over {
             return Err(
-                Failure::new(format!("another ./shop is at work (process {})", worker.pid))
+                Failure::new(format!("another ./shop is running (process {})", worker.pid))
                     .detail(format!("it belongs to {}", worker.checkout.display()))
                     .way_out("wait for it, or stop it with --take-over")
                     .into(),
@@ -81,7 +81,7 @@ pub fn lock(place: &Place, take_over: bool) -> Result<Lock> {
             process::signal(worker.pid, "TERM");
         }
         wait::until(
-            "the other ./shop to end",
+            "termination of the other ./shop",
             Duration::from_secs(30),
             Duration::from_millis(100),
             || {
@@ -114,13 +114,13 @@ fn try_lock(file: &mut File) -> Result<Option<Worker>> {
             file.rewind()?;
             file.read_to_string(&mut text)?;
             let unknown = Worker {
-                checkout: PathBuf::from("a checkout that did not leave its name"),
+                checkout: PathBuf::from("an unknown checkout"),
                 pid: 0,
                 started: 0,
             };
             Ok(Some(serde_json::from_str(&text).unwrap_or(unknown)))
         }
-        Err(TryLockError::Error(error)) => Err(error).context("the lock cannot be taken"),
+        Err(TryLockError::Error(error)) => Err(error).context("cannot acquire the lock"),
     }
 }
 
@@ -129,10 +129,10 @@ pub fn make_room(place: &Place, take_over: bool) -> Result<()> {
     match current() {
         Some(owner) if owner.checkout != place.checkout => {
             if !take_over {
-                return Err(Failure::new("a cluster of another checkout runs on this machine")
+                return Err(Failure::new("another checkout's cluster is running on this machine")
                     .detail(format!("it belongs to {}", owner.checkout.display()))
                     .way_out(format!(
-                        "{}/shop down, or --take-over to stop it from here",
+                        "run {}/shop down, or use --take-over to stop that cluster",
                         owner.checkout.display()
                     ))
                     .into());
@@ -154,6 +154,6 @@ pub fn running(place: &Place) -> Result<Owner> {
                 .way_out("./shop up --take-over stops it and starts one here")
                 .into(),
         ),
-        None => Err(Failure::new("no cluster runs here").way_out("./shop up").into()),
+        None => Err(Failure::new("no cluster is running").way_out("./shop up").into()),
     }
 }

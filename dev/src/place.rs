@@ -39,11 +39,11 @@ impl Place {
         let checkout = match std::env::var_os("SHOP_CHECKOUT") {
             Some(path) => PathBuf::from(path),
             None => {
-                let here = std::env::current_dir().context("the current folder cannot be read")?;
+                let here = std::env::current_dir().context("cannot read the current directory")?;
                 match here.ancestors().find(|folder| folder.join("dev/Cargo.toml").is_file()) {
                     Some(folder) => folder.to_path_buf(),
                     None => bail!(
-                        "{} is not inside a checkout: run ./shop from its folder",
+                        "{} is not inside a checkout: run ./shop from the repository root",
                         here.display()
                     ),
                 }

@@ -103,7 +103,8 @@ impl Records {
             .stderr(file);
         let child = line.spawn().with_context(|| format!("cannot start {}", daemon.name))?;
         let pid = i32::try_from(child.id()).context("pid out of range")?;
-        let started = start_time(pid).ok_or_else(|| Failure::new(format!("{} ended at once", daemon.name)).log(log))?;
+        let started =
+            start_time(pid).ok_or_else(|| Failure::new(format!("{} exited immediately", daemon.name)).log(log))?;
         let record = Record {
             pid,
             started,

@@ -18,7 +18,7 @@ pub fn is_this() -> bool {
 }
 
 pub fn run() -> Result<ExitCode> {
-    let program = std::env::current_exe().context("this program is not found")?;
+    let program = std::env::current_exe().context("cannot find the current executable")?;
     let mut worker = Command::new(program)
         .arg0(WORKER)
         .args(std::env::args_os().skip(1))

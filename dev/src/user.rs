@@ -56,7 +56,7 @@ pub fn make_folder(folder: &Path) -> Result<()> {
     match std::fs::create_dir(folder) {
         Ok(()) => chown(folder),
         Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
-        Err(error) => Err(error).with_context(|| format!("cannot make {}", folder.display())),
+        Err(error) => Err(error).with_context(|| format!("cannot create {}", folder.display())),
     }
 }
 

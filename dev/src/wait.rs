@@ -23,7 +23,7 @@ pub fn until<T>(what: &str, limit: Duration, pause: Duration, mut look: impl FnM
             Look::NotYet(state) => state,
         };
         if start.elapsed() >= limit {
-            return Err(Failure::new(format!("{what}: not after {}s", limit.as_secs()))
+            return Err(Failure::new(format!("{what}: timed out after {}s", limit.as_secs()))
                 .detail(format!("last seen: {state}"))
                 .into());
         }

@@ -88,7 +88,7 @@ fn lock(cache: &Path) -> Result<File> {
     match file.try_lock() {
         Ok(()) => Ok(()),
         Err(TryLockError::WouldBlock) => {
-            eprintln!("shop: another ./shop compiles or tests; waiting for it");
+            eprintln!("shop: waiting for another ./shop to finish compiling or testing");
             file.lock()
         }
         Err(TryLockError::Error(error)) => Err(error),

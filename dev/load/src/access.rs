@@ -44,7 +44,7 @@ pub fn open(access: &Access) -> anyhow::Result<Opened> {
     let databases: Databases = {
         let path = given(access.databases.as_deref(), "--databases")?;
         let text = std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))?;
-        serde_json::from_str(&text).with_context(|| format!("{} is not what --help describes", path.display()))?
+        serde_json::from_str(&text).with_context(|| format!("{} has an invalid format; see --help", path.display()))?
     };
     let hosts = databases.orders.iter().map(|shard| &shard.host);
     for host in hosts.chain([&databases.catalog.host, &databases.payments.host]) {
@@ -87,7 +87,7 @@ fn timeouts() -> Timeouts {
 }
 
 fn given<'a, T: ?Sized>(value: Option<&'a T>, flag: &str) -> anyhow::Result<&'a T> {
-    value.with_context(|| format!("{flag} is missing: the databases are needed here; ./shop passes it"))
+    value.with_context(|| format!("{flag} is required for database access; ./shop sets it"))
 }
 
 fn credentials(access: &Access, database: &str, password: Option<&str>) -> anyhow::Result<Credentials> {
@@ -107,7 +107,8 @@ fn map(path: &Path, databases: &Databases) -> anyhow::Result<ShardMap> {
     let mut map = ShardMap::parse(&text)?;
     for shard in &mut map.shards {
         let known = databases.orders.iter().find(|address| address.shard == shard.index);
-        let known = known.with_context(|| format!("--databases does not know shard {} of the map", shard.index))?;
+        let known =
+            known.with_context(|| format!("--databases has no entry for shard {} of the shard map", shard.index))?;
         let address = Address {
             host: known.host.clone(),
             port: known.port,

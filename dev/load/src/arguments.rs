@@ -5,9 +5,9 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// Load, audit and benches against a running shop on this machine.
+/// Run load tests, audits and benchmarks against a shop on this machine.
 ///
-/// Ends with 0 when all is well, 1 when the shop broke a promise, 2 when the tool itself could not work.
+/// Exit status: 0 on success, 1 if the shop failed a check, 2 if the tool itself failed.
 #[derive(Parser)]
 #[command(name = "shop-load", version)]
 pub struct Arguments {
@@ -17,7 +17,7 @@ pub struct Arguments {
     pub verb: Verb,
 }
 
-/// Where the shop is.
+/// Connection settings for the shop.
 #[derive(Args, Clone)]
 pub struct Access {
     /// Base URL of the shop's gateway; loopback, 198.18.0.0/15 or fd53:686f:7000::/48.
@@ -35,51 +35,51 @@ pub struct Access {
     pub catalog_password: Option<String>,
     #[arg(long, global = true, env = "SHOP_LOAD_PAYMENTS_PASSWORD", hide_env_values = true)]
     pub payments_password: Option<String>,
-    /// After the name of a database, that of its login in use.
+    /// Suffix appended to a database name to form the name of its active login role.
     #[arg(long, global = true, env = "SHOP_LOAD_LOGIN_SUFFIX", default_value = "")]
     pub login_suffix: String,
-    /// Folder with a certificate of the shop (ca.crt, tls.crt, tls.key), if its datastores speak TLS.
+    /// Directory with a certificate of the shop (ca.crt, tls.crt, tls.key), if its datastores use TLS.
     #[arg(long, global = true, env = "SHOP_LOAD_TLS")]
     pub tls: Option<PathBuf>,
-    /// RabbitMQ's management API, with its user: says whether queues are empty and whether there are dead letters.
+    /// RabbitMQ management API, used to check for queued messages and dead letters.
     #[arg(long, global = true, env = "SHOP_LOAD_RABBITMQ")]
     pub rabbitmq: Option<String>,
     #[arg(long, global = true, env = "SHOP_LOAD_RABBITMQ_USER", default_value = "operator")]
     pub rabbitmq_user: String,
     #[arg(long, global = true, env = "SHOP_LOAD_RABBITMQ_PASSWORD", hide_env_values = true)]
     pub rabbitmq_password: Option<String>,
-    /// Signs the customers' and the merchant's tokens, so that logging in is not the load.
+    /// Seed of the key that signs customer and merchant tokens, so that logins do not dominate the load.
     #[arg(long, global = true, env = "SHOP_LOAD_TOKEN_SEED", hide_env_values = true)]
     pub token_seed: Option<String>,
-    /// Where the logs of acknowledged orders are.
+    /// Directory for the logs of acknowledged orders.
     #[arg(long, global = true, env = "SHOP_LOAD_DIR", default_value = ".shop/load")]
     pub dir: PathBuf,
 }
 
 #[derive(Subcommand)]
 pub enum Verb {
-    /// Customers browse, search, fill carts and buy, at times fixed beforehand.
+    /// Simulate customers who browse, search, fill carts and buy on a precomputed schedule.
     Load(Load),
-    /// Compare the log of acknowledged orders with shards, stock, payments and mails.
+    /// Compare the log of acknowledged orders with shards, stock, payments and emails.
     Audit(Audit),
-    /// Ratios and rates of this machine, each the median of several rounds.
+    /// Run benchmarks on this machine and report the median of several rounds.
     Bench(Bench),
-    /// Latency and CPU of a shop with observability against one without.
+    /// Compare the latency and CPU usage of shops with and without observability.
     Overhead(Overhead),
 }
 
 #[derive(Args)]
 pub struct Overhead {
-    /// The shop without: the URL of its gateway, then the UIDs of its pods, comma-separated.
+    /// The shop without observability: its gateway URL, then its pod UIDs, comma-separated.
     #[arg(long, value_delimiter = ',')]
     pub off: Vec<String>,
-    /// The same of the shop with observability.
+    /// The shop with observability, in the same format as --off.
     #[arg(long, value_delimiter = ',')]
     pub on: Vec<String>,
-    /// How long each pair lasts; two seconds more are one interval of scrapes.
+    /// Duration of each pair of measurements; the default is two seconds less than one scrape interval.
     #[arg(long = "for", value_parser = duration, default_value = "28s")]
     pub lasting: Duration,
-    /// Customers and connections. With more than the machine has cores, latency is mostly the wait for one.
+    /// Number of customers and connections. Above the number of CPUs, latency is mostly CPU contention.
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=500))]
     pub users: u32,
 }
@@ -95,34 +95,34 @@ pub struct Load {
     /// How long new customers keep arriving: 20s, 5m, 1h.
     #[arg(long = "for", value_parser = duration, default_value = "20s")]
     pub lasting: Duration,
-    /// Stop earlier when standard input ends (mixed).
+    /// Stop early when standard input is closed (mixed).
     #[arg(long)]
     pub until_eof: bool,
-    /// Journeys begun per second, on average (mixed).
+    /// Average number of user journeys started per second (mixed).
     #[arg(long, default_value_t = JOURNEYS_PER_SECOND, value_parser = clap::value_parser!(u32).range(1..=5_000))]
     pub rate: u32,
-    /// Customers, who are registered first; in `hot` also how many buy at the same time.
+    /// Number of customers to register before the run; in `hot`, also the number of concurrent buyers.
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=2_000))]
     pub users: u32,
-    /// Customers log in for their tokens, as real ones do. Else those are signed here, with the key that the shop had at first.
+    /// Obtain customer tokens by logging in. By default, tokens are signed locally with the shop's initial key.
     #[arg(long)]
     pub log_in: bool,
-    /// The same seed asks for the same journeys at the same times; printed when chosen here.
+    /// Random seed; the same seed produces the same journeys and schedule. Generated and printed if omitted.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Percent of checkouts paid by other tokens than `tok_ok`.
+    /// Percentages of checkouts that use payment tokens other than `tok_ok`.
     #[arg(long, default_value = PAYMENTS)]
     pub payment: String,
-    /// Percent of orders their customers cancel at once.
+    /// Percentage of orders that customers cancel immediately.
     #[arg(long, default_value_t = CANCELLED_PERCENT, value_parser = clap::value_parser!(u32).range(0..=100))]
     pub cancel: u32,
-    /// Checkouts (hot).
+    /// Number of checkouts (hot).
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub checkouts: u32,
     /// Units on sale (hot).
     #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub units: u32,
-    /// The product everybody wants (hot); the first of the catalogue without it.
+    /// The product that all customers order (hot); defaults to the first product in the catalogue.
     #[arg(long)]
     pub product: Option<uuid::Uuid>,
     #[arg(short, long, value_enum, default_value_t = Output::Text)]
@@ -131,10 +131,10 @@ pub struct Load {
 
 #[derive(Args)]
 pub struct Audit {
-    /// How long what is under way may take to finish.
+    /// How long to wait for in-flight work to finish.
     #[arg(long, value_parser = duration, default_value = "60s")]
     pub wait: Duration,
-    /// The log to audit; the newest in the folder without it.
+    /// The log to audit; defaults to the newest log in --dir.
     #[arg(long)]
     pub log: Option<PathBuf>,
     #[arg(short, long, value_enum, default_value_t = Output::Text)]
@@ -143,37 +143,37 @@ pub struct Audit {
 
 #[derive(Args)]
 pub struct Bench {
-    /// Rounds, of which the median counts.
+    /// Number of rounds; the median is reported.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=20))]
     pub rounds: u32,
     /// How long each measurement lasts.
     #[arg(long = "for", value_parser = duration, default_value = "10s")]
     pub lasting: Duration,
-    /// Parts to run, comma-separated; without it all but `overload` and `capacity`.
+    /// Benchmarks to run, comma-separated; defaults to all except `overload` and `capacity`.
     #[arg(long, value_enum, value_delimiter = ',')]
     pub only: Vec<Part>,
-    /// Instead: compare a gateway with a bare Envoy in its pod, at this URL, as `./shop overhead --gateway` does.
+    /// Only compare the gateway with a plain Envoy in its pod, at this URL, as `./shop overhead --gateway` does.
     #[arg(long, conflicts_with = "only")]
     pub bare: Option<String>,
-    /// Customers and connections.
+    /// Number of customers and connections.
     #[arg(long, default_value_t = 32, value_parser = clap::value_parser!(u32).range(1..=500))]
     pub users: u32,
-    /// Reads per second through the gateway for the open-loop part.
+    /// Reads per second through the gateway in the open-loop benchmark.
     #[arg(long, default_value_t = 7_000, value_parser = clap::value_parser!(u32).range(1..=50_000))]
     pub reads: u32,
-    /// Milliseconds one mail takes where a checkout does everything in line.
+    /// Time to send one email during a synchronous checkout, in milliseconds.
     #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u64).range(0..=10_000))]
     pub mail_ms: u64,
-    /// Folder with the program `shop-server`, for reads with and without cache.
+    /// Directory with the `shop-server` binary, for the `cache` benchmark.
     #[arg(long, env = "SHOP_LOAD_BIN")]
     pub bin: Option<PathBuf>,
-    /// The shop's pods for `capacity`: part=uid, comma-separated.
+    /// The shop's pods for `capacity`: component=uid, comma-separated.
     #[arg(long, env = "SHOP_LOAD_PODS", value_delimiter = ',')]
     pub pods: Vec<String>,
     /// The file with the figures of the capacity model.
     #[arg(long, env = "SHOP_LOAD_MODEL")]
     pub model: Option<PathBuf>,
-    /// Redis for those reads: ip:port, comma-separated.
+    /// Redis addresses for the `cache` benchmark: ip:port, comma-separated.
     #[arg(long, env = "SHOP_LOAD_REDIS_ADDRESSES")]
     pub redis_addresses: Option<String>,
     #[arg(long, env = "SHOP_LOAD_REDIS_MODE", default_value = "cluster")]
@@ -190,23 +190,23 @@ pub struct Bench {
 pub enum Scenario {
     /// Browse, search, cart, checkout, orders.
     Mixed,
-    /// Everybody wants the same product.
+    /// All customers order the same product.
     Hot,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Part {
-    /// Checkout asynchronous against everything in line.
+    /// Asynchronous checkout compared with synchronous checkout.
     Inline,
     /// Product reads with and without cache, and queries saved.
     Cache,
-    /// Checkouts with the whole saga drained against bare SQL.
+    /// Checkouts, including saga completion, compared with plain SQL.
     Saga,
     /// Product reads through the gateway.
     Reads,
-    /// Browsing through the edge cache and past it.
+    /// Browsing with and without the edge cache.
     Edge,
-    /// Checkouts that succeed in time when twice as many arrive as the shop can take.
+    /// Checkouts that succeed in time at twice the shop's capacity.
     Overload,
     /// Memory of each service's process.
     Memory,
@@ -229,15 +229,15 @@ fn duration(text: &str) -> Result<Duration, String> {
         "s" => 1_000,
         "m" => 60_000,
         "h" => 3_600_000,
-        _ => return Err(format!("`{text}`: say 500ms, 20s, 5m or 1h")),
+        _ => return Err(format!("`{text}`: expected a duration such as 500ms, 20s, 5m or 1h")),
     };
     let number: u64 = number
         .parse()
-        .map_err(|_| format!("`{text}` has no number: say 20s or 5m"))?;
+        .map_err(|_| format!("`{text}` has no number: expected a duration such as 20s or 5m"))?;
     let lasting = Duration::from_millis(number.saturating_mul(millis));
     let most = Duration::from_secs(6 * 3600);
     match lasting.is_zero() || lasting > most {
-        true => Err(format!("`{text}` must be more than nothing and at most 6h")),
+        true => Err(format!("`{text}` must be greater than zero and at most 6h")),
         false => Ok(lasting),
     }
 }

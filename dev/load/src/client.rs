@@ -27,7 +27,7 @@ pub fn connect(gateway: &str) -> anyhow::Result<Client> {
         .connect_timeout(shop_kit_network::ATTEMPT_DELAY)
         .no_proxy()
         .build()
-        .context("cannot make an HTTP client")?;
+        .context("cannot create an HTTP client")?;
     Ok(Client::new(http, gateway))
 }
 

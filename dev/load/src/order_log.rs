@@ -82,7 +82,7 @@ impl OrderLog {
 
     /// A new file in the folder, named by time.
     pub fn create(folder: &Path, run: Uuid) -> anyhow::Result<Self> {
-        std::fs::create_dir_all(folder).with_context(|| format!("cannot make {}", folder.display()))?;
+        std::fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
         // An id of version 7 sorts by time.
         let path = folder.join(format!("{run}.jsonl"));
         let file = OpenOptions::new().create_new(true).append(true).open(&path);
@@ -101,7 +101,7 @@ impl OrderLog {
             return Ok(());
         };
         let (done, written) = oneshot::channel();
-        let gone = || anyhow!("the log {} cannot be written any more", self.path.display());
+        let gone = || anyhow!("cannot append to the log {}", self.path.display());
         entries.send((line, done)).map_err(|_| gone())?;
         written.await.map_err(|_| gone())?.with_context(gone)
     }

@@ -18,7 +18,7 @@ pub fn url(text: &str) -> anyhow::Result<String> {
         .with_context(|| format!("`{text}` must begin with http:// or https://"))?;
     let authority = rest.split('/').next().unwrap_or_default();
     if authority.contains('@') {
-        bail!("`{text}` must not name a user: the host would be what follows");
+        bail!("`{text}` must not contain a user name");
     }
     let host = match authority.strip_prefix('[') {
         Some(six) => six.split(']').next().unwrap_or_default(),
@@ -30,7 +30,7 @@ pub fn url(text: &str) -> anyhow::Result<String> {
 
 pub fn host(text: &str) -> anyhow::Result<()> {
     let refused =
-        || format!("`{text}` is no target: only loopback, 198.18.0.0/15 and fd53:686f:7000::/48 are, by number");
+        || format!("`{text}` is not allowed: use localhost, a loopback IP, 198.18.0.0/15 or fd53:686f:7000::/48");
     if text == "localhost" {
         return Ok(());
     }

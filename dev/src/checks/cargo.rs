@@ -38,7 +38,7 @@ pub fn format(place: &Place) -> Result<((), String)> {
             .way_out("cargo fmt --all")
             .log(&log)
     })?;
-    Ok(((), "cargo fmt has nothing to change".into()))
+    Ok(((), "the code is formatted".into()))
 }
 
 /// Lints and tests.
@@ -52,7 +52,7 @@ pub fn compile(place: &Place, step: &Step<'_>) -> Result<((), String)> {
             .into());
     }
     command::logged(workspace.quick("build").arg("--all-targets"), &log)
-        .map_err(|_| Failure::new("it does not compile").log(&log))?;
+        .map_err(|_| Failure::new("the code does not compile").log(&log))?;
     let warnings = outcome::warnings(&String::from_utf8_lossy(&std::fs::read(&log)?));
     if !warnings.is_empty() {
         let mut failure = Failure::new("clippy reports warnings").log(&log);
@@ -61,7 +61,7 @@ pub fn compile(place: &Place, step: &Step<'_>) -> Result<((), String)> {
         }
         return Err(failure.into());
     }
-    Ok(((), "no warning".into()))
+    Ok(((), "no warnings".into()))
 }
 
 /// Unit, snapshot, property, story and datastore tests: all that need no cluster.
@@ -178,7 +178,7 @@ fn verdict(outcome: &Outcome, tally: &Tally, log: &Path) -> Result<((), String)>
     tally.count_tests(outcome);
     let what = match () {
         () if !outcome.failed.is_empty() => format!("failed: {}", outcome::names(&outcome.failed)),
-        () if outcome.broken => "the tests did not run to their end".into(),
+        () if outcome.broken => "the tests did not finish".into(),
         () if outcome.passed == 0 => "no test was run".into(),
         () => return Ok(((), format!("{} passed", outcome.passed))),
     };

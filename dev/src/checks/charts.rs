@@ -44,14 +44,14 @@ pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
             command
         };
         command::logged(&mut with_values(&["lint", "--strict"]), &log)
-            .map_err(|_| Failure::new(format!("helm lint refuses charts/{chart}")).log(&log))?;
+            .map_err(|_| Failure::new(format!("helm lint failed for charts/{chart}")).log(&log))?;
         let rendered = command::output(&mut with_values(&[
             "template",
             "test",
             "--api-versions",
             "monitoring.coreos.com/v1",
         ]))?;
-        objects += well_formed(&rendered).with_context(|| format!("charts/{chart} renders badly"))?;
+        objects += well_formed(&rendered).with_context(|| format!("charts/{chart} renders invalid manifests"))?;
     }
     step.say("alerts");
     let tests = alerts(place, &log)?;
@@ -70,7 +70,7 @@ fn alerts(place: &Place, log: &Path) -> Result<usize> {
     let tests: Vec<PathBuf> = entries.map(|entry| Ok(entry?.path())).collect::<Result<_>>()?;
     let promtool = |verb: &str, files: &[PathBuf]| {
         command::logged(user::command("promtool").args([verb, "rules"]).args(files), log)
-            .map_err(|_| Failure::new(format!("promtool {verb} rules refuses the alerts")).log(log))
+            .map_err(|_| Failure::new(format!("promtool {verb} rules failed for the alerts")).log(log))
     };
     promtool(
         "check",

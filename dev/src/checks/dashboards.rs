@@ -43,7 +43,11 @@ pub fn pages(place: &Place, step: &Step<'_>, target: &Target, screenshots: Optio
     let viewer = Viewer::ensure(place, &|text| step.say(text))?;
     step.say("opening every page in Chromium");
     let found = findings(viewer.task("pages", &settings))?;
-    verdict(found, "every panel and an order's trace draw", "not everything draws")
+    verdict(
+        found,
+        "all panels and an order's trace render",
+        "some panels or traces do not render",
+    )
 }
 
 /// The metrics of panels whose value never changed in that time, each with a panel that names it.
@@ -56,14 +60,14 @@ pub fn unmoved(place: &Place, target: &Target, since: Duration) -> Result<Vec<St
 
 pub fn all_moved(place: &Place, target: &Target, since: Duration) -> Result<((), String)> {
     let found = unmoved(place, target, since)?;
-    verdict(found, "every metric moved", "these metrics never moved")
+    verdict(found, "every metric changed", "these metrics never changed")
 }
 
 fn findings(mut task: Command) -> Result<Vec<String>> {
     let done = task.stdin(Stdio::null()).output().context("cannot start node")?;
     let said = String::from_utf8_lossy(&done.stderr);
     ensure!(done.status.success(), "the viewer failed: {}", said.trim());
-    serde_json::from_slice(&done.stdout).context("the viewer ended without a result")
+    serde_json::from_slice(&done.stdout).context("the viewer exited without a result")
 }
 
 fn verdict(findings: Vec<String>, passed: &str, failed: &str) -> Result<((), String)> {

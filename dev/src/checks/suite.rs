@@ -49,10 +49,10 @@ pub struct Test {
     #[arg(long = "step", value_name = "STEP", conflicts_with = "fast")]
     #[arg(value_parser = PossibleValuesParser::new([&WITHOUT_CLUSTER[..], &ON_CLUSTER].concat()))]
     pub steps: Vec<String>,
-    /// Version of Kubernetes in the embedded cluster [default: what the cluster has, at first 1.34 on x86-64]
+    /// Kubernetes version of the embedded cluster [default: the current version; initially 1.34 on x86-64]
     #[arg(long, value_enum, conflicts_with = "fast")]
     pub kubernetes: Option<Kubernetes>,
-    /// Stop another checkout's cluster first (does so by itself when CI=true)
+    /// Stop another checkout's cluster first (automatic when CI=true)
     #[arg(long)]
     pub take_over: bool,
 }
@@ -139,7 +139,7 @@ impl Run<'_> {
     fn on_cluster(&self, kubernetes: Option<Kubernetes>) {
         let (place, log) = (self.place, self.place.log("test-up"));
         let _ = std::fs::remove_file(&log);
-        let fails = |_| Failure::new("./shop up fails").log(&log);
+        let fails = |_| Failure::new("./shop up failed").log(&log);
         let platform = self.step("cluster", |step| {
             // The demo shop that the end-to-end tests are written for.
             let flags = up::Up {
@@ -167,9 +167,9 @@ impl Run<'_> {
                 .open_shop(place, &Screen::within(2, step, log.clone()))
                 .map_err(fails)?;
             // A shop is Ready before its standbys and Redis replicas have started, and they take the CPUs until then.
-            step.say("waiting until it has settled");
+            step.say("waiting for the shop to stabilize");
             wreck::wait_until_settled(place).map_err(|error| wreck::explain(place, &error))?;
-            Ok(((), "it has settled and confirmed an order".into()))
+            Ok(((), "the shop is stable and confirmed an order".into()))
         });
         if opened.is_some() {
             self.on_demo_shop();
@@ -182,7 +182,7 @@ impl Run<'_> {
         self.step("isolation", |step| soak::check(place, step, RoundKind::Isolation, &[]));
         self.step("end-to-end", |step| cargo::on_the_demo_shop(place, step, &self.tally));
         if self.has_failed("end-to-end") && wreck::wait_until_settled(place).is_err() {
-            screen_line!("The demo shop does not recover, so the remaining steps are not run.");
+            screen_line!("The demo shop did not recover, so the remaining steps are skipped.");
             return;
         }
         let drills = &soak::drills::IN_EVERY_TEST;
@@ -203,7 +203,7 @@ impl Run<'_> {
             self.step("panels", |step| dashboards::pages(place, step, &Target::demo(), None));
             let Some(alerts) = alerts else { return };
             self.step("alerts", |step| {
-                step.say("three faults, each ended by its runbook");
+                step.say("three faults, each resolved by its runbook");
                 let fired = alerts.join().map_err(|_| anyhow::anyhow!("the alert tests panicked"))?;
                 fired.map_err(|error| wreck::explain(place, &error))
             });

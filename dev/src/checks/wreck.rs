@@ -22,10 +22,15 @@ pub fn wait_until_settled(place: &Place) -> Result<()> {
     /// Long enough for a rolling restart of all databases on a slow machine.
     const LIMIT: Duration = Duration::from_secs(600);
     let kube = Cluster::kube(place)?;
-    wait::until_ok("the demo shop settles", LIMIT, Duration::from_secs(2), || {
-        let shop = demo::get(&kube)?.context("there is no demo shop")?;
-        progress::unsettled(&shop).map_or(Ok(()), |why| Err(anyhow!(why)))
-    })
+    wait::until_ok(
+        "waiting for the demo shop to stabilize",
+        LIMIT,
+        Duration::from_secs(2),
+        || {
+            let shop = demo::get(&kube)?.context("there is no demo shop")?;
+            progress::unsettled(&shop).map_or(Ok(()), |why| Err(anyhow!(why)))
+        },
+    )
 }
 
 /// The error, with what is wrong in the cluster.

@@ -35,7 +35,7 @@ impl AddonImages {
     pub fn ensure(place: &Place, tools: &[&Tool], log: &Path) -> Result<()> {
         for tool in tools {
             if !registry::has(&name(tool), &tag(place, tool)?) {
-                push(place, tool, log).with_context(|| format!("the image of {} cannot be made", tool.name))?;
+                push(place, tool, log).with_context(|| format!("cannot build the image of {}", tool.name))?;
             }
         }
         Ok(())

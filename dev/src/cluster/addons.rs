@@ -53,7 +53,7 @@ pub fn ensure(place: &Place, kube: &Kube, addon: &Addon, images: &AddonImages, f
         return Ok(());
     }
     kube.apply(&objects)?;
-    std::fs::write(&marker, digest).context("cannot note what was applied")
+    std::fs::write(&marker, digest).context("cannot record the applied manifests")
 }
 
 pub fn wait_until_available(place: &Place, kube: &Kube, addon: &Addon) -> Result<()> {
@@ -73,7 +73,8 @@ pub fn wait_until_available(place: &Place, kube: &Kube, addon: &Addon) -> Result
     )
     .map_err(|error| {
         let _ = std::fs::remove_file(addon.marker(place));
-        let mut failure = Failure::new(error.to_string()).way_out("kubectl -n kube-system describe pods says more");
+        let mut failure =
+            Failure::new(error.to_string()).way_out("for details, run kubectl -n kube-system describe pods");
         failure.details = crate::failure::explain(&error, 0);
         failure.into()
     })
@@ -106,7 +107,7 @@ fn objects(place: &Place, addon: &Addon, images: &AddonImages, family: Family) -
             let name = container["image"].as_str().context("a container has an image")?;
             let image = by_name
                 .get(name)
-                .with_context(|| format!("no image is made for {name}"))?;
+                .with_context(|| format!("no image is built for {name}"))?;
             container["image"] = json!(image);
         }
     }

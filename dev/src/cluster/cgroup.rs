@@ -215,7 +215,7 @@ impl Cgroups {
 }
 
 fn make(folder: &Path) -> Result<()> {
-    std::fs::create_dir_all(folder).with_context(|| format!("cannot make the cgroup {}", folder.display()))
+    std::fs::create_dir_all(folder).with_context(|| format!("cannot create the cgroup {}", folder.display()))
 }
 
 /// Version 2: lets child groups use every controller there is.

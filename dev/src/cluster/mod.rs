@@ -173,7 +173,7 @@ impl<'a> Cluster<'a> {
             Ok(if process::listens(record.pid, port) && answers() {
                 Look::Ready(())
             } else {
-                Look::NotYet(format!("it does not answer on port {port}"))
+                Look::NotYet(format!("no response on port {port}"))
             })
         })
         .map_err(|error| match error.downcast::<Failure>() {
@@ -183,7 +183,7 @@ impl<'a> Cluster<'a> {
     }
 
     fn alive(&self, name: &str) -> Result<Record, Failure> {
-        let ended = || Failure::new(format!("{name} ended")).log(self.place.log(name));
+        let ended = || Failure::new(format!("{name} exited")).log(self.place.log(name));
         self.records.alive(name).ok_or_else(ended)
     }
 
@@ -226,7 +226,7 @@ impl<'a> Cluster<'a> {
                     format!(
                         "{}: {}",
                         node["metadata"]["name"].as_str().unwrap_or("?"),
-                        why.unwrap_or("no report")
+                        why.unwrap_or("no status reported")
                     )
                 })
                 .collect();
@@ -258,8 +258,8 @@ fn now() -> String {
 fn add_port_owner(failure: Failure, port: u16) -> Failure {
     match process::listeners(port).first() {
         Some(other) => failure
-            .detail(format!("{other} listens on its port {port}"))
-            .way_out("stop that, then run the same command again"),
+            .detail(format!("{other} is already listening on port {port}"))
+            .way_out("stop that process, then run the same command again"),
         None => failure,
     }
 }
@@ -268,7 +268,7 @@ fn machine() -> Result<Machine> {
     let cpus = std::thread::available_parallelism()
         .context("the number of CPUs is unknown")?
         .get();
-    let text = std::fs::read_to_string("/proc/meminfo").context("the size of the memory is unknown")?;
+    let text = std::fs::read_to_string("/proc/meminfo").context("cannot determine the memory size")?;
     let kib = text
         .lines()
         .find_map(|line| {
@@ -295,7 +295,7 @@ mod tests {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let port = listener.local_addr().unwrap().port();
         let failure = add_port_owner(Failure::new("registry ended"), port);
-        assert!(failure.details[0].ends_with(&format!("listens on its port {port}")));
+        assert!(failure.details[0].ends_with(&format!("is already listening on port {port}")));
         assert!(failure.way_out.is_some());
     }
 }

@@ -158,7 +158,7 @@ pub fn is_joined(node: Node) -> bool {
 pub fn remove() -> Result<()> {
     for handle in namespaces()? {
         let _ = command::succeeds(Command::new("ip").args(["link", "delete", &handle]));
-        ip(&["netns", "delete", &handle]).with_context(|| format!("the namespace {handle} stays"))?;
+        ip(&["netns", "delete", &handle]).with_context(|| format!("cannot delete the network namespace {handle}"))?;
     }
     allow(false);
     if link_exists(BRIDGE) {

@@ -68,7 +68,7 @@ impl Nodes<'_> {
         wait::until(&name, Duration::from_secs(30), Duration::from_millis(100), || {
             if self.records.alive(&name).is_none() {
                 let log = self.place.log(&name);
-                return Err(crate::failure::Failure::new(format!("{name} ended")).log(log).into());
+                return Err(crate::failure::Failure::new(format!("{name} exited")).log(log).into());
             }
             Ok(match std::os::unix::net::UnixStream::connect(&socket) {
                 Ok(_) => Look::Ready(()),
@@ -179,7 +179,7 @@ fn write_files(setup: &Setup) -> Result<String> {
     for (name, text) in &files {
         let file = setup.root.join(name);
         let folder = file.parent().context("a file lies in a folder")?;
-        std::fs::create_dir_all(folder).with_context(|| format!("cannot make {}", folder.display()))?;
+        std::fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
         std::fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))?;
     }
     std::fs::create_dir_all(&setup.runtime)?;

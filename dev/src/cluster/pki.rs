@@ -121,7 +121,7 @@ impl Pki<'_> {
 
     fn finish(&self, name: &str) -> Result<()> {
         std::fs::rename(self.file(&format!("{name}.new")), self.file(name))
-            .with_context(|| format!("cannot place {name}"))
+            .with_context(|| format!("cannot install {name}"))
     }
 
     fn key(&self, name: &str) -> Result<()> {

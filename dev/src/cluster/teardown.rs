@@ -90,7 +90,7 @@ pub fn unmount_below(folders: &[&Path]) -> Result<()> {
     let left = mounts_below(folders)?;
     anyhow::ensure!(
         left.is_empty(),
-        "{} mounts stay, first {}",
+        "{} mounts remain, including {}",
         left.len(),
         left[0].display()
     );

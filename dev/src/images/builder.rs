@@ -40,7 +40,7 @@ impl Builder {
         if works("docker") {
             return Ok(Builder::Docker);
         }
-        Err(Failure::new("nothing here builds images")
+        Err(Failure::new("no image builder found")
             .way_out("install buildah, podman or docker")
             .into())
     }
@@ -109,7 +109,7 @@ impl Builder {
             .trim()
             .to_string();
         if container.is_empty() {
-            bail!("buildah named no container");
+            bail!("buildah returned no container name");
         }
         command::logged(
             self.command()

@@ -76,13 +76,13 @@ pub fn program(place: &Place, binary: &str, log: &Path) -> Result<PathBuf> {
             return programs
                 .get(binary)
                 .cloned()
-                .with_context(|| format!("no program {binary}"));
+                .with_context(|| format!("binary {binary} not found"));
         }
     }
     anyhow::bail!("{SOURCES_CHANGED}")
 }
 
-const SOURCES_CHANGED: &str = "source files change faster than they compile: run it again when they rest";
+const SOURCES_CHANGED: &str = "source files kept changing during the build: retry when they have stopped changing";
 
 /// How often a build starts anew because a source file was saved under it.
 const TRIES: usize = 3;
@@ -164,14 +164,14 @@ fn make(
         let prepared =
             without_cargo(request, &builder, work, &others).and_then(|()| package_layers(request, &builder, &compiled));
         if let Err(error) = prepared {
-            (request.progress)("failed; waiting for the compiler to end");
+            (request.progress)("failed; waiting for the compiler to exit");
             return Err(error);
         }
         let Some(compiling) = compiling else { return Ok(true) };
         (request.progress)("compiling operator and services");
         let programs = match compiling.join() {
             Ok(programs) => programs?,
-            Err(_) => anyhow::bail!("the thread that runs cargo broke off"),
+            Err(_) => anyhow::bail!("the thread that runs cargo panicked"),
         };
         let Some(programs) = programs else { return Ok(false) };
         for item in &compiled {
@@ -179,7 +179,7 @@ fn make(
                 continue;
             };
             let file = programs.get(program.binary);
-            let file = file.with_context(|| format!("no program {}", program.binary))?;
+            let file = file.with_context(|| format!("binary {} not found", program.binary))?;
             let mut files = vec![file.clone()];
             if item.recipe.has_storefront() {
                 files.push(tools::web::Web::ensure(request.place, request.progress)?.archive());
@@ -194,7 +194,7 @@ fn make(
 fn without_cargo(request: &Request<'_>, builder: &Builder, work: &Path, items: &[&Item]) -> Result<()> {
     builder.tidy(request.log)?;
     (request.progress)("base");
-    debian::ensure(builder, work, request.log).context("the base image cannot be made")?;
+    debian::ensure(builder, work, request.log).context("cannot build the base image")?;
     let place = request.place;
     for item in items {
         let Content::Module(wanted) = item.recipe.content else {
@@ -275,7 +275,7 @@ fn lock(work: &Path, progress: &dyn Fn(&str)) -> Result<File> {
 /// For work that fetches from afar: a second try when the first failed, and the second's words if it fails as well.
 fn retry_once(log: &Path, mut work: impl FnMut() -> Result<()>) -> Result<()> {
     let Err(error) = work() else { return Ok(()) };
-    writeln!(command::open_log(log)?, "{error:#}: a second try")?;
+    writeln!(command::open_log(log)?, "{error:#}: retrying")?;
     work()
 }
 
@@ -293,7 +293,7 @@ mod tests {
             if tries == 1 { anyhow::bail!("no answer") } else { Ok(()) }
         });
         assert!(result.is_ok());
-        assert_eq!(std::fs::read_to_string(&log).unwrap(), "no answer: a second try\n");
+        assert_eq!(std::fs::read_to_string(&log).unwrap(), "no answer: retrying\n");
     }
 
     #[test]

@@ -42,7 +42,7 @@ pub fn ensure(
     if source::program_keys(workspace.folder(), build, programs)? != *keys {
         return Ok(None);
     }
-    command::logged(&mut cargo_build(&workspace, build, programs), log).context("the programs cannot be compiled")?;
+    command::logged(&mut cargo_build(&workspace, build, programs), log).context("cannot compile the binaries")?;
     for (binary, file) in &files {
         keep(&workspace.built(build, binary), file)?;
     }

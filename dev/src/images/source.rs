@@ -103,7 +103,7 @@ pub fn program_keys(checkout: &Path, build: Build, programs: &[Program]) -> Resu
         .args(["metadata", "--no-deps", "--format-version", "1", "--offline"])
         .current_dir(checkout);
     let metadata: Metadata =
-        serde_json::from_str(&command::output(&mut asked)?).context("cargo metadata changed its words")?;
+        serde_json::from_str(&command::output(&mut asked)?).context("unexpected output from cargo metadata")?;
     let compiler = command::output(user::command("rustc").arg("-vV").current_dir(checkout))?;
     let mut common = Hash::new();
     common

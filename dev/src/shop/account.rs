@@ -29,7 +29,7 @@ impl Account {
             let exec = ["-n", demo::NAMESPACE, "exec", &pod, "-c", service, "--"];
             let grant = ["/usr/bin/shop-server", "grant", "--email", &email, "--role", role];
             kube.run(&[&exec[..], &grant].concat())
-                .with_context(|| format!("no {role} could be made"))?;
+                .with_context(|| format!("cannot create the {role} account"))?;
         }
         Ok(Account { email, password })
     }

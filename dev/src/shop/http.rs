@@ -44,7 +44,7 @@ fn send(method: &[&str], url: &str, headers: &[String], body: Option<&Value>) ->
 
 fn parse(said: &str) -> Result<Answer> {
     let (body, status) = said.rsplit_once('\n').context("no answer")?;
-    let status = status.trim().parse().context("no status in the answer")?;
+    let status = status.trim().parse().context("no status in the response")?;
     Ok(Answer {
         status,
         body: serde_json::from_str(body).unwrap_or(Value::Null),

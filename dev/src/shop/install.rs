@@ -100,7 +100,7 @@ fn wait_until_available(kube: &Kube) -> Result<()> {
         let logs = kube.run(&["-n", NAMESPACE, "logs", &format!("deployment/{RELEASE}"), "--tail=15"]);
         told.details
             .extend(logs.unwrap_or_default().lines().map(|line| format!("| {line}")));
-        told.way_out(format!("kubectl -n {NAMESPACE} describe pods says more"))
+        told.way_out(format!("for details, run kubectl -n {NAMESPACE} describe pods"))
             .into()
     })
 }

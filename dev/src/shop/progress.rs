@@ -27,7 +27,7 @@ pub fn unsettled(shop: &Value) -> Option<String> {
     if !is_ready(shop) {
         let problems = problems(shop);
         return Some(if problems.is_empty() {
-            "the operator has not seen the last edit yet".into()
+            "the operator has not observed the latest generation yet".into()
         } else {
             problems.join("; ")
         });

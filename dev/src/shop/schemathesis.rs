@@ -98,7 +98,7 @@ impl Fuzzer {
     fn failure(&self, run: &Run<'_>, told: &Value, log: &Path) -> Result<anyhow::Error> {
         let findings = titles(told);
         if findings.is_empty() {
-            let what = format!("{}: the fuzzer did not get to its end", run.name);
+            let what = format!("{}: the fuzzer did not finish", run.name);
             return Ok(Failure::new(what).log(log).into());
         }
         let mut failure = Failure::new(format!("{}: {}", run.name, findings.join(", ")));
@@ -106,7 +106,7 @@ impl Fuzzer {
         for line in findings_in(&text).take(SHOWN) {
             failure = failure.detail(line);
         }
-        Ok(failure.detail(format!("all of it: {}", log.display())).into())
+        Ok(failure.detail(format!("full output: {}", log.display())).into())
     }
 }
 

@@ -22,7 +22,7 @@ impl Stores {
             let pod = pods.iter().find(|pod| pod["metadata"]["name"] == name);
             let address = pod.and_then(|pod| pod["status"]["podIP"].as_str());
             let address =
-                address.with_context(|| format!("{name} does not run: is spec.observability.mode embedded?"))?;
+                address.with_context(|| format!("{name} is not running: is spec.observability.mode embedded?"))?;
             Ok(format!("http://{}", host_port(address, port)))
         };
         Ok(Stores {

@@ -75,7 +75,7 @@ fn wait_until_confirmed(gateway: &str, headers: &[String], id: &str) -> Result<(
 /// Tries until it works or patience ends; the last error is told.
 fn patiently<T>(what: &str, attempt: impl FnMut() -> Result<T>) -> Result<T> {
     wait::until_ok(what, TIMEOUT, Duration::from_millis(500), attempt).map_err(|error| {
-        let way_out = "kubectl get shop -o wide names the part that fails";
+        let way_out = "to find the failing component, run kubectl get shop -o wide";
         Failure::of(&error).way_out(way_out).into()
     })
 }

@@ -57,7 +57,7 @@ pub fn build(place: &Place, tool: &Tool, log: &Path) -> Result<()> {
             .into(),
         Err(other) => other,
     })?;
-    std::fs::rename(&partial, &target).with_context(|| format!("cannot place {}", target.display()))
+    std::fs::rename(&partial, &target).with_context(|| format!("cannot install {}", target.display()))
 }
 
 /// The version that is pinned of the module a tool comes from; empty for our own.

@@ -20,7 +20,7 @@ const LIMIT: Duration = Duration::from_secs(20 * 60);
 
 #[derive(clap::Args, Debug)]
 pub struct Browser {
-    /// What to run [default: all but speed, which only measures]
+    /// Test suites to run [default: all except speed, which is a benchmark]
     #[arg(value_parser = PossibleValuesParser::new([&SUITES[..], &[BENCH]].concat()))]
     pub suites: Vec<String>,
 }
@@ -52,7 +52,7 @@ pub fn suite(place: &Place, name: &str) -> Result<((), String)> {
             .filter_map(move |line| line.trim_start().strip_prefix(start))
     };
     if ended.is_err() {
-        let failure = Failure::new("a test in the browser has failed").log(&log);
+        let failure = Failure::new("a browser test failed").log(&log);
         return Err(after("not ok ").fold(failure, Failure::detail).into());
     }
     let figures = String::from_iter(after("# measured: ").map(|line| format!("; {line}")));
@@ -64,5 +64,5 @@ pub fn source(place: &Place, say: &dyn Fn(&str)) -> Result<((), String)> {
     let log = place.log("test-storefront");
     let _ = std::fs::remove_file(&log);
     command::logged(&mut Web::ensure(place, say)?.node(&["check.js"]), &log)?;
-    Ok(((), "it fits the API, and is translated".into()))
+    Ok(((), "API types and translations are valid".into()))
 }

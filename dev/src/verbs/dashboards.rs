@@ -22,16 +22,16 @@ use crate::tools::{self, list, viewer::Viewer};
 pub struct Dashboards {
     #[command(flatten)]
     target: Target,
-    /// The port on 127.0.0.1
+    /// Port to listen on at 127.0.0.1
     #[arg(long, default_value_t = 3000, conflicts_with = "task")]
     port: u16,
-    /// Open every page in Chromium and check that every panel draws
+    /// Open every page in Chromium and check that every panel renders
     #[arg(long, group = "task")]
     check: bool,
-    /// With --check, save a screenshot of every page in this folder
+    /// With --check, save a screenshot of every page in this directory
     #[arg(long, value_name = "DIR", requires = "check")]
     screenshots: Option<PathBuf>,
-    /// List the panels' metrics that never changed in this time, such as 1h, and fail if there are any
+    /// List the panel metrics that did not change in this period, such as 1h, and fail if there are any
     #[arg(long, value_name = "TIME", group = "task", value_parser = period)]
     moved_since: Option<Duration>,
     /// Generate the files in dashboards/ from dev/viewer/dashboards, and lint them
@@ -110,9 +110,9 @@ fn kubectl_for(place: &Place, context: &str) -> Result<PathBuf> {
         ..Cluster::kube(place)?
     };
     kube.run(&["version", "--request-timeout=20s"]).map_err(|error| {
-        Failure::new(format!("the context {context} does not answer"))
+        Failure::new(format!("cannot reach the cluster of context {context}"))
             .detail(format!("{error:#}"))
-            .way_out("kubectl config get-contexts lists yours")
+            .way_out("to list the available contexts, run kubectl config get-contexts")
     })?;
     Ok(kube.kubectl)
 }

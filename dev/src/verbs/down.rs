@@ -13,7 +13,7 @@ use crate::screen::Screen;
 
 #[derive(clap::Args, Debug)]
 pub struct Down {
-    /// Also delete this checkout's state: the cluster with its data
+    /// Also delete this checkout's state, including the cluster and its data
     #[arg(long)]
     pub purge: bool,
     /// With --purge: also delete the tools, images and build products that all checkouts share; the next `./shop up` then
@@ -32,7 +32,7 @@ pub fn run(place: &Place, flags: &Down) -> Result<()> {
     screen.step("cluster", |step| {
         step.say("stopping");
         let text = if stop(place)? {
-            "stopped; ./shop up continues where it was"
+            "stopped; ./shop up restarts the cluster with its data"
         } else {
             "nothing was running"
         };
@@ -70,8 +70,8 @@ pub fn stop(place: &Place) -> Result<bool> {
     if left.is_empty() {
         return Ok(!before.is_empty());
     }
-    let mut failure =
-        Failure::new("something is left").way_out("run ./shop down again; if it stays, restart the machine");
+    let mut failure = Failure::new("some cluster resources could not be removed")
+        .way_out("run ./shop down again; if the problem persists, restart the machine");
     failure.details = left;
     Err(failure.into())
 }

@@ -13,12 +13,12 @@ use crate::{command, user};
 
 #[derive(clap::Args, Debug)]
 pub struct Fleet {
-    /// It measures at each of these numbers
+    /// Numbers of shops at which to measure, in ascending order
     #[arg(long, value_delimiter = ',', default_value = "10,100,1000", value_parser = clap::value_parser!(u16).range(1..=5000))]
     pub shops: Vec<u16>,
     #[arg(long, value_delimiter = ',', default_value = "shop-operator,cloudnative-pg", value_parser = ["shop-operator", "cloudnative-pg"])]
     pub operators: Vec<String>,
-    /// To wait for each number to converge
+    /// Minutes to wait for convergence at each number of shops
     #[arg(long, default_value_t = 30)]
     pub minutes: u16,
 }
@@ -41,7 +41,10 @@ const MODULES: [[&str; 4]; 2] = [
 ];
 
 pub fn run(place: &Place, flags: &Fleet) -> Result<()> {
-    ensure!(flags.shops.is_sorted_by(|one, next| one < next), "--shops must rise");
+    ensure!(
+        flags.shops.is_sorted_by(|one, next| one < next),
+        "--shops must be in ascending order"
+    );
     let mut given = json!({
         "counts": flags.shops,
         "minutes": flags.minutes,
@@ -96,7 +99,7 @@ fn build(place: &Place, [name, module, sum, package]: [&str; 4]) -> Result<[Path
     download.current_dir("/").args(["mod", "download", "-json", module]);
     let found: Value = serde_json::from_str(&command::output(&mut download)?)?;
     ensure!(found["Sum"] == sum, "{module} has the checksum {}", found["Sum"]);
-    let source = PathBuf::from(found["Dir"].as_str().context("it has no folder")?);
+    let source = PathBuf::from(found["Dir"].as_str().context("the module has no directory")?);
     let program = place.tools().join(module.replace('/', "-")).join(name);
     if !program.is_file() {
         screen_line!("building {module}");

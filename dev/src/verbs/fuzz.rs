@@ -24,13 +24,13 @@ use crate::user;
 /// is not documented
 #[derive(clap::Args, Debug)]
 pub struct Fuzz {
-    /// Only this service, such as order; may be given several times [default: all]
+    /// Test only this service, such as order; may be repeated [default: all]
     #[arg(long = "service", value_name = "NAME")]
     pub services: Vec<String>,
-    /// Random requests per operation and role, beside those that follow from the document's limits
+    /// Random requests per operation and role, in addition to the boundary cases from the OpenAPI document
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub examples: u32,
-    /// Repeats the run that printed it, as far as the shop is in the same state [default: a new one]
+    /// Seed of an earlier run to reproduce; the shop must be in the same state [default: a new seed]
     #[arg(long)]
     pub seed: Option<u64>,
 }
@@ -66,7 +66,7 @@ pub fn run(place: &Place, flags: &Fuzz) -> Result<()> {
     screen_line!("seed {seed}");
     let screen = Screen::new(1 + services.len());
     let mut fuzz = screen.step("fuzzer", |step| {
-        step.say("installing it, making accounts and a product");
+        step.say("installing Schemathesis, creating accounts and a product");
         let fuzz = Session::begin(place, flags.examples, seed)?;
         Ok((fuzz, "Schemathesis, accounts, a product in stock".into()))
     })?;
@@ -99,7 +99,7 @@ pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     let (operations, requests) = (all.operations, all.requests);
     Ok((
         (),
-        format!("{operations} operations, {requests} requests, all answers documented"),
+        format!("{operations} operations, {requests} requests, all responses documented"),
     ))
 }
 
@@ -209,7 +209,7 @@ impl<'a> Session<'a> {
         let sent = self.fuzzer.run(run, &log).map_err(|error| {
             let (service, _) = run.name.split_once('-').unwrap_or((&run.name, ""));
             let (examples, seed) = (self.fuzzer.examples, self.fuzzer.seed);
-            let way = format!("./shop fuzz --service {service} --examples {examples} --seed {seed} repeats it");
+            let way = format!("to reproduce: ./shop fuzz --service {service} --examples {examples} --seed {seed}");
             match error.downcast::<Failure>() {
                 Ok(failure) => failure.way_out(way).into(),
                 Err(other) => other,
@@ -264,7 +264,7 @@ fn served(gateway: &str, committed: &Value) -> Result<Value> {
             return Ok(answer.body);
         }
     }
-    let way = "./shop status says what runs";
+    let way = "to see what is running, run ./shop status";
     Err(Failure::new(format!("the running shop serves no document {title}"))
         .way_out(way)
         .into())

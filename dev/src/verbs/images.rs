@@ -13,7 +13,7 @@ pub struct Images {
     /// Push to this registry instead of the embedded cluster's, e.g. registry.example.com/team
     #[arg(long)]
     pub registry: Option<String>,
-    /// Write the references to this file, as values of the chart shop-operator
+    /// Write the image references to this file, as values for the shop-operator Helm chart
     #[arg(long)]
     pub values: Option<PathBuf>,
 }
@@ -62,7 +62,7 @@ pub fn build(place: &Place, registry: Option<&str>, skipped: &[&str], progress: 
         }
         crate::failure::Failure::new(format!("{error:#}"))
             .log(&log)
-            .way_out("the whole log says more; ./shop images tries again")
+            .way_out("see the full log for details; run ./shop images to retry")
             .into()
     })
 }

@@ -18,7 +18,7 @@ use crate::user;
 
 #[derive(clap::Args, Debug)]
 pub struct ShopLoadArgs {
-    /// Passed on; after -- also --help
+    /// Arguments for shop-load; use -- --help to list them
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     pub args: Vec<String>,
 }
@@ -43,7 +43,7 @@ pub fn run(place: &Place, verb: &str, passed: &ShopLoadArgs) -> Result<()> {
     if verb == "bench" && !help {
         anyhow::ensure!(
             !demo::has_engines(&Cluster::kube(place)?)?,
-            "benches measure the shop without Kafka and OpenSearch: ./shop up --engines off"
+            "benchmarks require a shop without Kafka and OpenSearch: run ./shop up --engines off"
         );
         warn_of_quick_build(place);
         let pods = demo::pods(&Cluster::kube(place)?)?;

@@ -16,15 +16,15 @@ pub struct NodeArgs {
 
 #[derive(clap::Subcommand, Debug)]
 pub enum Fault {
-    /// Pull the network cable
+    /// Disconnect the node from the network
     Cut { node: String },
-    /// Plug the network cable in again
+    /// Reconnect the node to the network
     Heal { node: String },
-    /// Stop every process of the node and its pods where it stands
+    /// Suspend all processes of the node and its pods
     Freeze { node: String },
-    /// Let them go on
+    /// Resume the processes of a frozen node
     Thaw { node: String },
-    /// Kill every process of the node and its pods at once, as a power cut would
+    /// Kill all processes of the node and its pods, simulating a power failure
     Kill { node: String },
     /// Start a killed node
     Start { node: String },
@@ -35,16 +35,16 @@ pub fn run(place: &Place, fault: &Fault) -> Result<()> {
     let cluster = Cluster::new(place, owner.nodes)?;
     let find = |name: &str| {
         Node::named(name, owner.nodes)
-            .with_context(|| format!("there is no node {name}: they are node1 to node{}", owner.nodes))
+            .with_context(|| format!("node {name} not found: valid names are node1 to node{}", owner.nodes))
     };
     let text = match fault {
         Fault::Cut { node } => {
             network::set_cable(find(node)?, false)?;
-            format!("{node} is cut off")
+            format!("{node} is disconnected")
         }
         Fault::Heal { node } => {
             network::set_cable(find(node)?, true)?;
-            format!("{node} is joined again")
+            format!("{node} is reconnected")
         }
         Fault::Freeze { node } => {
             cluster.cgroups().freeze(&find(node)?.handle(), true)?;
@@ -52,11 +52,11 @@ pub fn run(place: &Place, fault: &Fault) -> Result<()> {
         }
         Fault::Thaw { node } => {
             cluster.cgroups().freeze(&find(node)?.handle(), false)?;
-            format!("{node} goes on")
+            format!("{node} is resumed")
         }
         Fault::Kill { node } => {
             kill(place, &cluster, find(node)?)?;
-            format!("{node} is dead")
+            format!("{node} was killed")
         }
         Fault::Start { node } => {
             cluster.start_node(find(node)?)?;

@@ -17,13 +17,13 @@ const NAMESPACE: &str = "shop-overhead";
 
 #[derive(clap::Args, Debug)]
 pub struct Overhead {
-    /// Trace as a small shop does, every checkout, instead of a tenth as a large one does
+    /// Trace every checkout, as a small shop does, instead of 10%, as a large shop does
     #[arg(long)]
     trace_all: bool,
-    /// Measure what TLS between the shop's parts costs instead
+    /// Measure the overhead of TLS between the shop's components instead
     #[arg(long, conflicts_with = "trace_all")]
     tls: bool,
-    /// Measure instead what the demo's gateway costs beside a bare Envoy: with each scope of the rate limit, and with HTTPS
+    /// Measure the overhead of the demo's gateway over plain Envoy instead, for each rate limit scope and for HTTPS
     #[arg(long, conflicts_with_all = ["trace_all", "tls"])]
     gateway: bool,
     #[command(flatten)]

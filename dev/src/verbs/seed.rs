@@ -10,10 +10,10 @@ use crate::shop::stock;
 
 #[derive(clap::Args, Debug)]
 pub struct Seed {
-    /// How many products the catalogue holds afterwards; those that are there stay
+    /// Target number of products in the catalogue; existing products are kept
     #[arg(long, default_value_t = 1000, value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     pub products: u32,
-    /// Pieces of each product that has no stock yet
+    /// Units to add for each product that has no stock yet
     #[arg(long, default_value_t = 1000, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub quantity: u32,
 }

@@ -40,7 +40,7 @@ pub fn run(place: &Place) -> Result<()> {
     }
     let shops = listed.and_then(|_| kube.run(&["get", "shop", "--all-namespaces", "--ignore-not-found"]));
     match shops {
-        Ok(text) if text.trim().is_empty() => screen_line!("no shop"),
+        Ok(text) if text.trim().is_empty() => screen_line!("no shops found"),
         Ok(text) => screen_text!("{text}"),
         Err(error) => screen_line!("{error}"),
     }

@@ -13,7 +13,7 @@ pub async fn in_flight(access: &Access, sources: &Sources) -> anyhow::Result<Vec
     for outbox in sources.outboxes().await {
         if outbox.waiting > 0 {
             let detail = format!(
-                "{} events wait, the oldest for {} s",
+                "{} events pending, the oldest for {} s",
                 outbox.waiting, outbox.oldest_seconds
             );
             violations.push(violation("unfinished", &outbox.object, detail));
@@ -52,7 +52,7 @@ async fn queues(access: &Access, rabbitmq: &str) -> anyhow::Result<Vec<Violation
                 "unfinished",
                 name,
                 format!(
-                    "{} messages wait{}",
+                    "{} messages queued{}",
                     messages(name),
                     find(name).map_or(String::new(), why)
                 ),

@@ -93,13 +93,13 @@ fn print(log: &Path, promises: &Promises, verdict: &Verdict, output: Output) {
         "{} checkouts, {acknowledged} acknowledged, {orders} orders in the shards: {by_status:?}",
         promises.checkouts.len()
     );
-    println!("{mails} mails");
+    println!("{mails} emails");
     for violation in &verdict.violations {
         println!("{}: {}: {}", violation.what, violation.object, violation.detail);
     }
     let waited = verdict.waited.as_secs_f64();
     match verdict.violations.len() {
-        0 => println!("orders, stock and payments agree (after {waited:.1} s)"),
-        count => println!("orders, stock and payments do NOT agree in {count} places (after {waited:.1} s)"),
+        0 => println!("orders, stock and payments are consistent (after {waited:.1} s)"),
+        count => println!("orders, stock and payments are NOT consistent: {count} mismatches (after {waited:.1} s)"),
     }
 }

@@ -42,9 +42,12 @@ impl Tokens {
         for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
             let (name, percent) = part
                 .split_once('=')
-                .with_context(|| format!("`{part}`: say declined=5"))?;
+                .with_context(|| format!("`{part}`: expected outcome=percent, such as declined=5"))?;
             if !Self::KNOWN.contains(&name) {
-                bail!("`{name}` is no outcome: known are {}", Self::KNOWN.join(", "));
+                bail!(
+                    "unknown outcome `{name}`: valid outcomes are {}",
+                    Self::KNOWN.join(", ")
+                );
             }
             let percent: u32 = percent
                 .parse()

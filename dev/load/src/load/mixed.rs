@@ -44,7 +44,7 @@ pub async fn run(run: &Arc<Run>, seed: u64, load: &Load) -> anyhow::Result<Outco
             Err(_) => {
                 // What they had intended is in the log, and open.
                 broken.push(format!(
-                    "{} journeys were not done after {} s",
+                    "{} journeys did not finish within {} s",
                     under_way.len(),
                     FINISH_TIMEOUT.as_secs()
                 ));
@@ -54,7 +54,7 @@ pub async fn run(run: &Arc<Run>, seed: u64, load: &Load) -> anyhow::Result<Outco
         }
     }
     if broken.len() > journeys / 2 && journeys > 0 {
-        bail!("most journeys could not be made: {}", broken[0]);
+        bail!("most journeys failed: {}", broken[0]);
     }
     Ok(Outcome {
         holds: true,

@@ -34,15 +34,11 @@ pub fn print(run: &Run, outcome: &Outcome, seed: u64, output: Output) {
             println!("{}", Summary::HEADING);
             steps.iter().for_each(|step| println!("{}", step.line()));
             if let Some(Pause { seconds, from }) = &pause {
-                println!("longest time in which nobody of a shard could buy: {seconds:.1} s, from {from:.0}");
+                println!("longest checkout outage on a shard: {seconds:.1} s, from {from:.0}");
             }
             outcome.notes.iter().take(SHOWN).for_each(|note| println!("{note}"));
             if let Some((placed, units)) = outcome.hot {
-                let verdict = if outcome.holds {
-                    "exactly"
-                } else {
-                    "NOT what was to be seen:"
-                };
+                let verdict = if outcome.holds { "exactly" } else { "UNEXPECTED result:" };
                 println!("{verdict} {placed} of {units} units sold");
             }
             println!("log {}", run.recorder.log.path.display());

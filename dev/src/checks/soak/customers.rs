@@ -139,7 +139,8 @@ impl Impact {
             _ => String::new(),
         };
         format!(
-            "orders, stock and payments agree after {what} (longest pause {pause:.1} s, {failed} requests failed{which})"
+            "orders, stock and payments are consistent after {what} \
+             (longest pause {pause:.1} s, {failed} requests failed{which})"
         )
     }
 }
@@ -182,7 +183,7 @@ mod tests {
         let short = of(&format!(r#"{{"pause": {pause}, "steps": [{answers}]}}"#));
         assert_eq!(
             short.line(),
-            "orders, stock and payments agree after a drain (longest pause 2.1 s, 3 requests failed: \
+            "orders, stock and payments are consistent after a drain (longest pause 2.1 s, 3 requests failed: \
              buy 503 unavailable, buy lost)"
         );
         assert!(of(r#"{"pause": null}"#).pause > 1e9);

@@ -36,37 +36,38 @@ use crate::verbs::{browser, images};
 
 #[derive(clap::Args, Debug)]
 pub struct Soak {
-    /// How long: 90s, 10m, 2h
+    /// Duration of the run, such as 90s, 10m or 2h
     #[arg(long = "for", default_value = "10m", value_parser = duration)]
     pub time: Duration,
-    /// Seed of the first round; each further round adds one
+    /// Random seed of the first round; incremented for each later round
     #[arg(long)]
     pub seed: Option<u64>,
-    /// What a round consists of
+    /// Type of round to run
     #[arg(long, value_enum, default_value_t = RoundKind::All)]
     pub what: RoundKind,
-    /// Rounds at most [default: as many as the time allows, and one of acts, alerts, stores, panels or isolation]
+    /// Maximum number of rounds [default: as many as time allows; 1 for acts, alerts, stores, panels or isolation]
     #[arg(long)]
     pub rounds: Option<u64>,
-    /// An act for --what week instead of random ones; may be repeated, the seed still chooses on what
+    /// With --what week, run this operation instead of random ones; may be repeated. The seed still selects the target
     #[arg(long = "act", value_name = "ACT", value_parser = PossibleValuesParser::new(act::names()))]
     pub acts: Vec<String>,
-    /// An alert for --what alerts instead of all; may be repeated
+    /// With --what alerts, test only this alert; may be repeated
     #[arg(long = "alert", value_name = "ALERT", conflicts_with = "acts")]
     #[arg(value_parser = PossibleValuesParser::new(alerts::names()))]
     pub alerts: Vec<String>,
-    /// A fault for --what failover instead of all; may be repeated
+    /// With --what failover, inject only this fault; may be repeated
     #[arg(long = "fault", value_name = "FAULT", conflicts_with_all = ["acts", "alerts"])]
     #[arg(value_parser = PossibleValuesParser::new(failover::names()))]
     pub faults: Vec<String>,
-    /// A drill for --what drills instead of all; may be repeated
+    /// With --what drills, run only this drill; may be repeated
     #[arg(long = "drill", value_name = "DRILL", conflicts_with_all = ["acts", "alerts", "faults"])]
     #[arg(value_parser = PossibleValuesParser::new(drills::names()))]
     pub drills: Vec<String>,
-    /// Customers a second in --what failover, drills and week. With more than the machine can serve, the pause is mostly a wait for processors
+    /// Customers per second for --what failover, drills and week. If the rate overloads the machine, the measured
+    /// pause is mostly CPU contention
     #[arg(long, default_value_t = failover::RATE, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub rate: u16,
-    /// Enforce NetworkPolicies meanwhile, as the embedded cluster does not by itself
+    /// Enforce NetworkPolicies during the run; by default, the embedded cluster does not enforce them
     #[arg(long)]
     pub enforce: bool,
 }
@@ -77,25 +78,26 @@ pub enum RoundKind {
     All,
     /// Load, faults, audit
     Faults,
-    /// Load, a power cut of all nodes, audit
+    /// Load, power failure on all nodes, audit
     Power,
-    /// Load, one fault, audit and history; each kind ten times, with a table; goes on where the last run stopped
+    /// Load, one fault, audit and history check; runs each fault ten times and prints a table; resumes the previous run
     Failover,
-    /// A FailoverDrill, checked against the databases; each action ten times, with a table; goes on where the last run stopped
+    /// A FailoverDrill, verified against the databases; runs each action ten times and prints a table; resumes the
+    /// previous run
     Drills,
-    /// Load, two acts of ordinary administration, audit
+    /// Load, two routine administrative operations, audit
     Week,
-    /// The long and the random end-to-end tests
+    /// The long-running and randomized end-to-end tests
     Promises,
-    /// For each alert a fault that makes it fire, and its runbook; goes on where the last run stopped
+    /// Trigger each alert with a fault, then follow its runbook; resumes the previous run
     Alerts,
-    /// Load while the collector and each store of metrics, logs and alerts hang and are killed
+    /// Load while the collector and the metrics, log and alert stores are frozen and killed
     Stores,
-    /// Load and faults until every metric of the dashboards has moved
+    /// Load and faults until every dashboard metric has changed
     Panels,
-    /// Load while NetworkPolicies are enforced, then every port of every component is tried from every other
+    /// Load with NetworkPolicies enforced, then a connectivity test of every port between all components
     Isolation,
-    /// Customers and staff in Chromium: all of ./shop browser
+    /// Customer and staff workflows in Chromium, as in ./shop browser
     Browser,
 }
 

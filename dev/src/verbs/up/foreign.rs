@@ -24,8 +24,8 @@ pub fn run(place: &Place, flags: &Up, context: &str, screen: &Screen<'_>) -> Res
     };
     screen.step("cluster", |_| {
         if !kube.ready() {
-            return Err(Failure::new(format!("the context {context} does not answer"))
-                .way_out("kubectl config get-contexts lists yours")
+            return Err(Failure::new(format!("cannot reach the cluster of context {context}"))
+                .way_out("to list the available contexts, run kubectl config get-contexts")
                 .into());
         }
         let nodes = kube.items(&["get", "nodes"])?.len();

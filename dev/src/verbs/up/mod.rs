@@ -18,31 +18,33 @@ use crate::tools::kubernetes::Kubernetes;
 
 #[derive(clap::Args, Debug, Clone, Default)]
 pub struct Up {
-    /// Nodes of the embedded cluster [default: as many as it had last, at first 3]
+    /// Number of nodes in the embedded cluster [default: the previous number; initially 3]
     #[arg(long, value_parser = clap::value_parser!(u8).range(1..=i64::from(MOST_NODES)))]
     pub nodes: Option<u8>,
-    /// Size of the demo shop [default: what it was last on the embedded cluster, at first small]
+    /// Size of the demo shop [default: the previous size on the embedded cluster; initially small]
     #[arg(long, value_enum)]
     pub size: Option<Size>,
-    /// Kafka and OpenSearch in the demo [default: as last asked, else on from 4 processors and 12 GiB; off with --context]
+    /// Run Kafka and OpenSearch in the demo [default: the previous setting, otherwise on with at least 4 CPUs and
+    /// 12 GiB; off with --context]
     #[arg(long, value_enum)]
     pub engines: Option<Switch>,
-    /// Give nodes, pods and Services IPv6 addresses only [default: what the cluster has, at first IPv4]
+    /// Give nodes, pods and Services IPv6 addresses only [default: the current IP family; initially IPv4]
     #[arg(long, conflicts_with = "context")]
     pub ipv6: bool,
     /// Use this context of your kubeconfig instead of the embedded cluster
     #[arg(long, requires = "registry")]
     pub context: Option<String>,
-    /// Push the images there, e.g. registry.example.com/team; goes with --context
+    /// Push the images to this registry, e.g. registry.example.com/team; requires --context
     #[arg(long, requires = "context")]
     pub registry: Option<String>,
     /// Stop another checkout's cluster first
     #[arg(long)]
     pub take_over: bool,
-    /// Version of Kubernetes in the embedded cluster [default: what the cluster has, at first 1.34 on x86-64]
+    /// Kubernetes version of the embedded cluster [default: the current version; initially 1.34 on x86-64]
     #[arg(long, value_enum, conflicts_with = "context")]
     pub kubernetes: Option<Kubernetes>,
-    /// Run optimised binaries, as benchmarks require. They take much longer to compile [default: as last asked; on with --context]
+    /// Run optimised binaries, which benchmarks require and which take much longer to compile [default: the previous
+    /// setting; on with --context]
     #[arg(long, conflicts_with = "debug")]
     pub release: bool,
     /// Run mostly unoptimised binaries, as the tests do
@@ -54,7 +56,7 @@ pub struct Up {
 #[serde(rename_all = "lowercase")]
 pub enum Size {
     Tiny,
-    /// Small with one shard, one Redis and no observability, for measuring failovers on a slow machine
+    /// Like small, but with one shard, one Redis and no observability; for measuring failovers on a slow machine
     Lean,
     Small,
     Medium,

@@ -55,14 +55,14 @@ pub fn images(place: &Place, step: &Step<'_>, registry: &str, skipped: &[&str]) 
 
 pub fn test_order(screen: &Screen<'_>, kube: &Kube, gateway: &str) -> Result<()> {
     screen.step("test order", |step| {
-        step.say("placing it");
+        step.say("placing the order");
         Ok(((), test_order::place(kube, gateway)?))
     })
 }
 
 pub fn pictures(place: &Place, screen: &Screen<'_>, kube: &Kube, gateway: &str) -> Result<()> {
     screen.step("pictures", |step| {
-        step.say(&format!("uploading them; the shop is open at {gateway}"));
+        step.say(&format!("uploading; the shop is available at {gateway}"));
         pictures::draw(place, kube, gateway, test_order::PRODUCTS)?;
         Ok(((), format!("for the newest {} products", test_order::PRODUCTS)))
     })
@@ -83,7 +83,7 @@ pub fn shop(place: &Place, screen: &Screen<'_>, kube: &Kube, images: &References
         demo::apply(place, kube, demo)?;
         let has_changed = before.is_some() && before != generation()?;
         let look = || {
-            let shop = demo::get(kube)?.context("the ShopDeployment is gone")?;
+            let shop = demo::get(kube)?.context("the ShopDeployment no longer exists")?;
             let line = progress::line(&shop);
             step.say(&line);
             if !progress::is_ready(&shop)

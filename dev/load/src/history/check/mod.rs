@@ -60,7 +60,7 @@ impl Violations {
 
     fn equal<T: PartialEq + Debug>(&mut self, what: &'static str, object: Uuid, name: &str, is: &T, must: &T) {
         if is != must {
-            self.add(what, object, format!("{name} is {is:?}, must be {must:?}"));
+            self.add(what, object, format!("{name} is {is:?}, expected {must:?}"));
         }
     }
 }

@@ -53,7 +53,7 @@ pub(super) fn finished(violations: &mut Violations, promises: &Promises, order: 
         violations.add(
             "surplus",
             order.id,
-            format!("customer {} is none of this run", order.user),
+            format!("customer {} does not belong to this run", order.user),
         );
     }
 }
@@ -84,7 +84,7 @@ pub(super) fn money_of(violations: &mut Violations, order: &OrderFound, index: &
         violations.equal("money", order.id, "captured − refunded", &(captured - refunded), &0);
         let (authorised, voided) = (of(Operation::Authorize).0, of(Operation::Void).0);
         if captures == 0 && authorised > voided {
-            violations.add("money", order.id, "cancelled, and its authorisation was not given back");
+            violations.add("money", order.id, "cancelled, but its authorisation was not voided");
         }
     }
     let mut entries = index.entries(order.id).iter();
@@ -111,7 +111,7 @@ pub(super) fn stock_of(violations: &mut Violations, order: &OrderFound, index: &
         .filter(|(_, units)| *units != 0)
         .collect();
     if order.status != OrderStatus::Placed {
-        violations.equal("stock", order.id, "what it took from the stock", &is, &must);
+        violations.equal("stock", order.id, "the stock deducted", &is, &must);
     }
 }
 
@@ -127,7 +127,7 @@ pub(super) fn mails_of(violations: &mut Violations, order: &OrderFound, index: &
         violations.equal(
             "mail",
             order.id,
-            "mails of its confirmation",
+            "the number of confirmation emails",
             &count("order.confirmed"),
             &confirmations,
         );
@@ -135,7 +135,7 @@ pub(super) fn mails_of(violations: &mut Violations, order: &OrderFound, index: &
     violations.equal(
         "mail",
         order.id,
-        "mails of its cancellation",
+        "the number of cancellation emails",
         &count("order.cancelled"),
         &cancellations,
     );

@@ -38,7 +38,7 @@ pub(super) fn acknowledged(violations: &mut Violations, promises: &Promises, by_
             &promised.total_minor,
         );
         violations.equal("altered", order.id, "its currency", &order.currency, &promised.currency);
-        violations.equal("altered", order.id, "what it holds", &lines, &promised.lines);
+        violations.equal("altered", order.id, "its content", &lines, &promised.lines);
     }
     for order in &promises.cancelled {
         let status = by_id.get(order).map(|order| order.status);
