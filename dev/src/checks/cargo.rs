@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 
+use super::node_socket;
 use super::outcome::{self, Outcome};
 use super::tally::Tally;
 use super::wreck;
@@ -164,14 +165,18 @@ pub fn on_the_demo_shop(place: &Place, step: &Step<'_>, tally: &Tally) -> Result
 
 fn end_to_end(place: &Place, step: &Step<'_>, tally: &Tally, filters: &[&str], log: &str) -> Result<((), String)> {
     step.say("running");
-    let envs = [
-        ("KUBECONFIG", place.kubeconfig()),
-        ("SHOP_CHECKOUT", place.checkout.clone()),
-    ];
     let all = [&END_TO_END[..], &["--", "--include-ignored", ALL_AT_ONCE]].concat();
     let args = [&all, &LONG.map(|name| ["--skip", name]).concat(), filters].concat();
     let log = fresh_log(place, log);
-    verdict(&run(place, &args, &envs, &log)?, tally, &log).map_err(|error| wreck::explain(place, &error))
+    let outcome = node_socket::serve_during(place, |socket| {
+        let envs = [
+            ("KUBECONFIG", place.kubeconfig()),
+            ("SHOP_CHECKOUT", place.checkout.clone()),
+            ("SHOP_NODE_SOCKET", socket.to_owned()),
+        ];
+        run(place, &args, &envs, &log)
+    })?;
+    verdict(&outcome, tally, &log).map_err(|error| wreck::explain(place, &error))
 }
 
 fn verdict(outcome: &Outcome, tally: &Tally, log: &Path) -> Result<((), String)> {

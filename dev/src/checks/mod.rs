@@ -5,6 +5,7 @@ pub mod cargo;
 pub mod charts;
 pub mod dashboards;
 mod lint;
+mod node_socket;
 pub mod outcome;
 pub mod soak;
 pub mod suite;

@@ -187,19 +187,20 @@ impl Run<'_> {
         }
         let drills = &soak::drills::IN_EVERY_TEST;
         self.step("drills", |step| soak::check(place, step, RoundKind::Drills, drills));
+        // Nothing runs beside the fuzzer, because it reports a single response of an overloaded shop as a finding.
+        self.step("fuzz", |step| fuzz::check(place, step));
         self.beside_alert_tests();
         let fault = &[soak::failover::IN_EVERY_TEST];
         self.step("failover", |step| soak::check(place, step, RoundKind::Failover, fault));
         self.step("power-cut", |step| soak::check(place, step, RoundKind::Power, &[]));
     }
 
-    /// Alert tests mostly wait for the next scrape, so they run while other steps work.
+    /// Alert tests mostly wait for the next scrape, so they run while the panels are checked.
     fn beside_alert_tests(&self) {
         let place = self.place;
         std::thread::scope(|scope| {
             let fire = || soak::alerts::check(place, u64::from(std::process::id()));
             let alerts = self.chosen.contains(&"alerts").then(|| scope.spawn(fire));
-            self.step("fuzz", |step| fuzz::check(place, step));
             self.step("panels", |step| dashboards::pages(place, step, &Target::demo(), None));
             let Some(alerts) = alerts else { return };
             self.step("alerts", |step| {

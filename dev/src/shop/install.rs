@@ -22,6 +22,8 @@ pub const RELEASE: &str = "shop-operator";
 const CRDS: &str = "shop-operator-crds";
 const ALL_ACTIONS: &str =
     "{podKill,switchover,processHang,diskHang,slowNetwork,dependencyDown,nodeCut,nodeKill,restore,move}";
+/// The Secrets that a restore drill may read: the demo's key, and those that the manual tells users to create.
+const BACKUP_SECRETS: &str = "{demo-backup-key,backup-key,s3}";
 
 /// Returns what to show: chart and version.
 pub fn ensure(place: &Place, kube: &Kube, images: &BTreeMap<String, String>) -> Result<String> {
@@ -36,7 +38,7 @@ pub fn ensure(place: &Place, kube: &Kube, images: &BTreeMap<String, String>) -> 
         let mut drills = format!("drills.shops={{{}/{}}}", demo::NAMESPACE, demo::NAME);
         // The nodes of somebody else's cluster are left alone.
         if kube.context.is_none() {
-            drills += &format!(",drills.actions={ALL_ACTIONS},drills.backupSecrets={{backup-key,s3}}");
+            drills += &format!(",drills.actions={ALL_ACTIONS},drills.backupSecrets={BACKUP_SECRETS}");
         }
         command::logged(
             &mut upgrade(kube, RELEASE, &charts, &["--set-json", &values, "--set", &drills]),
@@ -114,7 +116,7 @@ fn chart_version(chart: &Path) -> Result<String> {
 
 fn digest(charts: &Path, images: &BTreeMap<String, String>, cluster: &str) -> Result<String> {
     let mut hasher = DefaultHasher::new();
-    (images, cluster).hash(&mut hasher);
+    (images, cluster, ALL_ACTIONS, BACKUP_SECRETS).hash(&mut hasher);
     for file in files_below(charts) {
         let content = std::fs::read(&file).with_context(|| format!("cannot read {}", file.display()))?;
         (file.to_string_lossy(), content).hash(&mut hasher);

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
@@ -143,8 +144,8 @@ impl<'a> Session<'a> {
         let (kube, gateway) = (Cluster::kube(place)?, demo::gateway(place));
         let folder = place.state().join("fuzz");
         user::make_folder(&folder)?;
-        let merchant = Account::new(&kube, &gateway, "merchant")?;
-        let product = product(&gateway, &merchant.token(&gateway)?)?;
+        let merchant = set_up("a merchant", || Account::new(&kube, &gateway, "merchant"))?;
+        let product = set_up("a product", || product(&gateway, &merchant.token(&gateway)?))?;
         let fuzzer = Fuzzer {
             bin,
             settings,
@@ -168,7 +169,8 @@ impl<'a> Session<'a> {
     fn service(&mut self, name: &str, committed: &PathBuf, roles: &[&'static str], step: &Step<'_>) -> Result<Sent> {
         let document = self.fuzzer.folder.join(format!("{name}-openapi.json"));
         let text = std::fs::read(committed).with_context(|| format!("cannot read {}", committed.display()))?;
-        let served = served(&self.fuzzer.gateway, &serde_json::from_slice(&text)?)?;
+        let committed = serde_json::from_slice(&text)?;
+        let served = set_up("the OpenAPI document", || served(&self.fuzzer.gateway, &committed))?;
         std::fs::write(&document, served.to_string())?;
         let locks_out = name == "user";
         let mut all = Sent::default();
@@ -188,8 +190,10 @@ impl<'a> Session<'a> {
             self.pass(&run, step, &mut all)?;
         }
         if locks_out {
-            let leaver = Account::new(&self.kube, &self.fuzzer.gateway, CUSTOMER)?;
-            let token = leaver.token(&self.fuzzer.gateway)?;
+            let leaver = set_up("an account", || {
+                Account::new(&self.kube, &self.fuzzer.gateway, CUSTOMER)
+            })?;
+            let token = set_up("a login", || leaver.token(&self.fuzzer.gateway))?;
             let args = &["--include-operation-id-regex", LOCKS_OUT];
             let run = Run {
                 name: format!("{name}-leaver"),
@@ -222,10 +226,10 @@ impl<'a> Session<'a> {
 
     fn token(&mut self, role: &'static str) -> Result<String> {
         if !self.accounts.contains_key(role) {
-            let account = Account::new(&self.kube, &self.fuzzer.gateway, role)?;
+            let account = set_up("an account", || Account::new(&self.kube, &self.fuzzer.gateway, role))?;
             self.accounts.insert(role, account);
         }
-        self.accounts[role].token(&self.fuzzer.gateway)
+        set_up("a login", || self.accounts[role].token(&self.fuzzer.gateway))
     }
 
     /// Products would be the newest of the catalogue, where customers and test orders look first.
@@ -233,13 +237,21 @@ impl<'a> Session<'a> {
         let headers = [account::bearer(&self.token("merchant")?)];
         let made = std::fs::read_to_string(self.fuzzer.made()).context("the list of products that were made")?;
         for path in made.lines() {
-            let gone = http::delete(&format!("{}{path}", self.fuzzer.gateway), &headers)?;
-            if gone.status != 404 {
-                gone.ok("remove a product")?;
-            }
+            set_up("the removal of a product", || {
+                let gone = http::delete(&format!("{}{path}", self.fuzzer.gateway), &headers)?;
+                if gone.status != 404 {
+                    gone.ok("remove a product")?;
+                }
+                Ok(())
+            })?;
         }
         Ok(())
     }
+}
+
+/// Waits for a request around the fuzzer's own to succeed. The fuzzer's requests are never repeated.
+fn set_up<T>(what: &str, attempt: impl FnMut() -> Result<T>) -> Result<T> {
+    crate::wait::until_ok(what, Duration::from_secs(60), Duration::from_secs(1), attempt)
 }
 
 /// A product with stock, so that some of the requests find what they ask for.

@@ -31,6 +31,13 @@ pub enum Fault {
 }
 
 pub fn run(place: &Place, fault: &Fault) -> Result<()> {
+    let text = carry_out(place, fault)?;
+    screen_line!("{text}");
+    Ok(())
+}
+
+/// Returns the node's new state in words.
+pub fn carry_out(place: &Place, fault: &Fault) -> Result<String> {
     let owner = owner::running(place)?;
     let cluster = Cluster::new(place, owner.nodes)?;
     let find = |name: &str| {
@@ -63,8 +70,7 @@ pub fn run(place: &Place, fault: &Fault) -> Result<()> {
             format!("{node} is Ready")
         }
     };
-    screen_line!("{text}");
-    Ok(())
+    Ok(text)
 }
 
 /// With what lay in memory: what runs, and which pod has which address.

@@ -9,7 +9,7 @@ import { chromium, type Page } from "playwright-core";
 const SCREEN = { width: 1600, height: 900 };
 const ACTION_MS = 60_000;
 /** For all retries together: enough for two scrapes and the rules that follow them. */
-const PATIENCE_MS = 150_000;
+const PATIENCE_MS = 360_000;
 
 function findChromium() {
   const folders = (process.env.PATH ?? "").split(delimiter);

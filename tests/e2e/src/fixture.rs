@@ -257,7 +257,21 @@ impl Fixture {
 async fn settle(shop: &Shop) {
     let unsettled = UNSETTLED.swap(true, Ordering::Relaxed);
     let limit = if unsettled { SHORT_TIMEOUT } else { TIMEOUT };
-    eventually(limit, "the demo shop is Ready and settled", || shop.is_settled()).await;
+    eventually(limit, "the demo shop is Ready and settled", || async {
+        shop.is_settled().await?;
+        // The status lags behind the pods that the previous test replaced.
+        for pod in shop.pods("").await? {
+            let phase = pod.status.as_ref().and_then(|status| status.phase.as_deref());
+            let has_ended = matches!(phase, Some("Succeeded" | "Failed"));
+            anyhow::ensure!(
+                has_ended || crate::pod::is_ready(&pod),
+                "{:?} is not ready",
+                pod.metadata.name
+            );
+        }
+        anyhow::Ok(())
+    })
+    .await;
     UNSETTLED.store(false, Ordering::Relaxed);
 }
 

@@ -1,37 +1,62 @@
-//! Takes a node out of service while a test acts. The node returns even if the test fails.
+//! Takes a node out of service while a test acts. The node returns even if the test fails or is cancelled.
 
-use std::panic::{AssertUnwindSafe, resume_unwind};
-use std::path::Path;
+use std::io::{Read, Write};
+use std::os::unix::net::UnixStream;
+use std::process::Command;
 
-use futures::FutureExt;
-use tokio::process::Command;
+use anyhow::{Result, ensure};
+use tokio::task::spawn_blocking;
+
+type Action = fn(&str) -> Result<()>;
 
 /// Drains the node with kubectl, which respects disruption budgets.
 pub async fn while_drained(node: &str, act: impl Future<Output = ()>) {
-    let drained = async {
+    let drain: Action = |node| {
         let flags = ["--ignore-daemonsets", "--delete-emptydir-data", "--timeout=300s"];
-        run(Command::new("kubectl").args(["drain", node]).args(flags)).await;
-        act.await;
+        run(Command::new("kubectl").args(["drain", node]).args(flags))
     };
-    then_always(drained, run(Command::new("kubectl").args(["uncordon", node]))).await;
+    let uncordon: Action = |node| run(Command::new("kubectl").args(["uncordon", node]));
+    between(drain, uncordon, node, act).await;
 }
 
 /// Kills all processes of the node at once, as a power failure would. Requires the embedded cluster.
 pub async fn while_lost(node: &str, act: impl Future<Output = ()>) {
-    let checkout = std::env::var_os("SHOP_CHECKOUT").unwrap_or(concat!(env!("CARGO_MANIFEST_DIR"), "/../..").into());
-    let shop = Path::new(&checkout).join("shop");
-    run(Command::new(&shop).args(["node", "kill", node])).await;
-    then_always(act, run(Command::new(&shop).args(["node", "start", node]))).await;
+    between(|node| power("kill", node), |node| power("start", node), node, act).await;
 }
 
-async fn then_always(act: impl Future<Output = ()>, undo: impl Future<Output = ()>) {
-    let acted = AssertUnwindSafe(act).catch_unwind().await;
-    undo.await;
-    acted.unwrap_or_else(|panic| resume_unwind(panic));
+async fn between(begin: Action, end: Action, node: &str, act: impl Future<Output = ()>) {
+    let (undo, name) = (Undo(end, node.to_owned()), node.to_owned());
+    let begun = spawn_blocking(move || begin(&name)).await.expect("it does not panic");
+    begun.expect("the node can be taken out of service");
+    act.await;
+    spawn_blocking(move || drop(undo)).await.expect("it does not panic");
 }
 
-async fn run(command: &mut Command) {
-    let ended = command.output().await.expect("the program is installed");
+struct Undo(Action, String);
+
+impl Drop for Undo {
+    fn drop(&mut self) {
+        if let Err(error) = self.0(&self.1) {
+            eprintln!("{} did not return to service: {error:#}", self.1);
+        }
+    }
+}
+
+/// This requires root, which the tests do not have. `./shop test` therefore does it for them on request.
+fn power(verb: &str, node: &str) -> Result<()> {
+    let Some(socket) = std::env::var_os("SHOP_NODE_SOCKET") else {
+        return run(Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../shop")).args(["node", verb, node]));
+    };
+    let (mut stream, mut answer) = (UnixStream::connect(socket)?, String::new());
+    writeln!(stream, "{verb} {node}")?;
+    stream.read_to_string(&mut answer)?;
+    ensure!(answer == "ok", "cannot {verb} {node}: {answer}");
+    Ok(())
+}
+
+fn run(command: &mut Command) -> Result<()> {
+    let ended = command.output()?;
     let complaint = String::from_utf8_lossy(&ended.stderr);
-    assert!(ended.status.success(), "{:?} failed: {complaint}", command.as_std());
+    ensure!(ended.status.success(), "{command:?} failed: {complaint}");
+    Ok(())
 }

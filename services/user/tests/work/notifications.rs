@@ -122,6 +122,7 @@ async fn a_webhook_that_never_answers_holds_up_nobody_else() {
         assert!(begun.elapsed() < TIMEOUT, "the stuck webhook is never called");
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
+    setup.until(0, "select count(*) from user_notifications", 150).await;
     let begun = Instant::now();
     publish(&broker, ORDER_SHIPPED, &event(bob)).await;
     setup.until(0, DELIVERED, 1).await;

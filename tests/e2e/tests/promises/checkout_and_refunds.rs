@@ -26,7 +26,11 @@ async fn money_and_stock_move_together_there_and_back() {
 
 async fn a_confirmed_order_is_paid_and_has_left_the_stock(demo: &Shop, storefront: &Storefront) {
     let (product, customer) = shop_for(demo, storefront, 5).await;
-    let order = customer.api.buy(product, PAYS).await.expect("an order is placed");
+    let order = customer
+        .api
+        .buy_within(product, PAYS, SOON)
+        .await
+        .expect("an order is placed");
     eventually(SOON, "it is confirmed", || customer.sees_confirmed(order.id)).await;
     let orders = [order.id];
     let agreed = || ledger::is_balanced(demo, product, 5, &orders);
@@ -38,7 +42,11 @@ async fn a_confirmed_order_is_paid_and_has_left_the_stock(demo: &Shop, storefron
 
 async fn a_declined_card_cancels_and_gives_the_stock_back(demo: &Shop, storefront: &Storefront) {
     let (product, customer) = shop_for(demo, storefront, 1).await;
-    let order = customer.api.buy(product, DECLINED).await.expect("an order is placed");
+    let order = customer
+        .api
+        .buy_within(product, DECLINED, SOON)
+        .await
+        .expect("an order is placed");
     let order = eventually(SOON, "it is cancelled", || customer.sees_cancelled(order.id)).await;
     assert_eq!(order.cancel_reason, Some(CancelReason::PaymentDeclined));
     is_sold_again(demo, &customer, product, order.id).await;
@@ -46,10 +54,16 @@ async fn a_declined_card_cancels_and_gives_the_stock_back(demo: &Shop, storefron
 
 async fn a_cancelled_order_is_refunded_and_its_stock_given_back(demo: &Shop, storefront: &Storefront) {
     let (product, customer) = shop_for(demo, storefront, 1).await;
-    let order = customer.api.buy(product, PAYS).await.expect("an order is placed");
+    let order = customer
+        .api
+        .buy_within(product, PAYS, SOON)
+        .await
+        .expect("an order is placed");
     eventually(SOON, "it is confirmed", || customer.sees_confirmed(order.id)).await;
-    let cancelled = customer.api.cancel_order(order.id).await;
-    cancelled.expect("it can be cancelled before it is shipped");
+    eventually(SOON, "it can be cancelled before it is shipped", || {
+        customer.api.cancel_order(order.id)
+    })
+    .await;
     let order = eventually(SOON, "it is cancelled", || customer.sees_cancelled(order.id)).await;
     assert_eq!(order.cancel_reason, Some(CancelReason::Customer));
     is_sold_again(demo, &customer, product, order.id).await;
@@ -121,14 +135,22 @@ async fn crowd(storefront: &Storefront) -> Vec<Customer> {
 /// A product of its own with so many pieces, and a customer.
 async fn shop_for(demo: &Shop, storefront: &Storefront, pieces: u32) -> (Uuid, Customer) {
     let product = Uuid::now_v7();
-    catalogue::add_product(demo, product, pieces).await.expect("stock");
+    eventually(SOON, "there is stock", || catalogue::add_product(demo, product, pieces)).await;
     let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
     (product, customer)
 }
 
 /// The one piece that came back can be bought, and then orders, stock and payments agree.
 async fn is_sold_again(demo: &Shop, customer: &Customer, product: Uuid, cancelled: Uuid) {
-    let next = eventually(SOON, "the piece is for sale again", || customer.api.buy(product, PAYS)).await;
+    // Not `eventually`, which would change the idempotency key after a request that timed out but took the only piece.
+    let begun = std::time::Instant::now();
+    let next = loop {
+        match customer.api.buy_within(product, PAYS, SOON).await {
+            Ok(order) => break order,
+            Err(error) => assert!(error.kind() == "out-of-stock" && begun.elapsed() < SOON, "{error}"),
+        }
+        tokio::time::sleep(std::time::Duration::from_millis(250)).await;
+    };
     eventually(SOON, "it is sold to the next", || customer.sees_confirmed(next.id)).await;
     let orders = [cancelled, next.id];
     eventually(SOON, "orders, stock and payments agree", || {

@@ -46,13 +46,7 @@ async fn step(shop: &Shop, name: &str, work: impl Future<Output = ()>) {
     let begun = Instant::now();
     Box::pin(work).await;
     shop.settles().await;
-    eventually(TIMEOUT, format!("an order is confirmed after the {name}"), || async {
-        let customer = shop.gateway().await?.register().await?;
-        let order = customer.api.buy(another_product(shop).await?, PAYS).await?.id;
-        eventually(TIMEOUT, "the order is confirmed", || customer.sees_confirmed(order)).await;
-        anyhow::Ok(())
-    })
-    .await;
+    confirms_an_order(shop).await;
     // The test harness captures `eprintln!`, but the log should show the progress of a test that passes.
     let _ = writeln!(
         std::io::stderr(),
@@ -61,11 +55,20 @@ async fn step(shop: &Shop, name: &str, work: impl Future<Output = ()>) {
     );
 }
 
-/// The audit accounts for every order of the usual product, so orders outside the load need one of their own.
-async fn another_product(shop: &Shop) -> Result<Uuid> {
+async fn confirms_an_order(shop: &Shop) {
+    // The audit accounts for every order of the usual product, so an order outside the load needs another one.
     let product = Uuid::from_u128(PRODUCT.as_u128() + 1);
-    add_product(shop, product, 100).await?;
-    Ok(product)
+    eventually(TIMEOUT, "a product is in stock", || add_product(shop, product, 100)).await;
+    let (customer, order) = eventually(TIMEOUT, "an order is placed", || async {
+        let customer = shop.gateway().await?.register().await?;
+        let order = customer.api.buy(product, PAYS).await?;
+        anyhow::Ok((customer, order.id))
+    })
+    .await;
+    eventually(TIMEOUT, "the order is confirmed", || async {
+        customer.at(&shop.gateway().await?).sees_confirmed(order).await
+    })
+    .await;
 }
 
 /// The names of the primary's pod and of its node.

@@ -118,20 +118,24 @@ async fn the_plugin_works_with_the_rights_of_its_page() {
         assert_eq!(parsed(&shown.text)["verdict"], "Refused");
 
         let member = async |role: &str| {
-            let shards = parsed(&said("shards --customer", &[&customer.id.to_string(), "-o", "json"]).await);
+            let id = customer.id.to_string();
+            let shards = parsed(&succeeds("shards --customer", vec![&id, "-o", "json"]).await?);
             assert_eq!(shards[0]["name"], shard);
             let mut members = shards[0]["members"].as_array().into_iter().flatten();
-            Some(
-                members.find(|member| member["role"] == role)?["pod"]
-                    .as_str()?
-                    .to_owned(),
-            )
+            let pod = members
+                .find(|member| member["role"] == role)
+                .and_then(|member| member["pod"].as_str());
+            pod.map(str::to_owned)
+                .ok_or_else(|| anyhow::anyhow!("no member is {role}: {shards}"))
         };
-        let standby = member("synchronous").await.expect("it has one");
+        let standby = eventually(SOON, "it has a synchronous standby", || member("synchronous")).await;
         let former = demo.pod_names("app.kubernetes.io/name=recommendation").await;
         let (switchover, restart) = ([&shard, "--to", &standby], ["recommendation", "--wait"]);
         tokio::join!(said("switchover", &switchover), said("restart", &restart));
-        assert_eq!(member("primary").await.as_ref(), Some(&standby));
+        assert_eq!(
+            eventually(SOON, "it has a primary", || member("primary")).await,
+            standby
+        );
         assert!(said("switchover", &switchover).await.contains("already"));
         let present = demo
             .ready_pods("app.kubernetes.io/name=recommendation")
@@ -143,7 +147,7 @@ async fn the_plugin_works_with_the_rights_of_its_page() {
             "{former:?} became {present:?}"
         );
         eventually(TIMEOUT, "the shard is whole again", || async {
-            anyhow::ensure!(member("synchronous").await.is_some_and(|pod| pod != standby));
+            anyhow::ensure!(member("synchronous").await? != standby);
             succeeds("check", Vec::new()).await
         })
         .await;
