@@ -23,6 +23,9 @@ pub struct Choice {
     /// `None`: by the size of the machine.
     #[serde(default)]
     pub engines: Option<Switch>,
+    /// `None`: by the size of the machine.
+    #[serde(default)]
+    pub backups: Option<Switch>,
     /// A cluster that was created before this field existed was compiled from source.
     #[serde(default = "from_source")]
     pub kubernetes: Kubernetes,
@@ -42,6 +45,7 @@ const DEFAULT: Choice = Choice {
     size: Size::Small,
     family: Family::Ipv4,
     engines: None,
+    backups: None,
     kubernetes: Kubernetes::DEFAULT,
     is_release: false,
     is_minimal: true,
@@ -58,6 +62,7 @@ impl Choice {
             .map(|it| it.kubernetes);
         Ok(Choice {
             engines: flags.engines.or(chosen.engines),
+            backups: flags.backups.or(chosen.backups),
             kubernetes: choose_version(created, flags.kubernetes.unwrap_or(chosen.kubernetes))?,
             is_release: flags.release || (chosen.is_release && !flags.debug),
             ..chosen
@@ -66,6 +71,13 @@ impl Choice {
 
     pub fn build(&self) -> Build {
         if self.is_release { Build::Release } else { Build::Quick }
+    }
+
+    /// On two cores, the first backups delay writes so much that primaries are fenced.
+    pub fn has_backups(&self) -> bool {
+        let has_room =
+            self.size != Size::Lean && std::thread::available_parallelism().is_ok_and(|cpus| cpus.get() >= 4);
+        self.backups.map_or(has_room, |asked| asked == Switch::On)
     }
 
     /// Why the demo has neither Kafka nor OpenSearch; `None`: it has both.

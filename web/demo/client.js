@@ -45,10 +45,15 @@ export const announce = (merchant, file, content_type = "image/png") =>
   merchant("POST", "/products/pictures", { content_type, bytes: file.length, sha256: sha256(file) });
 
 export const verdict = (merchant, { id }) =>
-  until("the worker's verdict", async () => {
-    const picture = await merchant("PUT", `/products/pictures/${id}/completion`);
-    return picture.status !== "processing" && picture;
-  });
+  until(
+    "the worker's verdict",
+    async () => {
+      const picture = await merchant("PUT", `/products/pictures/${id}/completion`);
+      return picture.status !== "processing" && picture;
+    },
+    // The picture may wait behind others, and an attempt that fails is repeated after a minute.
+    600,
+  );
 
 export async function upload(merchant, file, type) {
   const place = await announce(merchant, file, type);

@@ -145,6 +145,7 @@ impl Run<'_> {
             let flags = up::Up {
                 size: Some(up::Size::Small),
                 engines: Some(up::Switch::Off),
+                backups: Some(up::Switch::Off),
                 kubernetes,
                 debug: true,
                 ..up::Up::default()

@@ -5,7 +5,6 @@ use std::sync::mpsc::{Receiver, channel};
 
 use anyhow::Result;
 
-use super::Size;
 use super::steps::{self, References};
 use crate::choice::Choice;
 use crate::cluster::addon_images::AddonImages;
@@ -24,8 +23,6 @@ pub struct Platform {
     kube: Kube,
     references: References,
     choice: Choice,
-    /// Whether the complete demo is backed up. The tests' demo is not, because they configure backups themselves.
-    has_backups: bool,
 }
 
 pub fn steps(choice: &Choice) -> usize {
@@ -35,7 +32,6 @@ pub fn steps(choice: &Choice) -> usize {
 /// The caller holds the lock.
 pub fn run(place: &Place, choice: Choice, screen: &Screen<'_>) -> Result<()> {
     let mut platform = Platform::start(place, choice, &demo_of(&choice).unused_images(), screen)?;
-    platform.has_backups = choice.size != Size::Lean;
     platform.open_shop(place, screen)?;
     if choice.is_minimal {
         screen_line!(
@@ -52,7 +48,7 @@ fn demo_of(choice: &Choice) -> Demo {
         size: choice.size,
         is_minimal: choice.is_minimal,
         has_engines: choice.without_engines().is_none(),
-        has_backups: false,
+        has_backups: choice.has_backups() && !choice.is_minimal,
         has_node_port: true,
     }
 }
@@ -93,27 +89,19 @@ impl Platform {
             kube,
             references,
             choice,
-            has_backups: false,
         })
-    }
-
-    fn demo(&self) -> Demo {
-        Demo {
-            has_backups: self.has_backups && !self.choice.is_minimal,
-            ..demo_of(&self.choice)
-        }
     }
 
     /// Two steps: the shop, and an order.
     pub fn open_shop(&self, place: &Place, screen: &Screen<'_>) -> Result<()> {
-        steps::shop(place, screen, &self.kube, &self.references, self.demo())?;
+        steps::shop(place, screen, &self.kube, &self.references, demo_of(&self.choice))?;
         steps::test_order(screen, &self.kube, &demo::gateway(place))
     }
 
     /// Two steps that turn the minimal demo into the complete one.
     fn complete(&mut self, place: &Place, screen: &Screen<'_>) -> Result<()> {
         self.choice.is_minimal = false;
-        let demo = self.demo();
+        let demo = demo_of(&self.choice);
         screen.step("add-ons", |step| {
             step.say("checking which images are missing");
             let (_, text) = steps::images(place, step, REGISTRY, &demo.unused_images())?;

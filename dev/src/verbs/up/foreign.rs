@@ -38,7 +38,7 @@ pub fn run(place: &Place, flags: &Up, context: &str, screen: &Screen<'_>) -> Res
         size: flags.size.unwrap_or(Size::Small),
         is_minimal: false,
         has_engines: flags.engines == Some(Switch::On),
-        has_backups: true,
+        has_backups: flags.backups != Some(Switch::Off),
         has_node_port: false,
     };
     steps::shop(place, screen, &kube, &references, demo)?;

@@ -28,6 +28,9 @@ pub struct Up {
     /// 12 GiB; off with --context]
     #[arg(long, value_enum)]
     pub engines: Option<Switch>,
+    /// Back up the demo to its own object store [default: the previous choice, otherwise on with at least 4 CPUs and with --context]
+    #[arg(long, value_enum)]
+    pub backups: Option<Switch>,
     /// Give nodes, pods and Services IPv6 addresses only [default: the current IP family; initially IPv4]
     #[arg(long, conflicts_with = "context")]
     pub ipv6: bool,
@@ -86,6 +89,9 @@ pub fn run(place: &Place, flags: &Up) -> Result<()> {
             embedded::run(&with(choice.build()), choice, &screen)?;
             if let Some(why) = choice.without_engines() {
                 screen_line!("\nKafka and OpenSearch were not built: {why}. ./shop up --engines on adds them.");
+            }
+            if choice.backups.is_none() && !choice.has_backups() {
+                screen_line!("Backups are disabled to save CPU time. ./shop up --backups on enables them.");
             }
             screen.elapsed()
         }
