@@ -610,7 +610,7 @@ spec:
                           maxLength: 49
                           type: string
                           x-kubernetes-validations:
-                          - message: "must not cover all addresses, because that would include every customer"
+                          - message: must not cover all addresses, because that would include every customer
                             rule: "!self.endsWith('/0')"
                         maxItems: 256
                         type: array
@@ -2919,7 +2919,7 @@ spec:
                           maxLength: 49
                           type: string
                           x-kubernetes-validations:
-                          - message: "must not cover all addresses, because that would include every customer"
+                          - message: must not cover all addresses, because that would include every customer
                             rule: "!self.endsWith('/0')"
                         maxItems: 256
                         type: array
@@ -6501,8 +6501,8 @@ spec:
             x-kubernetes-validations:
             - fieldPath: .policies.services
               message: >-
-                each policy must name a built-in service or an entry of spec.services (built
-                in are user, product, order, inventory, payment, recommendation, reconciliation)
+                each policy must name a built-in service or an entry of spec.services (built in
+                are user, product, order, inventory, payment, recommendation, reconciliation)
               rule: "!has(self.policies) || !has(self.policies.services) || self.policies.services.all(name, name in ['user', 'product', 'order', 'inventory', 'payment', 'recommendation', 'reconciliation'] || (has(self.services) && name in self.services))"
             - fieldPath: .policies.rateLimit
               message: "requires the client addresses, or all anonymous customers would share one limit: set spec.gateway.externalTrafficPolicy to Local, name your proxies in spec.gateway.clientAddress, or set shadowMode"
