@@ -1,13 +1,13 @@
 //! Requests that begin at fixed times, whatever became of those before them, and what they were answered with.
 
-use futures::future::join_all;
 use reqwest::RequestBuilder;
 use shop_contract::degradation::DEGRADED;
+use shop_workload::latency::percentiles;
+use shop_workload::{open_loop, schedule};
 use std::collections::BTreeMap;
 use std::time::Duration;
-use tokio::time::Instant;
 
-/// How long each took, shortest first, by its [`outcome`].
+/// The latency of each request, grouped by its [`outcome`].
 #[derive(Default)]
 pub struct Answers(BTreeMap<String, Vec<Duration>>);
 
@@ -23,18 +23,14 @@ pub async fn outcome(request: RequestBuilder) -> String {
 
 /// `rate` a second. Prints the result.
 pub async fn send(what: &str, rate: u32, seconds: u32, request: impl Fn(usize) -> RequestBuilder) -> Answers {
-    let (begun, mut answers) = (Instant::now(), Answers::default());
-    let one = async |number: u32| {
-        let due = begun + Duration::from_secs(number.into()) / rate;
-        tokio::time::sleep_until(due).await;
-        (outcome(request(number as usize)).await, due.elapsed())
-    };
-    for (outcome, took) in join_all((0..rate * seconds).map(one)).await {
+    let arrivals = schedule::even(rate.into(), Duration::from_secs(seconds.into()));
+    let responses = open_loop::run(arrivals, |number| outcome(request(number))).await;
+    let mut answers = Answers::default();
+    for (outcome, took) in responses {
         answers.0.entry(outcome).or_default().push(took);
     }
-    for (outcome, times) in &mut answers.0 {
-        times.sort();
-        let [median, p99] = [50, 99].map(|rank| times[(times.len() - 1) * rank / 100].as_millis());
+    for (outcome, times) in &answers.0 {
+        let [median, p99] = percentiles(times.iter().copied(), [50, 99]).map(|time| time.as_millis());
         eprintln!(
             "{what:<44}{:>6} × {outcome:<20} median {median} ms, p99 {p99} ms",
             times.len()

@@ -1,8 +1,7 @@
-//! When journeys begin. Fixed before the first one: arrivals are a Poisson process, which does not wait for the shop, so
-//! a slow answer delays nobody else's arrival and is measured in full (no coordinated omission). Pure.
+//! Which journeys begin, when, and for which customer. The seed determines all three before the first journey begins.
 
-use rand::rngs::StdRng;
-use rand::{RngExt, SeedableRng};
+use rand::RngExt;
+use shop_workload::schedule::poisson;
 use std::time::Duration;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,22 +47,12 @@ pub struct Arrival {
 
 /// Arrivals at `rate` per second for `lasting`.
 pub fn arrivals(seed: u64, rate: u32, lasting: Duration, customers: usize) -> Vec<Arrival> {
-    let mut random = StdRng::seed_from_u64(seed);
-    let (mut at, mut arrivals) = (0.0_f64, Vec::new());
-    loop {
-        // The time between two events of a Poisson process is exponential.
-        let uniform: f64 = random.random();
-        at += -(1.0 - uniform).ln() / f64::from(rate.max(1));
-        if at >= lasting.as_secs_f64() {
-            return arrivals;
-        }
-        arrivals.push(Arrival {
-            at: Duration::from_secs_f64(at),
-            journey: Journey::choose(random.random_range(0..100)),
-            customer: random.random_range(0..customers.max(1)),
-            seed: random.random(),
-        });
-    }
+    poisson(seed, rate, lasting, |at, random| Arrival {
+        at,
+        journey: Journey::choose(random.random_range(0..100)),
+        customer: random.random_range(0..customers.max(1)),
+        seed: random.random(),
+    })
 }
 
 #[cfg(test)]

@@ -18,11 +18,11 @@ use shop_contract::probe::SYNTHETIC_PRODUCT;
 use shop_kit_tls::{Tls, http_client, scheme};
 use shop_plan::component::gateway;
 use shop_plan::{names, pod};
+use shop_workload::open_loop;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
-use tokio::task::JoinSet;
 use uuid::Uuid;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -139,12 +139,9 @@ impl Customers {
     /// Until it is dropped. Nothing is tried again meanwhile, which would add to an overload.
     pub async fn order(self: Arc<Self>, per_second: u16) {
         let shards = Vec::from_iter(self.each.keys().copied());
-        let mut pace = tokio::time::interval(Duration::from_secs(1) / (u32::from(per_second) * shards.len() as u32));
-        pace.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
-        let mut under_way = JoinSet::new();
-        for (number, shard) in shards.iter().copied().cycle().enumerate() {
-            pace.tick().await;
-            while under_way.try_join_next().is_some() {}
+        let period = Duration::from_secs(1) / (u32::from(per_second) * shards.len() as u32);
+        let request = move |number: usize| {
+            let shard = shards[number % shards.len()];
             let checkout = Checkout {
                 shard,
                 key: Uuid::now_v7(),
@@ -154,7 +151,7 @@ impl Customers {
             };
             self.journal.history().checkouts.push(checkout.clone());
             let (all, route) = (self.clone(), self.route(number / shards.len()));
-            under_way.spawn(async move {
+            async move {
                 let (gateway, placed) = (route.0, all.place(checkout, route).await);
                 let (mut history, now) = (all.journal.history(), all.journal.now());
                 let checkout = &mut history.checkouts[number];
@@ -172,8 +169,9 @@ impl Customers {
                         history.last_failure = Some(error.to_string());
                     }
                 }
-            });
-        }
+            }
+        };
+        open_loop::until_dropped(period, request).await;
     }
 
     /// Checkouts whose outcome is not known are repeated under their key first, as a customer's browser would.

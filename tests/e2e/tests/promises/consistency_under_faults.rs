@@ -5,10 +5,9 @@ use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use shop_client::payment_token::{DECLINED, PAYS};
+use shop_e2e::customers::BackgroundOrders;
 use shop_e2e::fixture::minutes;
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, catalogue, eventually, fault, ledger, seed};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -78,9 +77,7 @@ async fn every_acknowledged_order_ends_well() {
 /// Customers order while pods die at moments of the seed's choice, and once more when they can; returns every order the
 /// shop acknowledged.
 async fn burst(demo: &Shop, customers: &[Customer], product: Uuid, kinds: &[&str], random: &mut StdRng) -> Vec<Uuid> {
-    let stop = Arc::new(AtomicBool::new(false));
-    let order = |customer: &Customer| tokio::spawn(order_until(customer.clone(), product, stop.clone()));
-    let ordering: Vec<_> = customers.iter().map(order).collect();
+    let orders = BackgroundOrders::start(customers, product, payment_token);
     for labels in kinds {
         tokio::time::sleep(BEFORE.mul_f64(random.random())).await;
         let pods = demo.pod_names(labels).await;
@@ -88,11 +85,7 @@ async fn burst(demo: &Shop, customers: &[Customer], product: Uuid, kinds: &[&str
         fault::kill(&demo.cluster, demo.namespace(), &[victim]).await;
     }
     tokio::time::sleep(AFTER).await;
-    stop.store(true, Ordering::Relaxed);
-    let mut acknowledged = Vec::new();
-    for task in ordering {
-        acknowledged.extend(task.await.expect("the ordering task ends"));
-    }
+    let mut acknowledged = orders.stop().await;
     for customer in customers {
         let next = eventually(TIMEOUT, "every customer can order again", || {
             customer.api.buy(product, PAYS)
@@ -102,19 +95,7 @@ async fn burst(demo: &Shop, customers: &[Customer], product: Uuid, kinds: &[&str
     acknowledged
 }
 
-/// Every fifth card is declined. Failures are allowed: what counts is that an answer, once given, holds.
-async fn order_until(customer: Customer, product: Uuid, stop: Arc<AtomicBool>) -> Vec<Uuid> {
-    let mut acknowledged = Vec::new();
-    let mut pace = tokio::time::interval(Duration::from_millis(100));
-    for number in 1_u32.. {
-        pace.tick().await;
-        if stop.load(Ordering::Relaxed) {
-            break;
-        }
-        let card = if number % 5 == 0 { DECLINED } else { PAYS };
-        if let Ok(order) = customer.api.buy(product, card).await {
-            acknowledged.push(order.id);
-        }
-    }
-    acknowledged
+/// Every fifth card is declined.
+fn payment_token(checkout: u64) -> &'static str {
+    if checkout.is_multiple_of(5) { DECLINED } else { PAYS }
 }

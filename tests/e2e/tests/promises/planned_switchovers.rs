@@ -6,11 +6,11 @@ use k8s_openapi::api::core::v1::Pod;
 use kube::api::{Api, EvictParams};
 use serde_json::json;
 use shop_api::status::ShardStatus;
+use shop_client::payment_token::PAYS;
+use shop_e2e::catalogue::PRODUCT;
+use shop_e2e::customers::BackgroundOrders;
 use shop_e2e::fixture::{minutes, with_demo_shop};
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, fault, postgres};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
 use uuid::Uuid;
 
 const REDIS: &str = "app.kubernetes.io/component=redis";
@@ -143,28 +143,14 @@ async fn leads(shop: &Shop, pod: &str) -> anyhow::Result<()> {
 /// Orders one after the other until `act` is done; returns every order the shop acknowledged. Failures are allowed:
 /// what counts is that an answer, once given, holds.
 async fn while_ordering(customer: &Customer, act: impl Future<Output = ()>) -> Vec<Uuid> {
-    let stop = Arc::new(AtomicBool::new(false));
-    let ordering = tokio::spawn(order_until(customer.clone(), stop.clone()));
+    let orders = BackgroundOrders::start(std::slice::from_ref(customer), PRODUCT, |_| PAYS);
     act.await;
-    stop.store(true, Ordering::Relaxed);
-    let acknowledged = ordering.await.expect("the ordering task ends");
+    let acknowledged = orders.stop().await;
     assert!(
         acknowledged.len() > 10,
         "only {} orders were acknowledged",
         acknowledged.len()
     );
-    acknowledged
-}
-
-async fn order_until(customer: Customer, stop: Arc<AtomicBool>) -> Vec<Uuid> {
-    let mut acknowledged = Vec::new();
-    let mut pace = tokio::time::interval(Duration::from_millis(100));
-    while !stop.load(Ordering::Relaxed) {
-        pace.tick().await;
-        if let Ok(order) = customer.buy().await {
-            acknowledged.push(order.id);
-        }
-    }
     acknowledged
 }
 

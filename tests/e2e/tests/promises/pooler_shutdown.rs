@@ -6,7 +6,8 @@ use shop_contract::database::ORDERS;
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::with_demo_shop;
 use shop_e2e::{SOON, TIMEOUT, eventually, postgres};
-use std::sync::atomic::{AtomicBool, Ordering};
+use shop_workload::closed_loop::{ClosedLoop, Pace};
+use std::time::Duration;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
@@ -16,7 +17,9 @@ async fn a_pooler_that_stops_fails_no_request() {
         let customer = eventually(SOON, "a customer registers", || storefront.register()).await;
         let shard = eventually(SOON, "it buys", || customer.buy()).await.shard;
         let poolers = &format!("app.kubernetes.io/name=orders-{shard}-pooler");
-        let (done, pods): (_, Api<Pod>) = (AtomicBool::new(false), demo.cluster.api(demo.namespace()));
+        let pods: Api<Pod> = demo.cluster.api(demo.namespace());
+        // With this pause, the connection is idle when its pooler stops, and is used again soon afterwards.
+        let load = ClosedLoop::until_stopped(Pace::PauseAfter(Duration::from_millis(400)));
         let both_without = async |gone: &str| {
             let (ready, all) = (demo.ready_pods(poolers).await?.len(), demo.pod_names(poolers).await);
             let is_settled = ready == 2 && all.len() == 2 && !all.iter().any(|name| name == gone);
@@ -39,12 +42,12 @@ async fn a_pooler_that_stops_fails_no_request() {
                     .expect_err("nobody is there");
                 assert!(word.as_database_error().is_some(), "an idle client is not told: {word}");
             }
-            done.store(true, Ordering::Relaxed);
+            load.stop();
         };
         // The gateway repeats no write that fails.
         let write = async {
-            let mut failed = Vec::new();
-            while !done.load(Ordering::Relaxed) {
+            let (mut failed, mut worker) = (Vec::new(), load.worker());
+            while worker.next_turn().await {
                 failed.extend(
                     customer
                         .api
@@ -53,8 +56,6 @@ async fn a_pooler_that_stops_fails_no_request() {
                         .err()
                         .map(|error| error.to_string()),
                 );
-                // So the connection is idle when its pooler ends, and is used again soon after.
-                tokio::time::sleep(std::time::Duration::from_millis(400)).await;
             }
             failed
         };

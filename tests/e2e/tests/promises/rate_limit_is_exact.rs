@@ -2,7 +2,6 @@
 //! killed the others go on answering, and on limiting.
 
 use crate::gateway_policies::{ask, program, stranger};
-use futures::future::join_all;
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use kube::ResourceExt;
@@ -11,6 +10,8 @@ use shop_contract::port::GATEWAY_RATE_LIMIT;
 use shop_e2e::fixture::alone;
 use shop_e2e::receiver::{add_endpoint, listen};
 use shop_e2e::{SOON, Shop, eventually, fault};
+use shop_workload::latency::percentiles;
+use shop_workload::open_loop;
 use std::time::{Duration, Instant};
 use tokio::net::TcpListener;
 
@@ -95,10 +96,9 @@ async fn count_allowed<'a>(
     interval: Duration,
     turn: impl Fn(usize) -> (&'a Pod, &'a str),
 ) -> usize {
-    let begun = Instant::now();
-    let request = async |index: u32| {
-        tokio::time::sleep_until((begun + interval * index).into()).await;
-        let ((gateway, client), asked) = (turn(index as usize), Instant::now());
+    let turn = &turn;
+    let request = |index: usize| async move {
+        let ((gateway, client), asked) = (turn(index), Instant::now());
         let timed = async |call| {
             (
                 ask(gateway, client, call, "").await.expect("an answer"),
@@ -109,22 +109,12 @@ async fn count_allowed<'a>(
         assert!([200, 429].contains(&status), "{answer}");
         (status == 429).then(|| [took, took.saturating_sub(control)])
     };
-    let refusals = Vec::from_iter(join_all((0..count).map(request)).await.into_iter().flatten());
+    let responses = open_loop::run((0..count).map(|index| interval * index), request).await;
+    let refusals: Vec<[Duration; 2]> = responses.into_iter().filter_map(|(refusal, _)| refusal).collect();
     for (column, name) in ["took", "were delayed by"].into_iter().enumerate() {
-        let mut times = Vec::from_iter(refusals.iter().map(|times| times[column].as_millis()));
-        times.sort_unstable();
-        let at = |rank| {
-            times
-                .get(times.len().saturating_sub(1) * rank / 100)
-                .copied()
-                .unwrap_or_default()
-        };
-        eprintln!(
-            "{what}: refusals {name} {} ms, p99 {}, at most {}",
-            at(50),
-            at(99),
-            at(100)
-        );
+        let times = refusals.iter().map(|times| times[column]);
+        let [median, p99, worst] = percentiles(times, [50, 99, 100]).map(|time| time.as_millis());
+        eprintln!("{what}: refusals {name} {median} ms, p99 {p99}, at most {worst}");
     }
     count as usize - refusals.len()
 }

@@ -13,6 +13,7 @@ use shop_contract::database::ORDERS;
 use shop_e2e::backup::{self, KEY, SECRET, next_point, put_secret};
 use shop_e2e::fixture::minutes;
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, fault, pod, postgres, seed};
+use shop_workload::closed_loop::{ClosedLoop, Pace};
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
@@ -50,7 +51,8 @@ async fn customer_in(shop: &Shop, shard: u16) -> (Customer, Instant) {
 
 async fn keep_buying(shop: &Shop, shard: u16, bought: &Mutex<Vec<Bought>>) {
     let (mut customer, mut since) = customer_in(shop, shard).await;
-    loop {
+    let mut worker = ClosedLoop::until_stopped(Pace::PauseAfter(Duration::from_millis(500))).worker();
+    while worker.next_turn().await {
         if since.elapsed() > VISIT {
             (customer, since) = customer_in(shop, shard).await;
         }
@@ -61,7 +63,6 @@ async fn keep_buying(shop: &Shop, shard: u16, bought: &Mutex<Vec<Bought>>) {
             sent,
             acknowledged: Timestamp::now(),
         });
-        sleep(Duration::from_millis(500)).await;
     }
 }
 

@@ -10,10 +10,10 @@ use crate::order_log::OrderLog;
 use crate::popularity::Zipf;
 use crate::schedule::{Arrival, Journey, arrivals};
 use anyhow::{Context, Result, ensure};
-use futures::future::try_join_all;
 use serde_json::{Value, json};
 use shop_contract::api::PRODUCTS;
 use shop_kit_postgres::Pool;
+use shop_workload::open_loop;
 use sqlx::Row;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -149,11 +149,8 @@ async fn phase(
     for customer in setup.customers.iter().cycle().take(logins as usize) {
         customer.log_in(&setup.client).await?;
     }
-    let journey = async |arrival: &Arrival| {
-        sleep_until(begun + arrival.at).await;
-        run_journey(&run, *arrival, Instant::now()).await
-    };
-    try_join_all(arrivals.iter().map(journey)).await?;
+    let journey = |number: usize| run_journey(&run, arrivals[number], Instant::now());
+    open_loop::try_run(arrivals.iter().map(|arrival| arrival.at), journey).await?;
     if logins == 0 {
         sleep_until(begun + setup.bench.lasting).await;
     }

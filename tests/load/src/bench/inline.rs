@@ -9,6 +9,7 @@ use crate::load::checkout::{End, checkout};
 use anyhow::ensure;
 use hdrhistogram::Histogram;
 use shop_contract::api::OrderLine;
+use shop_workload::closed_loop::ClosedLoop;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -43,12 +44,11 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
 }
 
 async fn buy(setup: &Setup<'_>, in_line: Duration) -> anyhow::Result<Histogram<u64>> {
-    let begun = Instant::now();
-    let lasting = setup.bench.lasting;
+    let load = &ClosedLoop::lasting(setup.bench.lasting);
     let customers = setup.customers.iter().take(AT_A_TIME);
     let bought = futures::future::join_all(customers.enumerate().map(|(number, customer)| async move {
-        let (mut times, mut next) = (histogram(), number);
-        while begun.elapsed() < lasting {
+        let (mut times, mut next, mut worker) = (histogram(), number, load.worker());
+        while worker.next_turn().await {
             let product_id = setup.products[next % setup.products.len()].id;
             next += AT_A_TIME;
             let (client, since) = (customer.client(&setup.client).await?, Instant::now());

@@ -18,6 +18,7 @@ use rand::SeedableRng;
 use rand::rngs::StdRng;
 use shop_client::Client;
 use shop_client::payment_token::PAYS;
+use shop_workload::closed_loop::ClosedLoop;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -113,9 +114,9 @@ async fn visit(shops: &[Shop<'_>; 2], number: usize, request: Request, lasting: 
         let client = shop.customers[number].client(&shop.client).await?;
         visits.push((client, Connection::open(&shop.gateway, None).await?, None));
     }
-    let (begun, mut millis) = (Instant::now(), [Vec::new(), Vec::new()]);
+    let (mut worker, mut millis) = (ClosedLoop::lasting(lasting).worker(), [Vec::new(), Vec::new()]);
     let mut random = StdRng::seed_from_u64(rand::random());
-    while begun.elapsed() < lasting {
+    while worker.next_turn().await {
         for shop in if rand::random() { [0, 1] } else { [1, 0] } {
             let ((client, connection, last_order), wanted) = (&mut visits[shop], &shops[shop].wanted);
             if millis[shop].len() % REQUESTS_PER_CONNECTION == REQUESTS_PER_CONNECTION - 1 {

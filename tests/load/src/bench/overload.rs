@@ -2,11 +2,12 @@
 
 use super::report::Report;
 use super::{Setup, saga};
-use futures::future::join_all;
 use shop_client::Client;
 use shop_client::payment_token::PAYS;
+use shop_workload::open_loop::Spawner;
+use shop_workload::schedule::even;
 use std::time::Duration;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::Instant;
 use uuid::Uuid;
 
 /// The latency objective of a checkout.
@@ -41,18 +42,20 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
 }
 
 async fn offer(setup: &Setup<'_>, rate: f64, onset: Duration) -> anyhow::Result<f64> {
-    let (begun, lasting, mut counted) = (Instant::now(), setup.bench.lasting, Vec::new());
-    for number in 0..(rate * (onset + lasting).as_secs_f64()) as usize {
-        let due = begun + Duration::from_secs_f64(number as f64 / rate);
+    let (lasting, mut spawner) = (setup.bench.lasting, Spawner::new(usize::MAX));
+    for (number, at) in even(rate, onset + lasting).enumerate() {
         let customer = setup.customers[number % setup.customers.len()]
             .client(&setup.client)
             .await?;
         let product = setup.products[rand::random_range(0..setup.products.len())].id;
-        sleep_until(due).await;
-        let request = tokio::spawn(checkout(customer, product, due));
-        counted.extend((due >= begun + onset).then_some(request));
+        let request = move |due: Instant| async move {
+            let outcome = checkout(customer, product, due).await;
+            (at >= onset).then_some(outcome)
+        };
+        spawner.spawn_at(at, request).await;
     }
-    let outcomes = Vec::from_iter(join_all(counted).await.into_iter().flatten());
+    let results = spawner.finish(Duration::MAX).await.results;
+    let outcomes: Vec<Outcome> = results.into_iter().flatten().flatten().collect();
     let per_second =
         |which| outcomes.iter().filter(|outcome| **outcome == which).count() as f64 / lasting.as_secs_f64();
     let [good, late, refused, sold_out] =

@@ -11,8 +11,10 @@ use rand::{RngExt, SeedableRng};
 use shop_contract::api::PRODUCTS;
 use shop_contract::api::product::CatalogProduct;
 use shop_kit_tls::Tls;
+use shop_workload::closed_loop::ClosedLoop;
+use shop_workload::open_loop::Queue;
+use shop_workload::schedule::even;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -118,16 +120,17 @@ pub async fn as_fast_as_answered(
     lasting: Duration,
 ) -> anyhow::Result<Read> {
     let (begun, mut readers) = (Instant::now(), JoinSet::new());
+    let load = ClosedLoop::lasting(lasting);
     for number in 0..connections {
         let (base, wanted) = (base.to_owned(), wanted.clone());
-        let tls = tls.cloned();
+        let (tls, mut worker) = (tls.cloned(), load.worker());
         readers.spawn(async move {
             let (mut random, mut read) = (StdRng::seed_from_u64(rand::random()), Read::new());
             let mut connection = Connection::open(&base, tls.as_ref()).await?;
             connection
                 .headers
                 .clone_from(&wanted.headers[number as usize % wanted.headers.len()]);
-            while begun.elapsed() < lasting {
+            while worker.next_turn().await {
                 read.one(&mut connection, &wanted.path(&mut random), Instant::now())
                     .await?;
             }
@@ -145,26 +148,17 @@ pub async fn scheduled(
     rate: u32,
     lasting: Duration,
 ) -> anyhow::Result<Read> {
-    let total = (lasting.as_secs_f64() * f64::from(rate)) as u64;
-    let (begun, next, mut readers) = (Instant::now(), Arc::new(AtomicU64::new(0)), JoinSet::new());
+    let (begun, mut readers) = (Instant::now(), JoinSet::new());
+    let queue = Arc::new(Queue::new(even(rate.into(), lasting), lasting * 2));
     for _ in 0..connections {
-        let (base, wanted, next) = (base.to_owned(), wanted.clone(), next.clone());
+        let (base, wanted, queue) = (base.to_owned(), wanted.clone(), queue.clone());
         readers.spawn(async move {
             let (mut random, mut read) = (StdRng::seed_from_u64(rand::random()), Read::new());
             let mut connection = Connection::open(&base, None).await?;
-            loop {
-                let turn = next.fetch_add(1, Ordering::Relaxed);
-                // What cannot be asked for in twice the time is not asked for.
-                if turn >= total || begun.elapsed() > lasting * 2 {
-                    return Ok(read);
-                }
-                let due = begun + Duration::from_secs_f64(turn as f64 / f64::from(rate));
-                // The timer's grain is a millisecond: requests due within it go together.
-                if due > Instant::now() {
-                    tokio::time::sleep_until(due).await;
-                }
+            while let Some(due) = queue.next_due().await {
                 read.one(&mut connection, &wanted.path(&mut random), due).await?;
             }
+            Ok(read)
         });
     }
     gather(readers, begun).await

@@ -8,6 +8,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use shop_client::payment_token::PAYS;
 use shop_contract::api::OrderLine;
+use shop_workload::closed_loop::ClosedLoop;
 use sqlx::Row;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -20,7 +21,7 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(180);
 
 pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()> {
     let (before, begun) = (processes::cpu(), Instant::now());
-    let placed = buy(setup, begun).await?;
+    let placed = buy(setup).await?;
     let front = begun.elapsed().as_secs_f64();
     if placed == 0 {
         bail!("no checkout succeeded: is there stock?");
@@ -37,10 +38,12 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
     Ok(())
 }
 
-async fn buy(setup: &Setup<'_>, begun: Instant) -> anyhow::Result<usize> {
+async fn buy(setup: &Setup<'_>) -> anyhow::Result<usize> {
+    let load = &ClosedLoop::lasting(setup.bench.lasting);
     let bought = setup.customers.iter().enumerate().map(|(number, customer)| async move {
         let (mut placed, mut random) = (0, StdRng::seed_from_u64(number as u64));
-        while begun.elapsed() < setup.bench.lasting {
+        let mut worker = load.worker();
+        while worker.next_turn().await {
             let client = customer.client(&setup.client).await?;
             // Evenly: what is measured is the saga, not the hot product.
             let first: usize = random.random_range(0..setup.products.len());

@@ -3,6 +3,7 @@
 
 use super::Setup;
 use anyhow::Context;
+use shop_workload::closed_loop::{ClosedLoop, Worker};
 use sqlx::Connection as _;
 use sqlx::Executor as _;
 use sqlx::pool::PoolConnection;
@@ -52,9 +53,9 @@ async fn write(pool: &sqlx::PgPool, connections: u32, lasting: Duration) -> anyh
     for _ in 0..connections {
         ready.push(pool.acquire().await?);
     }
-    let begun = Instant::now();
+    let (begun, load) = (Instant::now(), ClosedLoop::lasting(lasting));
     for connection in ready {
-        writers.spawn(keep_writing(connection, begun, lasting));
+        writers.spawn(keep_writing(connection, load.worker()));
     }
     let mut orders = 0_u64;
     while let Some(done) = writers.join_next().await {
@@ -63,19 +64,13 @@ async fn write(pool: &sqlx::PgPool, connections: u32, lasting: Duration) -> anyh
     Ok(orders as f64 / begun.elapsed().as_secs_f64())
 }
 
-async fn keep_writing(
-    mut connection: PoolConnection<Postgres>,
-    begun: Instant,
-    lasting: Duration,
-) -> anyhow::Result<u64> {
-    let mut orders = 0;
-    while begun.elapsed() < lasting {
+async fn keep_writing(mut connection: PoolConnection<Postgres>, mut worker: Worker) -> anyhow::Result<u64> {
+    while worker.next_turn().await {
         let mut transaction = connection.begin().await?;
         one(&mut transaction).await?;
         transaction.commit().await?;
-        orders += 1;
     }
-    Ok(orders)
+    Ok(worker.turns())
 }
 
 async fn one(transaction: &mut Transaction<'_, Postgres>) -> Result<(), sqlx::Error> {

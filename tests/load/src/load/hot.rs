@@ -12,9 +12,9 @@ use shop_client::payment_token::PAYS;
 use shop_client::{Client, StatusCode};
 use shop_contract::api::{OrderLine, Role};
 use shop_kit_token::Signer;
+use shop_workload::closed_loop::{ClosedLoop, Worker};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, Ordering};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 use uuid::Uuid;
@@ -38,11 +38,11 @@ pub async fn put_on_sale(shop: &Client, signer: Option<&Signer>, product: Uuid, 
 }
 
 pub async fn run(run: &Arc<Run>, hot: Hot, load: &Load) -> anyhow::Result<Outcome> {
-    let (begun, left) = (Instant::now(), Arc::new(AtomicU32::new(load.checkouts)));
+    let (begun, checkouts) = (Instant::now(), ClosedLoop::with_turns(load.checkouts.into()));
     let mut users = JoinSet::new();
     for customer in 0..run.customers.len() {
-        let (run, left) = (run.clone(), left.clone());
-        users.spawn(async move { keep_buying(&run, customer, hot.product, &left).await });
+        let (run, worker) = (run.clone(), checkouts.worker());
+        users.spawn(async move { keep_buying(&run, customer, hot.product, worker).await });
     }
     let mut ends: BTreeMap<String, u32> = BTreeMap::new();
     while let Some(done) = users.join_next().await {
@@ -67,11 +67,10 @@ async fn keep_buying(
     run: &Run,
     customer: usize,
     product: Uuid,
-    left: &AtomicU32,
+    mut worker: Worker,
 ) -> anyhow::Result<BTreeMap<String, u32>> {
     let (customer, mut ends) = (&run.customers[customer], BTreeMap::new());
-    let take = |count: u32| count.checked_sub(1);
-    while left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok() {
+    while worker.next_turn().await {
         let client = customer.client(&run.client).await?;
         let lines = vec![OrderLine {
             product_id: product,

@@ -6,10 +6,10 @@ use super::report::Outcome;
 use crate::arguments::Load;
 use crate::schedule::arrivals;
 use anyhow::bail;
+use shop_workload::open_loop::{Finished, Spawner};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
-use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 /// Journeys under way at a time; one that arrives beyond it waits, and its waiting counts.
@@ -21,37 +21,23 @@ pub async fn run(run: &Arc<Run>, seed: u64, load: &Load) -> anyhow::Result<Outco
     let arrivals = arrivals(seed, load.rate, load.lasting, run.customers.len());
     let (mut journeys, begun) = (0, Instant::now());
     let mut over = std::pin::pin!(input_ends(load.until_eof));
-    let (mut under_way, mut broken) = (JoinSet::new(), Vec::new());
+    let mut spawner = Spawner::new(MOST_AT_A_TIME);
     for arrival in arrivals {
-        let due = begun + arrival.at;
+        let run = run.clone();
+        let journey = move |due: Instant| async move { run_journey(&run, arrival, due).await };
         tokio::select! {
-            () = tokio::time::sleep_until(due) => journeys += 1,
+            () = spawner.spawn_at(arrival.at, journey) => journeys += 1,
             () = &mut over => break,
         }
-        while under_way.len() >= MOST_AT_A_TIME {
-            note(under_way.join_next().await, &mut broken);
-        }
-        while let Some(done) = under_way.try_join_next() {
-            note(Some(done), &mut broken);
-        }
-        let run = run.clone();
-        under_way.spawn(async move { run_journey(&run, arrival, due).await });
     }
-    let deadline = Instant::now() + FINISH_TIMEOUT;
-    while !under_way.is_empty() {
-        match tokio::time::timeout_at(deadline, under_way.join_next()).await {
-            Ok(done) => note(done, &mut broken),
-            Err(_) => {
-                // What they had intended is in the log, and open.
-                broken.push(format!(
-                    "{} journeys did not finish within {} s",
-                    under_way.len(),
-                    FINISH_TIMEOUT.as_secs()
-                ));
-                under_way.abort_all();
-                break;
-            }
-        }
+    let Finished { results, aborted } = spawner.finish(FINISH_TIMEOUT).await;
+    let mut broken = Vec::from_iter(results.into_iter().filter_map(failure));
+    if aborted > 0 {
+        // The intents of these journeys remain open in the log.
+        broken.push(format!(
+            "{aborted} journeys did not finish within {} s",
+            FINISH_TIMEOUT.as_secs()
+        ));
     }
     if broken.len() > journeys / 2 && journeys > 0 {
         bail!("most journeys failed: {}", broken[0]);
@@ -79,10 +65,10 @@ async fn input_ends(asked: bool) {
     let _ = end.await;
 }
 
-fn note(done: Option<Result<anyhow::Result<()>, tokio::task::JoinError>>, broken: &mut Vec<String>) {
-    match done {
-        Some(Ok(Err(error))) => broken.push(format!("{error:#}")),
-        Some(Err(error)) => broken.push(error.to_string()),
-        Some(Ok(Ok(()))) | None => {}
+fn failure(result: Result<anyhow::Result<()>, tokio::task::JoinError>) -> Option<String> {
+    match result {
+        Ok(Ok(())) => None,
+        Ok(Err(error)) => Some(format!("{error:#}")),
+        Err(error) => Some(error.to_string()),
     }
 }

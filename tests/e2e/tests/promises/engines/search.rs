@@ -16,8 +16,8 @@ use shop_contract::seed::product_id;
 use shop_e2e::catalogue::run_in_pod;
 use shop_e2e::{SOON, Shop, TIMEOUT, eventually, open_loop, pod, postgres, seed};
 use shop_stories::{PASSWORD, Person, customer, log_in};
+use shop_workload::closed_loop::{ClosedLoop, Pace};
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
@@ -251,24 +251,24 @@ pub async fn at_size(shop: &Shop) {
 
     // A token would not last for all of it.
     let merchant = Merchant::of(shop).await;
-    let (word, is_done) = (new_word(), AtomicBool::new(false));
+    let word = new_word();
+    let load = ClosedLoop::until_stopped(Pace::Every(Duration::from_millis(500)));
     let rebuild = async {
         let begun = Instant::now();
         merchant.send(Method::PUT, "/search/rebuild", json!({})).await;
         merchant.index("is another", |index| index.name != old.name).await;
         println!("search: a rebuild took {:.0?}", begun.elapsed());
-        is_done.store(true, Relaxed);
+        load.stop();
     };
     let searches = async {
-        while !is_done.load(Relaxed) {
+        while !load.is_stopped() {
             let answers = open_loop::send("searches during a rebuild", 5, 10, search).await;
             assert_eq!(answers.share("200"), 1.0);
         }
     };
     let writes = async {
-        let (mut named, mut pace) = (BTreeSet::new(), tokio::time::interval(Duration::from_millis(500)));
-        while !is_done.load(Relaxed) {
-            pace.tick().await;
+        let (mut named, mut worker) = (BTreeSet::new(), load.worker());
+        while worker.next_turn().await {
             let [renamed, withdrawn] = [(); 2].map(|()| product_id(random.random_range(1_000..SEEDED)));
             merchant
                 .change(renamed, json!({"name": word, "status": "published"}))
