@@ -17,7 +17,7 @@ const SUPERUSER: &str = "postgres";
 const INITIALISE_AND_SERVE: &str = r#"
 data=$1 password=$2; shift 2
 "$PROGRAMS/initdb" --pgdata "$data" --pwfile "$password" --username "$SUPERUSER" --auth-host scram-sha-256 --auth-local trust \
-    --encoding UTF8 --locale C.UTF-8 --no-sync --no-instructions &&
+    --encoding UTF8 --locale C.UTF-8 --no-sync --no-instructions $INITDB_OPTIONS &&
 exec "$PROGRAMS/postgres" -D "$data" -k "$data" "$@"
 "#;
 static SHARED: OnceCell<Postgres> = OnceCell::const_new();
@@ -26,6 +26,7 @@ pub struct Postgres {
     host: String,
     port: u16,
     password: String,
+    version: u32,
     _guard: Guard,
 }
 
@@ -53,6 +54,11 @@ impl Postgres {
 
     pub fn port(&self) -> u16 {
         self.port
+    }
+
+    /// The major version, such as 17.
+    pub fn version(&self) -> u32 {
+        self.version
     }
 
     pub fn superuser(&self) -> &'static str {
@@ -89,7 +95,7 @@ impl Postgres {
     }
 
     async fn start_once() -> Result<Self> {
-        let programs = newest()?;
+        let (version, programs) = newest()?;
         let account = place::account("postgres")?;
         let (ip, password) = (place::address(), place::password());
         let port = place::free_ports(ip, 1)?[0];
@@ -108,6 +114,7 @@ impl Postgres {
             environment: vec![
                 ("PROGRAMS", programs.display().to_string()),
                 ("SUPERUSER", SUPERUSER.to_owned()),
+                ("INITDB_OPTIONS", initdb_options(version).to_owned()),
             ],
             account,
             stop_signal: "QUIT",
@@ -117,6 +124,7 @@ impl Postgres {
             host: ip.to_string(),
             port,
             password,
+            version,
             _guard: guard,
         };
         let url = server.url("postgres");
@@ -130,8 +138,8 @@ impl Postgres {
     }
 }
 
-/// The programs of the newest version under Debian's folder.
-fn newest() -> Result<PathBuf> {
+/// The newest major version under Debian's folder, and the folder of its binaries.
+fn newest() -> Result<(u32, PathBuf)> {
     const BASE: &str = "/usr/lib/postgresql";
     let base = crate::shipped::outside(BASE);
     let versions = std::fs::read_dir(&base).into_iter().flatten().flatten();
@@ -145,13 +153,18 @@ fn newest() -> Result<PathBuf> {
         .filter(|(_, programs)| programs.join("initdb").is_file() && programs.join("postgres").is_file())
         .max();
     newest
-        .map(|(version, _)| format!("{BASE}/{version}/bin").into())
+        .map(|(version, _)| (version, PathBuf::from(format!("{BASE}/{version}/bin"))))
         .with_context(|| {
             format!(
                 "no Postgres server under {}: install the Debian package postgresql",
                 base.display()
             )
         })
+}
+
+/// By default, every login costs the client 4,096 rounds of hashing. PostgreSQL 16 made the number configurable.
+fn initdb_options(version: u32) -> &'static str {
+    if version >= 16 { "-c scram_iterations=1" } else { "" }
 }
 
 /// Durability is off: a test's data need not survive a power cut.
@@ -170,6 +183,8 @@ fn settings(ip: &str, port: u16) -> Vec<String> {
         ("shared_buffers", "32MB"),
         ("dynamic_shared_memory_type", "mmap"),
         ("logging_collector", "off"),
+        // The operator disables JIT compilation too.
+        ("jit", "off"),
     ];
     settings
         .iter()

@@ -3,21 +3,22 @@
 //! a row in the wrong shard is a row that is missing. Waits are generous: a loaded machine is slow, not broken.
 
 mod database;
+mod login;
+mod template;
 
 pub use database::OneDatabase;
 
 use anyhow::Context;
-use database::{PASSWORD, make_database};
+use login::{TIMEOUTS, address, credentials};
 use shop_contract::bucket::{bucket_of, bucket_of_key};
-use shop_contract::shard_map::{Address, FILE, ShardMap};
-use shop_kit_config::Secret;
-use shop_kit_postgres::{Credentials, OrdersSettings, ShardedPool, Timeouts, migrate_shards};
+use shop_contract::shard_map::{FILE, ShardMap};
+use shop_kit_postgres::{OrdersSettings, ShardedPool};
 use shop_kit_testbed::Postgres;
 use sqlx::migrate::Migrator;
 use std::time::Duration;
 use tempfile::TempDir;
+use template::{create_database, unique_name};
 use tokio::sync::OnceCell;
-use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
@@ -41,33 +42,16 @@ impl TwoShards {
             Postgres::shared().await?,
             SECOND.get_or_try_init(Postgres::start).await?,
         ];
-        let name = format!("test_{}", Uuid::now_v7().simple());
+        let name = unique_name("test");
         for server in servers {
-            make_database(server, &name).await?;
+            create_database(server, &name, migrations).await?;
         }
-        let at = |index: u16| {
-            let server = servers[usize::from(index)];
-            Address {
-                host: server.host().to_owned(),
-                port: server.port(),
-            }
-        };
+        let at = |index: u16| address(servers[usize::from(index)]);
         let folder = tempfile::tempdir()?;
-        let timeouts = Timeouts {
-            acquire: TIMEOUT,
-            statement: TIMEOUT,
-            connections: 4,
-        };
-        let credentials = Credentials {
-            database: name.clone(),
-            user: name,
-            password: Secret::new(PASSWORD),
-            tls: None,
-        };
         let settings = OrdersSettings {
-            credentials,
+            credentials: credentials(&name),
             shard_map: folder.path().join(FILE),
-            timeouts,
+            timeouts: TIMEOUTS,
         };
         let this = Self {
             settings,
@@ -75,9 +59,6 @@ impl TwoShards {
             _folder: folder,
         };
         this.write(&this.map)?;
-        for (migrator, table) in migrations {
-            migrate_shards(&this.settings, *migrator, table, TIMEOUT, Instant::now() + TIMEOUT).await?;
-        }
         Ok(this)
     }
 
