@@ -61,8 +61,17 @@ async fn a_restock_ends_though_its_client_left() {
         .execute(&mut *other)
         .await
         .unwrap();
-    let left = tokio::time::timeout(Duration::from_secs(1), restock()).await;
-    assert!(left.is_err(), "{left:?}");
+    let blocked = async {
+        let waiting = "select count(*) from pg_stat_activity \
+                       where datname = current_database() and wait_event_type = 'Lock'";
+        while shop.count(waiting).await == 0 {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    tokio::select! {
+        answer = restock() => panic!("the restock did not wait for the lock: {answer:?}"),
+        reached = tokio::time::timeout(TIMEOUT, blocked) => reached.expect("the restock reaches the lock"),
+    }
     other.rollback().await.unwrap();
     let added = async {
         while shop.level(product).await != (15, 0) {

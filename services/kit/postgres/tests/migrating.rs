@@ -73,10 +73,10 @@ async fn without_any_shard_nothing_is_well() {
     );
 }
 
-/// The next release: its migration takes a while.
+/// The next release: its migration runs until the table `finish` has a row.
 fn later() -> Migrator {
-    let slow = "select pg_sleep(2)".into_sql_str();
-    let slow = Migration::new(2, "slow".into(), MigrationType::Simple, slow, false);
+    let slow = "do $$ begin while not exists (select from finish) loop perform pg_sleep(0.1); end loop; end $$";
+    let slow = Migration::new(2, "slow".into(), MigrationType::Simple, slow.into_sql_str(), false);
     Migrator::with_migrations(migrator().iter().cloned().chain([slow]).collect())
 }
 
@@ -96,6 +96,7 @@ async fn run(database: &OneDatabase, migrator: Migrator) -> Result<(), StoreErro
 async fn an_earlier_release_starts_while_a_later_one_migrates_and_afterwards() {
     let database = OneDatabase::start(&[(migrator, TABLE)]).await.unwrap();
     let (pool, own) = (database.pool("test"), database.clone());
+    pool.execute("create table finish (id integer)").await.unwrap();
     let slow = tokio::spawn(async move { run(&own, later()).await });
     let sleeping = "select exists (select from pg_stat_activity where datname = current_database() \
                     and wait_event = 'PgSleep')";
@@ -104,8 +105,10 @@ async fn an_earlier_release_starts_while_a_later_one_migrates_and_afterwards() {
         assert!(!slow.is_finished());
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    run(&database, migrator()).await.unwrap();
-    assert!(!slow.is_finished(), "it waited for the later release");
+    let earlier = tokio::time::timeout(TIMEOUT, run(&database, migrator())).await;
+    earlier.expect("it does not wait for the later release").unwrap();
+    assert!(!slow.is_finished(), "the later release ended too early");
+    pool.execute("insert into finish values (1)").await.unwrap();
     slow.await.unwrap().unwrap();
 
     run(&database, migrator()).await.unwrap();

@@ -1,7 +1,7 @@
 //! Events in any order and more than once: one transaction's worth of effect each.
 
 use crate::events::Order;
-use crate::shop::Shop;
+use crate::shop::{Shop, patient};
 use shop_kit_events::{HandleError, Handler, Message};
 use shop_kit_testshards::TIMEOUT;
 use shop_payment::job::events::{PaymentInput, apply};
@@ -13,7 +13,7 @@ use uuid::Uuid;
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_event_that_comes_twice_has_one_effect() {
     let (shop, order) = (Shop::start().await, Order::new("tok_ok"));
-    let worker = shop.worker();
+    let worker = shop.worker_with(shop.provider(), patient());
     let (placed, claimed) = (order.placed(), order.claimed());
     worker.handle(&[placed.clone(), placed.clone()]).await;
     worker.handle(std::slice::from_ref(&placed)).await;

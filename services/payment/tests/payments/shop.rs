@@ -66,6 +66,15 @@ pub fn fast() -> CallSettings {
     }
 }
 
+/// For tests that expect exactly one attempt: a call that is only slow is not repeated.
+pub fn patient() -> CallSettings {
+    CallSettings {
+        timeout: Duration::from_secs(60),
+        retry: CallSettings::default().retry,
+        ..fast()
+    }
+}
+
 impl Shop {
     pub async fn start() -> Self {
         let database = OneDatabase::start(&[(migrator, MIGRATIONS_TABLE)]).await.unwrap();

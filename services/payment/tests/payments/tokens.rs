@@ -1,9 +1,8 @@
 //! What each token of the test provider leads to, from the order to the ledger.
 
 use crate::events::{Order, TOTAL};
-use crate::shop::{Shop, fast};
+use crate::shop::{Shop, fast, patient};
 use shop_payment::job::calls::CallSettings;
-use std::time::Duration;
 
 /// The operations that took effect, with their attempts.
 async fn attempts(shop: &Shop, order: &Order) -> Vec<(String, i32)> {
@@ -45,19 +44,14 @@ async fn pays(token: &'static str, settings: CallSettings) -> (Shop, Order) {
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn ok_needs_one_attempt() {
-    let (shop, order) = pays("tok_ok", fast()).await;
+    let (shop, order) = pays("tok_ok", patient()).await;
     assert_eq!(attempts(&shop, &order).await, each(1));
 }
 
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn slow_is_waited_for() {
-    let patient = CallSettings {
-        timeout: Duration::from_secs(60),
-        retry: CallSettings::default().retry,
-        ..fast()
-    };
-    let (shop, order) = pays("tok_slow", patient).await;
+    let (shop, order) = pays("tok_slow", patient()).await;
     assert_eq!(attempts(&shop, &order).await, each(1));
 }
 
@@ -86,7 +80,7 @@ async fn flaky_succeeds_at_the_third_attempt() {
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_webhook_that_comes_twice_counts_once() {
-    let (shop, order) = pays("tok_twice", fast()).await;
+    let (shop, order) = pays("tok_twice", patient()).await;
     let worker = shop.worker();
     shop.until_none("select count(*) from provider_webhooks where deliveries_left > 0")
         .await;

@@ -133,8 +133,16 @@ async fn a_creation_ends_though_its_client_left() {
     let shop = shop().await;
     let mut other = shop.pool.begin().await.unwrap();
     sqlx::query("lock table products").execute(&mut *other).await.unwrap();
-    let left = tokio::time::timeout(Duration::from_secs(1), create_under(&shop, "key")).await;
-    assert!(left.is_err(), "{left:?}");
+    let blocked = async {
+        let waiting = "select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
+        while shop.pool.execute(waiting).await.unwrap() == 0 {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    tokio::select! {
+        answer = create_under(&shop, "key") => panic!("the creation did not wait for the lock: {answer:?}"),
+        reached = tokio::time::timeout(TIMEOUT, blocked) => reached.expect("the creation reaches the lock"),
+    }
     other.rollback().await.unwrap();
     let made = "select count(*) from products where name = 'Kettle'";
     let made = async || sqlx::query_scalar::<_, i64>(made).fetch_one(&shop.pool).await.unwrap();

@@ -123,12 +123,14 @@ async fn a_webhook_that_never_answers_holds_up_nobody_else() {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     setup.until(0, "select count(*) from user_notifications", 150).await;
-    let begun = Instant::now();
+    let stuck_calls = "select sum(attempts) from user_webhook_deliveries where state <> 'delivered'";
+    let before = setup.count(0, stuck_calls).await;
     publish(&broker, ORDER_SHIPPED, &event(bob)).await;
     setup.until(0, DELIVERED, 1).await;
-    assert!(begun.elapsed() < Duration::from_secs(5), "{:?}", begun.elapsed());
     setup.until(0, "select count(*) from user_notifications", 151).await;
-    assert!(begun.elapsed() < Duration::from_secs(5), "{:?}", begun.elapsed());
+    // The stuck webhook may be retried in the meantime, but its backlog must not go first.
+    let ahead = setup.count(0, stuck_calls).await - before;
+    assert!(ahead <= 2, "the delivery waited for {ahead} calls to the stuck webhook");
     worker.stop().await;
     assert_eq!(stuck.most_at_once(), 1);
 }

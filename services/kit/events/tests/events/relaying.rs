@@ -192,15 +192,17 @@ async fn a_broker_that_lost_everything_is_filled_again_once() {
 async fn two_relays_share_the_rows() {
     let (place, broker) = start().await;
     place.append(0, 400).await;
-    let (pool, unheard) = (place.pool(0), Duration::from_secs(3));
+    let pool = place.pool(0);
     let (_connection, channel) = broker.broker.open("test").await.unwrap();
     broker.set(Wire::Muted);
     // The first holds a full batch while it waits for confirms that never come; the second gets the rest.
-    let first = tokio::spawn(async move { relay_batch(&pool, &TABLES, &channel, unheard).await });
+    let first = tokio::spawn(async move { relay_batch(&pool, &TABLES, &channel, TIMEOUT).await });
     broker.until_waiting(ORDER_WORK.name, 4).await;
     let second = relay_batch(&place.pool(0), &TABLES, &broker.channel, TIMEOUT).await;
     assert_eq!(second.unwrap(), (144, 0));
-    assert!(first.await.unwrap().is_err());
+    first.abort();
+    let ended = first.await.expect_err("the first relay still holds its batch");
+    assert!(ended.is_cancelled(), "{ended}");
     assert_eq!(place.count(0, UNPUBLISHED).await, 256);
     broker.until_waiting(ORDER_WORK.name, 4 + 3).await;
 }

@@ -211,7 +211,15 @@ async fn who_finds_no_connection_in_time_is_told_so_and_many_wait_their_turn() {
 
     database.timeouts.acquire = MOMENT;
     let hurried = database.pool("postgres/test");
-    let held = (hurried.begin().await.unwrap(), hurried.begin().await.unwrap());
+    // On a busy machine, a login can take longer than this pool waits.
+    let fill = async {
+        let mut held = Vec::new();
+        while held.len() < 2 {
+            held.extend(hurried.begin().await.ok());
+        }
+        held
+    };
+    let held = tokio::time::timeout(TIMEOUT, fill).await.unwrap();
     let error = hurried.begin().await.unwrap_err();
     assert!(matches!(error, StoreError::Unavailable { .. }), "{error}");
     drop(held);

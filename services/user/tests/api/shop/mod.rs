@@ -165,7 +165,7 @@ impl Shop {
     pub async fn until_one(&self, user: Uuid, statement: &'static str) {
         let begun = Instant::now();
         while self.count(user, statement).await != 1 {
-            assert!(begun.elapsed() < Duration::from_secs(20), "never 1: {statement}");
+            assert!(begun.elapsed() < TIMEOUT, "never 1: {statement}");
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     }
