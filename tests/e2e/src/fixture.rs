@@ -96,10 +96,6 @@ pub async fn with_demo_shop<F: Future<Output = ()>>(test: impl FnOnce(Shop) -> F
     minutes(10).with_demo_shop(test).await;
 }
 
-pub async fn with_namespace<F: Future<Output = ()>>(name: &str, test: impl FnOnce(Cluster, String) -> F) {
-    minutes(10).with_namespace(name, test).await;
-}
-
 impl Fixture {
     pub fn minutes(self, minutes: u64) -> Self {
         let limit = Duration::from_secs(minutes * 60);
@@ -169,14 +165,6 @@ impl Fixture {
             Ok(())
         };
         finish(begun, tested, cleaned);
-    }
-
-    /// Only a cluster and a namespace, for promises without a shop that runs.
-    pub async fn with_namespace<F: Future<Output = ()>>(self, name: &str, test: impl FnOnce(Cluster, String) -> F) {
-        self.in_namespace(name, async |cluster, namespace| {
-            within(self.time_left(), test(cluster, namespace)).await;
-        })
-        .await;
     }
 
     /// The demo shop of `./shop up`, settled before and after; its spec is put back.
@@ -275,13 +263,13 @@ async fn settle(shop: &Shop) {
     UNSETTLED.store(false, Ordering::Relaxed);
 }
 
-type Outcome = Result<(), Box<dyn Any + Send>>;
+pub(crate) type Outcome = Result<(), Box<dyn Any + Send>>;
 
-async fn caught(work: impl Future<Output = ()>) -> Outcome {
+pub(crate) async fn caught(work: impl Future<Output = ()>) -> Outcome {
     AssertUnwindSafe(work).catch_unwind().await
 }
 
-fn finish(begun: Instant, tested: Outcome, cleaned: Outcome) {
+pub(crate) fn finish(begun: Instant, tested: Outcome, cleaned: Outcome) {
     // Past the test's own output, which is shown of failures only: the log tells what took long.
     let name = std::thread::current().name().unwrap_or_default().to_owned();
     let _ = writeln!(std::io::stderr(), "{:>5} s {name}", begun.elapsed().as_secs());

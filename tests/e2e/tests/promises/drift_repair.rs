@@ -1,11 +1,10 @@
-//! What the operator made and someone deleted or edited by hand is put right, and nothing else is disturbed.
+//! The operator recreates the deleted objects and queues of a running shop, and the shop confirms orders afterwards.
 
 use anyhow::ensure;
 use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
 use k8s_openapi::api::core::v1::{ConfigMap, Service};
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
-use kube::api::{Api, ApiResource, DeleteParams, DynamicObject, Patch, PatchParams};
-use serde_json::{Value, json};
+use kube::api::{Api, ApiResource, DeleteParams, DynamicObject};
 use shop_contract::event::ORDER_WORK;
 use shop_e2e::fixture::with_demo_shop;
 use shop_e2e::pod::run;
@@ -55,7 +54,8 @@ async fn deleted_children_come_back() {
     .await;
 }
 
-async fn comes_back(shop: &Shop, kind: &ApiResource, name: &str) {
+/// Deletes an object, and waits until the operator has recreated it with the same owners.
+pub async fn comes_back(shop: &Shop, kind: &ApiResource, name: &str) {
     let api: Api<DynamicObject> = Api::namespaced_with(shop.cluster.client.clone(), shop.namespace(), kind);
     let before = api
         .get(name)
@@ -72,75 +72,6 @@ async fn comes_back(shop: &Shop, kind: &ApiResource, name: &str) {
             "other owner: {:?}",
             now.metadata.owner_references
         );
-        anyhow::Ok(())
-    })
-    .await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs a cluster"]
-async fn hand_edits_are_put_right() {
-    with_demo_shop(|demo| async move {
-        let service = ApiResource::erase::<Service>(&());
-        let deployment = ApiResource::erase::<Deployment>(&());
-        let map = ApiResource::erase::<ConfigMap>(&());
-        let component = "/metadata/labels/app.kubernetes.io~1component";
-        let port = "/spec/ports/0/targetPort";
-        let image = "/spec/template/spec/containers/0/image";
-        let document = "/data/shard-map.json";
-
-        let label = json!({"metadata": {"labels": {"app.kubernetes.io/component": "mine"}}});
-        is_put_right(&demo, &service, "demo-user", component, label).await;
-        let ports = json!({"spec": {"ports": [{"port": first_port(&demo, "demo-product").await, "targetPort": 9}]}});
-        is_put_right(&demo, &service, "demo-product", port, ports).await;
-        let other = json!({"spec": {"template": {"spec": {"containers": [{"name": container(&demo, "demo-user").await, "image": "nobody/edited:1"}]}}}});
-        is_put_right(&demo, &deployment, "demo-user", image, other).await;
-        is_put_right(&demo, &map, "demo-shard-map", document, json!({"data": {"shard-map.json": "{}"}})).await;
-    })
-    .await;
-}
-
-async fn first_port(shop: &Shop, service: &str) -> i32 {
-    let services: Api<Service> = shop.cluster.api(shop.namespace());
-    let spec = services.get(service).await.expect("the Service").spec.expect("a spec");
-    spec.ports.expect("ports").remove(0).port
-}
-
-async fn container(shop: &Shop, deployment: &str) -> String {
-    let deployments: Api<Deployment> = shop.cluster.api(shop.namespace());
-    let template = deployments
-        .get(deployment)
-        .await
-        .expect("the Deployment")
-        .spec
-        .expect("a spec")
-        .template;
-    template.spec.expect("a pod spec").containers.remove(0).name
-}
-
-/// Edits as `kubectl edit` would and waits until the value at `pointer` is what it was.
-async fn is_put_right(shop: &Shop, kind: &ApiResource, name: &str, pointer: &str, edit: Value) {
-    let api: Api<DynamicObject> = Api::namespaced_with(shop.cluster.client.clone(), shop.namespace(), kind);
-    let read = |object: DynamicObject| serde_json::to_value(object).expect("JSON").pointer(pointer).cloned();
-    let before = read(api.get(name).await.expect("it is there"));
-    assert!(before.is_some(), "{}/{name} has nothing at {pointer}", kind.kind);
-    let manager = PatchParams {
-        field_manager: Some("kubectl-edit".into()),
-        ..PatchParams::default()
-    };
-    let edited = api
-        .patch(name, &manager, &Patch::Strategic(edit))
-        .await
-        .expect("the edit is admitted");
-    assert_ne!(
-        read(edited),
-        before,
-        "{}/{name}: the edit changed nothing at {pointer}",
-        kind.kind
-    );
-    eventually(SOON, format!("{}/{name} {pointer} is put right", kind.kind), || async {
-        let now = read(api.get(name).await?);
-        ensure!(now == before, "{now:?} instead of {before:?}");
         anyhow::Ok(())
     })
     .await;

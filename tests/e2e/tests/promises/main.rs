@@ -1,9 +1,10 @@
 //! Promises the operator keeps on a real cluster, one per file. They are ignored by a plain `cargo test`; run them with
 //! `./shop test`, or `cargo test -p shop-e2e --test promises -- --ignored --test-threads=64` with `KUBECONFIG` set:
-//! they take turns by themselves.
+//! they take turns by themselves. The tests in `api_server` start their own control plane and need no cluster.
 
 mod all_in_one;
 mod alone;
+mod api_server;
 mod autoscaling;
 mod checkout_and_refunds;
 mod consistency_under_faults;
@@ -17,7 +18,6 @@ mod drift_repair;
 mod engines;
 mod failed_rollouts;
 mod fenced_member;
-mod foreign_objects;
 mod gateway_admission;
 mod gateway_caches;
 mod gateway_policies;
@@ -43,7 +43,6 @@ mod queue_replica_repair;
 mod rate_limit_is_exact;
 mod readiness_reasons;
 mod redis_recovery;
-mod refused_pods;
 mod refuses_bad_specs;
 mod resizes;
 mod restore_drills;
@@ -52,5 +51,4 @@ mod restore_point;
 mod routes_an_order_to_the_right_shard;
 mod scales;
 mod stories_under_failover;
-mod two_installations;
 mod volumes_grow;

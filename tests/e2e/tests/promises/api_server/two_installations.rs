@@ -4,14 +4,13 @@ use anyhow::ensure;
 use k8s_openapi::api::core::v1::Event;
 use kube::api::{Api, ListParams};
 use serde_json::json;
-use shop_e2e::fixture::with_tiny_shop;
+use shop_e2e::control_plane::with_tiny_shop;
 use shop_e2e::writes::Objects;
 use shop_e2e::{SOON, eventually};
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs a cluster"]
+#[ignore = "needs etcd and the Kubernetes API server; run ./shop test --step api-server"]
 async fn a_shop_of_another_installation_is_left_alone_until_it_is_handed_over() {
-    // Suspended, because objects are enough to tell.
     let change = json!({"suspend": true, "managedBy": "elsewhere/shop-operator"});
     with_tiny_shop("two-installations", change, |shop| async move {
         shop.create().await;

@@ -1,20 +1,18 @@
-//! What bears a name the shop wants, but is not the shop's, is not touched; the condition names it. And a shop goes with
-//! its namespace, protected or not: whoever deletes the namespace has decided about all in it.
+//! The operator does not modify an object that has one of the shop's names but belongs to somebody else, and reports it
+//! in the status. Deleting a namespace also deletes a shop that has deletion protection.
 
 use anyhow::ensure;
 use k8s_openapi::api::core::v1::{Namespace, Service};
 use kube::api::{Api, DeleteParams, PostParams};
 use serde_json::json;
-use shop_e2e::fixture::with_tiny_shop;
-use shop_e2e::spec::for_no_node;
+use shop_e2e::control_plane::with_tiny_shop;
 use shop_e2e::status::summary;
-use shop_e2e::{TIMEOUT, eventually};
+use shop_e2e::{SOON, TIMEOUT, eventually};
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs a cluster"]
+#[ignore = "needs etcd and the Kubernetes API server; run ./shop test --step api-server"]
 async fn an_object_of_somebody_else_is_named_and_not_touched() {
-    let mut change = for_no_node();
-    change["deletionProtection"] = json!(true);
+    let change = json!({"services": null, "deletionProtection": true});
     with_tiny_shop("others", change, |shop| async move {
         let services: Api<Service> = shop.cluster.api(shop.namespace());
         let mine = json!({"metadata": {"name": "tiny-gateway"}, "spec": {"ports": [{"port": 4444}]}});
@@ -39,6 +37,15 @@ async fn an_object_of_somebody_else_is_named_and_not_touched() {
         })
         .await;
 
+        let shops = shop.cluster.raw_shops(shop.namespace());
+        let dry_run = DeleteParams::default().dry_run();
+        eventually(SOON, "the chart's admission policy protects the shop", || async {
+            let refusal = shops.delete(&shop.name, &dry_run).await.err();
+            let refusal = format!("{refusal:?}");
+            ensure!(refusal.contains("is protected against deletion"), "refusal: {refusal}");
+            anyhow::Ok(())
+        })
+        .await;
         let namespaces: Api<Namespace> = Api::all(shop.cluster.client.clone());
         let deleted = namespaces.delete(shop.namespace(), &DeleteParams::default()).await;
         deleted.expect("the namespace can be deleted");

@@ -1,0 +1,10 @@
+//! Tests that need only API objects. They run the operator against a real API server without nodes, which
+//! `shop_e2e::control_plane` starts.
+
+mod bad_specs;
+mod creation;
+mod foreign_objects;
+mod killed_operator;
+mod refused_pods;
+mod repair;
+mod two_installations;
