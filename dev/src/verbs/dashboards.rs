@@ -8,8 +8,8 @@ use anyhow::{Context, Result};
 use jiff::SignedDuration;
 use serde_json::{Value, json};
 
-use crate::checks::dashboards as checks;
 use crate::cluster::Cluster;
+use crate::dashboards as checks;
 use crate::failure::Failure;
 use crate::kube::Kube;
 use crate::owner;

@@ -7,6 +7,7 @@ pub mod audit;
 pub mod backup;
 pub mod catalogue;
 pub mod cluster;
+pub mod control_plane;
 pub mod customers;
 pub mod event;
 pub mod fault;

@@ -1,4 +1,4 @@
-//! Servers of others that stand for Stripe and for an identity provider. `dev/stand-ins` pins them.
+//! Servers of others that stand for Stripe and for an identity provider. `tests/stories/stand-ins` pins them.
 
 use crate::until;
 use std::net::{TcpListener, TcpStream};

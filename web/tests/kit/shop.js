@@ -55,9 +55,9 @@ export async function order(customer, items, payment_token = "tok_ok") {
   return placed;
 }
 
-/** A fault of dev/faults, with its arguments. */
+/** A fault of tests/e2e/faults, with its arguments. */
 export async function during(fault, work) {
-  const run = spawn(`${CHECKOUT}/dev/faults/run`, fault, { env, stdio: ["pipe", "pipe", "inherit"] });
+  const run = spawn(`${CHECKOUT}/tests/e2e/faults/run`, fault, { env, stdio: ["pipe", "pipe", "inherit"] });
   const ended = once(run, "exit");
   let said = "";
   run.stdout.on("data", (text) => (said += text));

@@ -6,13 +6,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// What a crate may depend on, besides crates of others.
-const ALLOWED: [(&str, &[&str]); 12] = [
+const ALLOWED: [(&str, &[&str]); 14] = [
     (
         "shop-mover",
         &["shop-api", "shop-contract", "shop-kit-network", "shop-kit-tls"],
     ),
     ("shop-contract", &[]),
     ("shop-sentinel", &[]),
+    ("shop-faults", &[]),
+    ("shop-workload", &[]),
     (
         "shop-gateway-agent",
         &["shop-contract", "shop-kit-tls", "shop-kit-token"],
@@ -46,7 +48,15 @@ const ALLOWED: [(&str, &[&str]); 12] = [
     ),
     (
         "shop-drills",
-        &["shop-api", "shop-client", "shop-contract", "shop-kit-tls", "shop-plan"],
+        &[
+            "shop-api",
+            "shop-client",
+            "shop-contract",
+            "shop-faults",
+            "shop-kit-tls",
+            "shop-plan",
+            "shop-workload",
+        ],
     ),
     (
         "shop-kubectl",
