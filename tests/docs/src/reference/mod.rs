@@ -5,6 +5,7 @@ mod conditions;
 mod crd;
 mod metrics;
 pub mod plugin;
+mod sections;
 mod table;
 
 use anyhow::{Result, ensure};
@@ -42,13 +43,13 @@ fn compare(file: &Path, page: &str) -> Result<()> {
 #[test]
 fn generated_page_of_shopdeployment_is_current() -> Result<()> {
     let [shop, _] = crds::definitions()?;
-    check("shopdeployment", "operator/api", &crd::page(&shop))
+    check("shopdeployment", "operator/api", &crd::page(&shop)?)
 }
 
 #[test]
 fn generated_page_of_failoverdrill_is_current() -> Result<()> {
     let [_, drill] = crds::definitions()?;
-    check("failoverdrill", "operator/api", &crd::page(&drill))
+    check("failoverdrill", "operator/api", &crd::page(&drill)?)
 }
 
 #[test]
