@@ -1,12 +1,12 @@
 //! The demo's backups, which go to a bucket in its own object store.
 
-use std::process::Command;
+use std::fs::File;
+use std::io::Read;
 
 use anyhow::Result;
 use serde_json::{Value, json};
 
 use super::demo::{self, NAME, NAMESPACE};
-use crate::command;
 use crate::kube::Kube;
 
 const BUCKET: &str = "archive";
@@ -24,12 +24,14 @@ pub fn ensure_key(kube: &Kube) -> Result<()> {
     if kube.get(NAMESPACE, "secret", KEY_SECRET)?.is_some() {
         return Ok(());
     }
-    let key = command::output(Command::new("openssl").args(["rand", "-hex", "32"]))?;
+    let mut bytes = [0; 32];
+    File::open("/dev/urandom")?.read_exact(&mut bytes)?;
+    let key = String::from_iter(bytes.map(|byte| format!("{byte:02x}")));
     kube.apply(&[json!({
         "apiVersion": "v1",
         "kind": "Secret",
         "metadata": {"name": KEY_SECRET, "namespace": NAMESPACE},
-        "stringData": {"encryption-key": key.trim()},
+        "stringData": {"encryption-key": key},
     })])
 }
 

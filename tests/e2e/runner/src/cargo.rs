@@ -15,6 +15,7 @@ use shop_dev::command;
 use shop_dev::failure::Failure;
 use shop_dev::place::Place;
 use shop_dev::screen::Step;
+use shop_dev::tools::kubernetes::Kubernetes;
 use shop_dev::tools::{self, list, python, servers};
 use shop_dev::user;
 use shop_dev::workspace::Workspace;
@@ -91,21 +92,21 @@ pub fn unit(place: &Place, step: &Step<'_>, tally: &Tally) -> Result<((), String
 const ON_API_SERVER: &str = "api_server::";
 
 /// The tests start etcd, the API server and the operator themselves, on loopback and without root.
-pub fn on_an_api_server(place: &Place, step: &Step<'_>, tally: &Tally) -> Result<((), String)> {
+pub fn on_an_api_server(place: &Place, kubernetes: Kubernetes, step: &Step<'_>, tally: &Tally) -> Result<((), String)> {
     let servers = [
         ("SHOP_ETCD", &list::ETCD),
         ("SHOP_KUBE_APISERVER", &list::API_SERVER),
         ("SHOP_KUBE_CONTROLLER_MANAGER", &list::CONTROLLER_MANAGER),
     ];
     let needed = [&servers.map(|(_, tool)| tool), list::CLIENTS].concat();
-    tools::ensure(place, &needed, &place.log("tools"), &|text| step.say(text))?;
+    tools::ensure_for(place, kubernetes, &needed, &place.log("tools"), &|text| step.say(text))?;
     let mut envs = Vec::new();
     for (variable, tool) in servers {
-        envs.push((variable, tools::path(place, tool)?));
+        envs.push((variable, tools::path_for(place, kubernetes, tool)?));
     }
     let mut folders = Vec::new();
     for tool in list::CLIENTS {
-        folders.extend(tools::path(place, tool)?.parent().map(Path::to_owned));
+        folders.extend(tools::path_for(place, kubernetes, tool)?.parent().map(Path::to_owned));
     }
     envs.push(("PATH", search_path(folders)?.into()));
     step.say("running");
@@ -115,7 +116,8 @@ pub fn on_an_api_server(place: &Place, step: &Step<'_>, tally: &Tally) -> Result
         &["--", "--include-ignored", ALL_AT_ONCE, ON_API_SERVER],
     ]
     .concat();
-    verdict(&run(place, &args, &envs, &log)?, tally, &log)
+    let ((), text) = verdict(&run(place, &args, &envs, &log)?, tally, &log)?;
+    Ok(((), format!("{text} on Kubernetes {}", kubernetes.name())))
 }
 
 fn search_path(first: impl IntoIterator<Item = PathBuf>) -> Result<OsString> {

@@ -7,7 +7,7 @@ use super::soak::{self, RoundKind};
 use super::tally::Tally;
 use super::{cargo, charts, lint, wreck};
 use crate::commands::{browser, fuzz};
-use shop_dev::choice::Choice;
+use shop_dev::choice::{self, Choice};
 use shop_dev::dashboards;
 use shop_dev::failure::Failure;
 use shop_dev::owner;
@@ -52,8 +52,8 @@ pub struct Test {
     #[arg(long = "step", value_name = "STEP", conflicts_with = "fast")]
     #[arg(value_parser = PossibleValuesParser::new([&WITHOUT_CLUSTER[..], &ON_CLUSTER].concat()))]
     pub steps: Vec<String>,
-    /// Kubernetes version of the embedded cluster [default: the current version; initially 1.34 on x86-64]
-    #[arg(long, value_enum, conflicts_with = "fast")]
+    /// Kubernetes version of the API server and the embedded cluster [default: the current version; initially 1.34 on x86-64]
+    #[arg(long, value_enum)]
     pub kubernetes: Option<Kubernetes>,
     /// Stop another checkout's cluster first (automatic when CI=true)
     #[arg(long)]
@@ -80,7 +80,7 @@ pub fn run(place: &Place, flags: &Test, ci: bool) -> Result<()> {
         chosen,
         tally: Tally::default(),
     };
-    if run.without_cluster() && run.chosen.contains(&"cluster") {
+    if run.without_cluster(flags.kubernetes) && run.chosen.contains(&"cluster") {
         let take_over = flags.take_over || ci;
         let _lock = owner::lock(place, take_over)?;
         owner::make_room(place, take_over)?;
@@ -124,7 +124,7 @@ impl Run<'_> {
     }
 
     /// Returns false if the workspace does not compile cleanly, which ends the run.
-    fn without_cluster(&self) -> bool {
+    fn without_cluster(&self, kubernetes: Option<Kubernetes>) -> bool {
         let place = self.place;
         self.step("format", |_| cargo::format(place));
         self.step("compile", |step| cargo::compile(place, step));
@@ -133,7 +133,10 @@ impl Run<'_> {
         }
         self.step("lint", |step| lint::check(place, step));
         self.step("tests", |step| cargo::unit(place, step, &self.tally));
-        self.step("api-server", |step| cargo::on_an_api_server(place, step, &self.tally));
+        let kubernetes = kubernetes.unwrap_or_else(|| choice::kubernetes(place));
+        self.step("api-server", |step| {
+            cargo::on_an_api_server(place, kubernetes, step, &self.tally)
+        });
         self.step("charts", |step| charts::check(place, step));
         self.step("dashboards", |step| dashboards::source(place, step));
         self.step("storefront", |step| browser::source(place, &|text| step.say(text)));

@@ -45,6 +45,10 @@ pub fn suite(place: &Place, name: &str) -> Result<((), String)> {
     let _ = std::fs::remove_file(&log);
     let mut node = Web::ensure(place, &|_| ())?.node(&["--test-reporter=tap", &format!("tests/{name}.js")]);
     node.env("SHOP_URL", demo::gateway(place));
+    // Under sudo the tests run as the user, and their faults must go through ./shop to become root.
+    if std::env::var_os("SUDO_UID").is_none() {
+        node.env("SHOP_TOOL", std::env::current_exe()?);
+    }
     let ended = command::logged_within(&mut node, &log, Some(LIMIT));
     let said = std::fs::read_to_string(&log)?;
     let after = |start: &'static str| {
