@@ -8,6 +8,11 @@ pub const POD: &str = "HOSTNAME";
 pub const LISTEN: &str = "SHOP_LISTEN";
 /// Address of health and metrics; default `[::]:8081`.
 pub const LISTEN_ADMIN: &str = "SHOP_LISTEN_ADMIN";
+/// The UDP address on which a worker receives wake-up calls; default `[::]:8083`.
+pub const LISTEN_WAKE: &str = "SHOP_LISTEN_WAKE";
+/// The workers of this process's service, as `host:port` entries separated by commas. A name can resolve to many workers.
+/// Without this variable, workers poll for the work that other processes write.
+pub const WORKERS: &str = "SHOP_WORKERS";
 /// The folder with its certificate, see [`crate::tls`]; without it the process serves and calls in clear text.
 pub const TLS: &str = "SHOP_TLS";
 /// Path of the mounted shard map.

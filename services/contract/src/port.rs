@@ -4,6 +4,8 @@
 pub const SERVICE: u16 = 8080;
 /// A service's health and metrics; never behind the gateway.
 pub const SERVICE_ADMIN: u16 = 8081;
+/// The UDP port on which a worker receives wake-up calls from the other pods of its service.
+pub const WAKE: u16 = 8083;
 /// The gateway's listeners.
 pub const GATEWAY: u16 = 8080;
 pub const GATEWAY_TLS: u16 = 8443;

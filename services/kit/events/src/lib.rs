@@ -24,7 +24,6 @@ mod relays;
 mod spans;
 pub mod stream;
 mod subscription;
-mod wake;
 
 pub use backlog::{has_unsent, purge};
 pub use broker::{Broker, BrokerError};
@@ -33,10 +32,9 @@ pub use consumer::Consumer;
 pub use handler::{HandleError, Handler, Message};
 pub use inbox::record_new_events;
 pub use metrics::EventMetrics;
-pub use outbox::{Outgoing, append, append_all};
+pub use outbox::{Outgoing, append, append_all, wake_relay};
 pub use relay::{RelayError, relay_batch};
 pub use relays::{relay_all_shards, relay_one};
-pub use wake::wake_relays;
 
 /// The two tables of a service with events, for example `payment_outbox (id uuid, kind text, payload text, created_at,
 /// retry_at, attempts int, published_at, position bigint, stream_offset bigint)` and `payment_inbox (consumer text, event_id uuid, handled_at)`. Constants of

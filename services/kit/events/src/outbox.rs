@@ -1,11 +1,12 @@
 //! The outbox: an event is a row written in the transaction of the change it reports, so neither exists without the
 //! other.
 
-use crate::{Tables, wake};
+use crate::Tables;
 use serde::Serialize;
 use shop_kit_postgres::{StoreError, Transaction};
 use shop_kit_telemetry::Scope;
 use shop_kit_telemetry::trace::{SpanContext, TRACEPARENT};
+use shop_kit_wake::Job;
 use sqlx::AssertSqlSafe;
 use uuid::Uuid;
 
@@ -62,6 +63,17 @@ pub async fn append_all(transaction: &mut Transaction, tables: &Tables, events: 
         .bind(kinds)
         .bind(payloads);
     transaction.execute(query).await?;
-    wake::wake_relays();
+    let (tables, shard) = (*tables, transaction.shard());
+    transaction.after_commit(move || wake_relay(&tables, shard));
     Ok(())
+}
+
+/// Wakes the relay of one outbox. Code that inserts events with a statement of its own calls this after the commit;
+/// [`append`] and [`append_all`] do so themselves.
+pub fn wake_relay(tables: &Tables, shard: Option<u16>) {
+    shop_kit_wake::workers().announce_to_owner(relay_job(tables, shard));
+}
+
+pub(crate) fn relay_job(tables: &Tables, shard: Option<u16>) -> Job {
+    Job::new(tables.outbox).in_shard(shard)
 }

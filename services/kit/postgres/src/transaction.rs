@@ -6,6 +6,7 @@ use crate::{Pool, StoreError, span};
 use shop_contract::gate::ENTER;
 use shop_kit_telemetry::trace::Span;
 use sqlx::{AssertSqlSafe, Executor, PgConnection};
+use std::fmt;
 use std::ops::{Deref, DerefMut};
 use std::time::Duration;
 
@@ -16,6 +17,16 @@ pub struct Transaction {
     pool: Pool,
     connection: Option<PooledConnection>,
     span: Span,
+    after_commit: AfterCommit,
+}
+
+#[derive(Default)]
+struct AfterCommit(Vec<Box<dyn FnOnce() + Send + Sync>>);
+
+impl fmt::Debug for AfterCommit {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} actions", self.0.len())
+    }
 }
 
 impl Transaction {
@@ -34,6 +45,7 @@ impl Transaction {
                 pool: pool.clone(),
                 connection: Some(connection),
                 span,
+                after_commit: AfterCommit::default(),
             };
             let error = match this
                 .execute(AssertSqlSafe(format!("{statement}; select where {ENTER}")))
@@ -57,8 +69,22 @@ impl Transaction {
     }
 
     /// After an error it may have been committed all the same, unless the error is the server's.
-    pub async fn commit(self) -> Result<(), StoreError> {
-        self.end("commit").await
+    pub async fn commit(mut self) -> Result<(), StoreError> {
+        let actions = std::mem::take(&mut self.after_commit);
+        let ended = self.end("commit").await;
+        actions.0.into_iter().for_each(|action| action());
+        ended
+    }
+
+    /// Runs `action` once the commit has been answered, or has failed with an unknown outcome. It is meant for hints such
+    /// as wake-up calls, which do no harm if the transaction was not committed after all.
+    pub fn after_commit(&mut self, action: impl FnOnce() + Send + Sync + 'static) {
+        self.after_commit.0.push(Box::new(action));
+    }
+
+    /// The shard in which the transaction runs, or `None` for a database without shards.
+    pub fn shard(&self) -> Option<u16> {
+        self.pool.shard()
     }
 
     pub async fn rollback(self) -> Result<(), StoreError> {
