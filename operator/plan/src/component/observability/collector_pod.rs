@@ -5,7 +5,7 @@ use super::{ALERTMANAGER, COLLECTOR, LOGS, METRICS, Settings, logs, object_name,
 use crate::component::ENGINES;
 use crate::component::common_objects::{Backends, Owner, port, rule};
 use crate::component::fragment::port::ports;
-use crate::component::fragment::probe::{ProbeAction, live, ready};
+use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, security};
 use crate::component::workload::{Pod, deployment};
@@ -52,6 +52,7 @@ fn pod(owner: &Owner<'_>, name: &str, settings: &Settings) -> Pod {
             json!(config(owner.shop, settings)).to_string(),
         )]),
         ports: ports(&[("otlp-http", OTLP_HTTP), ("metrics", SERVICE_ADMIN)]),
+        startup_probe: Some(startup(&ProbeAction::Http(probe::READY, SERVICE_ADMIN), 2)),
         readiness_probe: Some(ready(&ProbeAction::Http(probe::READY, SERVICE_ADMIN))),
         liveness_probe: Some(live(&ProbeAction::Http(probe::LIVE, SERVICE_ADMIN))),
         resources: Some(settings.collector_resources.clone()),

@@ -5,6 +5,8 @@ use super::routing::WATCHDOG;
 use super::store::{CONFIG, DATA, Server, victoria};
 use super::{ALERTMANAGER, Store, url};
 use crate::component::common_objects::rule;
+use crate::component::fragment::env;
+use crate::component::gateway;
 use crate::names;
 use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::Container;
@@ -16,8 +18,29 @@ const RULES: &str = include_str!("alerts.yaml");
 /// Where the links in that file lead.
 const DASHBOARDS: &str = "http://localhost:3000";
 pub const RUNBOOKS: &str = "https://github.com/shop-operator/shop-operator/blob/main/runbooks";
-/// Half of all series, which only the authors of these programs read.
-const INTERNALS: &str = "erlang_.*|go_.*|flag|vm_.*_bucket|vm_cache_.*|envoy_.*_cx_(length|connect)_ms_bucket";
+/// Series that are scraped but not stored, because no rule or dashboard uses them.
+const INTERNALS: &str = "(erlang|go|vl|vm|vmalert|vminsert|vmselect|envoy_cluster_(ex|in)ternal)_.*|flag";
+/// A gateway is asked only for the statistics whose names contain one of these strings. Envoy matches them against its
+/// own names, which have dots, and not against the names of the Prometheus metrics.
+pub(super) const ENVOY_STATISTICS: &[&str] = &[
+    "abandoned",
+    "cx_connect_fail",
+    "cx_none_healthy",
+    "degraded",
+    "denied",
+    "downstream_cx_active",
+    "downstream_rq_total",
+    "ejections_active",
+    "failure_mode_allowed",
+    "rate_limit",
+    "rq_active_overflow",
+    "rq_pending_overflow",
+    "server.live",
+    "upstream_rq_retry",
+    "upstream_rq_time",
+    "upstream_rq_total",
+    "xx",
+];
 
 pub fn server(shop: &ValidatedShop, store: &Store) -> Server {
     let spec = &shop.spec.observability;
@@ -29,6 +52,10 @@ pub fn server(shop: &ValidatedShop, store: &Store) -> Server {
         "-promscrape.kubernetesSDCheckInterval=10s".into(),
         "-promscrape.dnsSDCheckInterval=10s".into(),
         "-promscrape.suppressScrapeErrorsDelay=5m".into(),
+        "-promscrape.disableCompression".into(),
+        // Samples can be queried before they are on disk. A power cut loses those of the last interval.
+        "-inmemoryDataFlushInterval=30s".into(),
+        "-storage.trackMetricNamesStats=false".into(),
         "-search.latencyOffset=10s".into(),
         "-search.maxQueueDuration=30s".into(),
         "-storage.minFreeDiskSpaceBytes=50MB".into(),
@@ -73,9 +100,12 @@ fn vmalert(shop: &ValidatedShop, store: &Store, seconds: u16) -> Container {
         format!("-datasource.queryStep={}s", 4 * u32::from(seconds)),
         "-rule.evalDelay=10s".into(),
         "-disableAlertgroupLabel".into(),
+        "-remoteWrite.concurrency=1".into(),
     ]);
     let resources = json!({"requests": {"cpu": "10m", "memory": "32Mi"}, "limits": {"memory": "128Mi"}});
     Container {
+        // It mostly waits for queries, so further threads would only wake each other.
+        env: Some(vec![env::plain("GOMAXPROCS", "1")]),
         resources: serde_json::from_value(resources).ok(),
         ..victoria(store, "vmalert", ("admin", VMALERT), args)
     }
@@ -115,6 +145,12 @@ fn pods(shop: &ValidatedShop) -> Value {
                 "regex": "patroni;true",
                 "target_label": "__scheme__",
                 "replacement": "https",
+            },
+            {
+                "source_labels": meta("pod_label_app_kubernetes_io_component"),
+                "regex": gateway::NAME,
+                "target_label": "__param_filter",
+                "replacement": ENVOY_STATISTICS.join("|"),
             },
             copy("namespace", "namespace"),
             copy("pod_name", "pod"),

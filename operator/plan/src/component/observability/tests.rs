@@ -162,3 +162,25 @@ fn alerts_link_to_the_users_grafana_and_runbooks() {
     assert!(rules.contains("https://g.example/d/shop-overview") && !rules.contains("localhost"));
     assert!(rules.contains("https://r.example/on-call/ShopNotReady.md") && !rules.contains("/blob/"));
 }
+
+#[test]
+fn gateways_are_asked_for_every_metric_that_a_rule_or_dashboard_uses() {
+    const LABELS: [&str; 4] = [
+        "envoy_cluster_name",
+        "envoy_http_conn_manager_prefix",
+        "envoy_response_code_class",
+        "envoy_virtual_cluster",
+    ];
+    let dashboards = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../dashboards")).unwrap();
+    let mut text = include_str!("alerts.yaml").to_owned();
+    for path in dashboards.map(|entry| entry.unwrap().path()) {
+        if path.extension().is_some_and(|extension| extension == "json") {
+            text += &std::fs::read_to_string(path).unwrap().replace("\\n", " ");
+        }
+    }
+    let words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
+    for name in words.filter(|word| word.starts_with("envoy_") && !LABELS.contains(word)) {
+        let matches = |part: &&str| name.contains(&part.replace('.', "_"));
+        assert!(metrics::ENVOY_STATISTICS.iter().any(matches), "{name}");
+    }
+}

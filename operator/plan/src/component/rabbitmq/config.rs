@@ -104,6 +104,33 @@ fn memory(shop: &ValidatedShop) -> u64 {
         .map_or(UNLIMITED, |bytes| bytes / 10 * 6)
 }
 
+/// Flags of the broker's Erlang runtime, for settings that rabbitmq.conf does not have.
+/// See docs/decisions/idle-datastores.md.
+pub fn erlang_flags(shop: &ValidatedShop) -> String {
+    let schedulers = schedulers(shop).map_or_else(String::new, |count| format!("+S {count}:{count} "));
+    // By default, the first scheduler of every broker on a Kubernetes node is bound to the same CPU.
+    format!("{schedulers}+stbt u -aten heartbeat_interval {HEARTBEAT_MILLIS}")
+}
+
+/// Enough schedulers to use twice the CPU request. Erlang follows a CPU limit by itself, but without one it starts a
+/// scheduler for every CPU of the Kubernetes node, and they wake each other for every message.
+fn schedulers(shop: &ValidatedShop) -> Option<u64> {
+    const ERLANG_MAXIMUM: u64 = 1024;
+    let resources = &shop.datastores.rabbitmq.resources;
+    if resources
+        .limits
+        .as_ref()
+        .is_some_and(|limits| limits.contains_key("cpu"))
+    {
+        return None;
+    }
+    let millicores = crate::quantity::millicores(&resources.requests.as_ref()?.get("cpu")?.0).ok()?;
+    Some(millicores.div_ceil(500).clamp(1, ERLANG_MAXIMUM))
+}
+
+/// How often each node sends a heartbeat to the failure detector of every other node. The default is 100.
+const HEARTBEAT_MILLIS: u32 = 1000;
+
 /// Erlang speaks IPv4 unless it is told otherwise, and never both. It looks for new certificates every 10 s.
 /// Not in `ERL_AFLAGS`: a joining node hands its flags to a helper, which would have them twice and not start.
 pub const ENVIRONMENT: &str = r#"case $POD_IP in
@@ -139,6 +166,9 @@ const CLUSTER_SETTINGS: &[(&str, &str)] = &[
     // Without end: after the last try a node would found a cluster of its own.
     ("cluster_formation.discovery_retry_limit", "1000000000"),
     ("cluster_partition_handling", "pause_minority"),
+    // In milliseconds; the default is 5000. An election starts up to two intervals after the leader's heartbeat is
+    // overdue, so the shorter interval compensates for `HEARTBEAT_MILLIS`.
+    ("raft.adaptive_failure_detector.poll_interval", "4000"),
     // A node that came without data gets replicas of the queues. In milliseconds: after it came, and from time to time.
     ("quorum_queue.continuous_membership_reconciliation.enabled", "true"),
     (

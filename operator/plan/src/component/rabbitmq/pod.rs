@@ -4,7 +4,7 @@ use super::config::{self, ENVIRONMENT_FILE, FILE, MEMBERSHIP, PLUGINS_FILE, REPL
 use super::{ADMIN, ADMIN_PASSWORD, ERLANG_COOKIE, NAME, Ports, object_name};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
-use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
+use crate::component::fragment::probe::{ProbeAction, live, ready_often, startup};
 use crate::component::fragment::volume::{self, PodVolumes};
 use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::{CLAIM, Pod};
@@ -84,12 +84,13 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
         ]),
         // Only a member of the cluster that sees a majority answers there. The command line tools would say no more and
         // start an Erlang machine each time.
-        readiness_probe: Some(ready(&ProbeAction::Tcp(amqp))),
+        readiness_probe: Some(ready_often(&ProbeAction::Tcp(amqp))),
         // The port between nodes is open while a node still waits for the others, so it is not killed for waiting.
         startup_probe: Some(startup(&ProbeAction::Tcp(RABBITMQ_CLUSTER), 5)),
         // That port closes between the decision of a node without data and its start, which a busy machine makes long.
         liveness_probe: Some(Probe {
-            failure_threshold: Some(20),
+            period_seconds: Some(30),
+            failure_threshold: Some(10),
             ..live(&ProbeAction::Tcp(RABBITMQ_CLUSTER))
         }),
         resources: Some(owner.shop.datastores.rabbitmq.resources.clone()),
@@ -142,7 +143,7 @@ fn environment(owner: &Owner<'_>) -> Vec<EnvVar> {
         env::plain("RABBITMQ_DIST_PORT", RABBITMQ_CLUSTER.to_string()),
         env::plain(
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
-            format!("-s {REPLICAS} -s {RESIZE}"),
+            format!("{} -s {REPLICAS} -s {RESIZE}", config::erlang_flags(shop)),
         ),
         env::plain("RABBITMQ_CONF_ENV_FILE", format!("{CONFIG}/{ENVIRONMENT_FILE}")),
         env::plain("RABBITMQ_CONFIG_FILE", format!("{CONFIG}/{FILE}")),

@@ -54,6 +54,18 @@ fn a_node_without_data_asks_all_others_before_it_starts() {
 }
 
 #[test]
+fn schedulers_follow_the_cpu_request_unless_there_is_a_limit() {
+    for (resources, start) in [
+        ("{requests: {cpu: 100m}}", "+S 1:1 +stbt u "),
+        ("{requests: {cpu: 1200m}}", "+S 3:3 +stbt u "),
+        ("{requests: {cpu: 100m}, limits: {cpu: 4000m}}", "+stbt u "),
+    ] {
+        let flags = config::erlang_flags(&shop_of(&format!("rabbitmq: {{resources: {resources}}}")));
+        assert!(flags.starts_with(start), "{resources}: {flags}");
+    }
+}
+
+#[test]
 fn erlang_speaks_the_address_family_of_its_pod() {
     let flags = |address: &str, tls: &str| {
         let script = format!("{}printf %s \"$SERVER_START_ARGS\"", config::ENVIRONMENT);

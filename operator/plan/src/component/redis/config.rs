@@ -53,6 +53,8 @@ const COMMON_SETTINGS: &[(&str, &str)] = &[
     ("appendonly", "no"),
     ("maxmemory-policy", "allkeys-lru"),
     ("tcp-keepalive", "30"),
+    // Background tasks run four times a second instead of ten. See docs/decisions/idle-datastores.md.
+    ("hz", "4"),
     ("repl-diskless-sync-delay", "0"),
 ];
 
@@ -61,7 +63,8 @@ const CLUSTER_SETTINGS: &[(&str, &str)] = &[
     // Ids and slots survive a restart; addresses do not, and are mended by the driver.
     ("cluster-config-file", "/data/nodes.conf"),
     // After half of it servers connect to each other anew, which a busy one cannot afford. Nobody waits for a failover.
-    ("cluster-node-timeout", "5000"),
+    // The value leaves half a second for the steps of a failover that wait for the next background task.
+    ("cluster-node-timeout", "4500"),
     // Without data on disk a replica is never too old to take over.
     ("cluster-replica-validity-factor", "0"),
     // Pairs are chosen by node and must stay as chosen.

@@ -104,7 +104,11 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
     let caught_up = ProbeAction::Exec(&["/bin/sh", "-c", CAUGHT_UP_SCRIPT]);
     // At the port for clients, each connection without a handshake would be a line in the log.
     let bus = ProbeAction::Tcp(REDIS_BUS);
-    let is_ready = if redis.cluster() { &bus } else { &ping };
+    let (has_started, is_ready) = if redis.cluster() {
+        (&caught_up, &bus)
+    } else {
+        (&ping, &ping)
+    };
     Container {
         name: "redis".into(),
         image: Some(redis.image.clone()),
@@ -125,12 +129,12 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes) -> Container {
         ]),
         ports: ports(&[(PORT, REDIS), ("bus", REDIS_BUS)]),
         lifecycle: redis.cluster().then(|| pre_stop(FAILOVER_SCRIPT)),
-        // It may take as long as the others do, and a restart would not help. Each time it starts several processes,
-        // for which a busy machine may need more than the usual 2 s.
-        startup_probe: redis.cluster().then(|| Probe {
-            period_seconds: Some(5),
+        // A server of a cluster may take as long as the others do, and a restart would not help. Each probe starts
+        // several processes, for which a busy machine may need more than the usual 2 s.
+        startup_probe: Some(Probe {
+            period_seconds: Some(if redis.cluster() { 5 } else { 3 }),
             timeout_seconds: Some(5),
-            ..startup(&caught_up, 60)
+            ..startup(has_started, if redis.cluster() { 60 } else { 1 })
         }),
         readiness_probe: Some(ready(is_ready)),
         // Starts several processes each time, which costs more than the server at rest, so only now and then.

@@ -4,7 +4,7 @@ use super::view::{ROOT, secret_key};
 use super::{NAME, object_name};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
-use crate::component::fragment::probe::{ProbeAction, live, ready};
+use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, reload, security};
 use crate::component::workload::{CLAIM, Pod};
@@ -39,6 +39,7 @@ pub fn pod(owner: &Owner<'_>, image: &str, own_image: &str, resources: &Resource
             env::secret("ROOT_SECRET_ACCESS_KEY", &secret_key(&name, ROOT)),
         ]),
         ports: ports(&[("s3", STORAGE)]),
+        startup_probe: Some(startup(&health, 2)),
         readiness_probe: Some(ready(&health)),
         liveness_probe: Some(live(&health)),
         resources: Some(resources.clone()),
