@@ -2,18 +2,19 @@
 //! is cancelled. The provider is called outside of transactions: that a call is due is written before it, its outcome after
 //! it, and a call that was lost in between is made again under the same key.
 
-pub mod backoff;
 pub mod config;
 pub mod effects;
 pub mod http;
 pub mod job;
 pub mod machine;
 pub mod metrics;
+mod pace;
 pub mod provider;
 pub mod router;
 pub mod signature;
 pub mod start;
 pub mod store;
+pub mod wake;
 pub mod webhook;
 
 use shop_kit_events::Tables;

@@ -69,5 +69,12 @@ fn read(body: &[u8]) -> Result<(PaymentWebhook, Answer), ApiError> {
         WebhookOutcome::Done => Outcome::Done,
         WebhookOutcome::Declined => Outcome::Declined(webhook.reason.clone().unwrap_or_default()),
     };
-    Ok((webhook, Answer { key, outcome }))
+    Ok((
+        webhook,
+        Answer {
+            key,
+            outcome,
+            payment: None,
+        },
+    ))
 }

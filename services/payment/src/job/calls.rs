@@ -2,10 +2,11 @@
 //! batches as they come. A call whose answer is lost is made again under its key.
 //! See docs/decisions/payment-calls.md.
 
-use crate::effects::Call;
+use crate::effects::{AfterCommit, Call};
 use crate::job::answers::{Answer, RetrySettings, apply};
 use crate::machine::Operation;
 use crate::metrics::PaymentMetrics;
+use crate::pace::{BATCH, Pace};
 use crate::provider::{Outcome, Provider};
 use prometheus::{IntCounterVec, Opts, Registry};
 use shop_kit_postgres::Pool;
@@ -16,8 +17,6 @@ use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::task::TaskTracker;
 
-/// Answers written in one transaction.
-const BATCH: usize = 64;
 /// Of writing answers, for a database that changes its primary.
 const WRITE_RETRIES: usize = 2;
 
@@ -107,7 +106,13 @@ impl<P: Provider> Calls<P> {
         self.in_progress.wait().await;
     }
 
-    async fn call(&self, Call { key, charge, cause }: Call) -> Answer {
+    async fn call(&self, call: Call) -> Answer {
+        let Call {
+            key,
+            charge,
+            cause,
+            payment,
+        } = call;
         let (operation, text) = (key.operation(), key.to_string());
         let mut span = Span::start(SpanKind::Client, cause, format_args!("{operation} payment"))
             .order(Some(charge.order_id))
@@ -135,7 +140,7 @@ impl<P: Provider> Calls<P> {
         if !charge.synthetic {
             self.count.with_label_values(&[&*operation.to_string(), answer]).inc();
         }
-        Answer { key, outcome }
+        Answer { key, outcome, payment }
     }
 }
 
@@ -163,28 +168,30 @@ impl AnswerWriter {
     /// Runs until `ended` resolves and every answer is written.
     pub async fn run<P: Provider>(mut self, pool: Pool, calls: Calls<P>, ended: impl Future<Output = ()>) {
         tokio::pin!(ended);
-        let mut batch = Vec::new();
+        let (mut batch, mut pace) = (Vec::new(), Pace::default());
         loop {
             tokio::select! {
                 biased;
                 _ = self.0.recv_many(&mut batch, BATCH) => {}
                 () = &mut ended => return,
             }
-            let mut written = apply(&pool, &batch, calls.settings.retry).await;
+            pace.fill(&mut batch, || self.0.try_recv().ok()).await;
+            let mut done = AfterCommit::default();
+            let mut written = apply(&pool, &batch, calls.settings.retry, &mut done).await;
             for _ in 0..WRITE_RETRIES {
                 // The next primary takes what was lost with the last one; an answer that comes twice has one effect.
                 if written.is_err() {
-                    written = apply(&pool, &batch, calls.settings.retry).await;
+                    written = apply(&pool, &batch, calls.settings.retry, &mut done).await;
                 }
             }
-            match written.inspect(|next| calls.metrics.count(&next.events)) {
+            if let Err(error) = written {
+                tracing::warn!("answers not written, to be called again: {error}");
+            }
+            calls.metrics.count(&done.events);
+            if !done.calls.is_empty() {
                 // In a task, because permits become free only while answers are received.
-                Ok(next) if !next.calls.is_empty() => {
-                    let calls = calls.clone();
-                    tokio::spawn(Scope::current().run(async move { calls.start(next.calls).await }));
-                }
-                Ok(_) => {}
-                Err(error) => tracing::warn!("answers not written, to be called again: {error}"),
+                let calls = calls.clone();
+                tokio::spawn(Scope::current().run(async move { calls.start(done.calls).await }));
             }
             batch.clear();
         }

@@ -1,26 +1,26 @@
-//! The consumer of `payment.work`. Applies a batch of events to payments in one transaction, then starts the calls to the
-//! provider that follow. The messages are acknowledged before the calls are answered: a call that is lost in a crash is still
-//! due in the payment's row, see `retry`.
+//! The consumer of `payment.work`. Applies a batch of events to payments, and then starts the provider calls that follow. The
+//! messages are acknowledged before the calls are answered: a call that is lost in a crash is still due in the payment's
+//! row, see `retry`.
 
-use crate::TABLES;
-use crate::effects::{Call, Effects};
+use crate::effects::{AfterCommit, Call, Change};
 use crate::job::calls::Calls;
 use crate::machine::{Input, Phase, State};
 use crate::provider::Provider;
+use crate::store::changes::{write_locked, write_unlocked};
 use crate::store::payment::{self, Locked, Payment};
-use crate::store::{account, refund, write};
+use crate::store::{account, inbox, refund};
 use shop_contract::card::looks_like_card;
 use shop_contract::event::{
-    CreditEvent, ORDER_CANCELLED, ORDER_CREDITED, ORDER_PLACED, OrderEvent, PAYMENT_WORK, STOCK_CLAIMED, StockEvent,
-    USER_LOGGED_OUT, USER_MERGED,
+    CreditEvent, ORDER_CANCELLED, ORDER_CREDITED, ORDER_PLACED, OrderEvent, STOCK_CLAIMED, StockEvent, USER_LOGGED_OUT,
+    USER_MERGED,
 };
-use shop_kit_events::{HandleError, Handler, Message, record_new_events};
-use shop_kit_postgres::{Pool, Transaction};
-use std::collections::BTreeMap;
+use shop_kit_events::{HandleError, Handler, Message};
+use shop_kit_postgres::Pool;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Attempts at a batch whose new orders another transaction adds at the same time.
+/// The number of transactions that are tried for orders which another worker is handling at the same time.
 const ATTEMPTS: usize = 5;
 
 pub struct PaymentHandler<P> {
@@ -44,8 +44,10 @@ impl<P: Provider> Handler for PaymentHandler<P> {
         let is_rare = |it: &&Message| [ORDER_CREDITED, USER_MERGED, USER_LOGGED_OUT].contains(&it.kind.as_str());
         let (rare, of_orders): (Vec<_>, Vec<_>) = batch.iter().partition(is_rare);
         let inputs: Result<Vec<PaymentInput>, HandleError> = of_orders.into_iter().map(PaymentInput::read).collect();
-        let calls = apply(&self.pool, &inputs?, self.calls.settings.retry.lease).await?;
+        let mut calls = Vec::new();
+        let applied = apply(&self.pool, &inputs?, self.calls.settings.retry.lease, &mut calls).await;
         self.calls.start(calls).await;
+        applied?;
         for message in rare {
             match message.kind.as_str() {
                 ORDER_CREDITED => credit(&self.pool, &message.read()?).await?,
@@ -101,7 +103,6 @@ impl PaymentInput {
             dispute: None,
             synthetic: self.synthetic,
             attempts: 0,
-            retry_after: Duration::ZERO,
             cause: None,
         }
     }
@@ -114,57 +115,83 @@ async fn credit(pool: &Pool, event: &CreditEvent) -> Result<(), HandleError> {
     Ok(transaction.commit().await?)
 }
 
-/// Writes what the events lead to. Returns the calls to make.
-pub async fn apply(pool: &Pool, inputs: &[PaymentInput], lease: Duration) -> Result<Vec<Call>, HandleError> {
-    for _ in 0..ATTEMPTS {
-        let mut transaction = pool.begin().await?;
-        if let Some(calls) = apply_in(&mut transaction, inputs, lease).await? {
-            transaction.commit().await?;
-            return Ok(calls);
+/// Writes the effects of the events, normally without a transaction. The calls that follow from committed changes are added
+/// to `calls`, even if the events of another order then fail.
+pub async fn apply(
+    pool: &Pool,
+    inputs: &[PaymentInput],
+    lease: Duration,
+    calls: &mut Vec<Call>,
+) -> Result<(), HandleError> {
+    let mut seen = BTreeSet::new();
+    let mut remaining: Vec<&PaymentInput> = inputs.iter().filter(|input| seen.insert(input.event_id)).collect();
+    for attempt in 0..=ATTEMPTS {
+        let done = if attempt == 0 {
+            apply_unlocked(pool, &remaining, lease).await?
+        } else {
+            let events: Vec<Uuid> = remaining.iter().map(|input| input.event_id).collect();
+            let handled = inbox::handled(pool, &events).await?;
+            remaining.retain(|input| !handled.contains(&input.event_id));
+            apply_locked(pool, &remaining, lease).await?
+        };
+        remaining.retain(|input| !done.written.values().any(|order| *order == input.order_id));
+        // The events in `done` are not counted, because the metrics count only the provider's answers.
+        calls.extend(done.calls);
+        if remaining.is_empty() {
+            return Ok(());
         }
     }
-    let detail = format!("{ATTEMPTS} times another transaction was first with the same new orders");
+    let detail = format!("{ATTEMPTS} times another transaction was first with the same orders");
     Err(HandleError::Unavailable(detail))
 }
 
-/// `None` when another transaction was first with a new order, whose row only the next attempt sees.
-async fn apply_in(
-    transaction: &mut Transaction,
-    inputs: &[PaymentInput],
-    lease: Duration,
-) -> Result<Option<Vec<Call>>, HandleError> {
-    let ids: Vec<Uuid> = inputs.iter().map(|input| input.event_id).collect();
-    let mut first = record_new_events(transaction, &TABLES, PAYMENT_WORK.name, &ids).await?;
-    let inputs: Vec<&PaymentInput> = inputs.iter().filter(|input| first.remove(&input.event_id)).collect();
-    let orders: Vec<Uuid> = inputs.iter().map(|input| input.order_id).collect();
-    let Locked { known, unknown } = payment::lock_by_order(transaction, &orders).await?;
+/// Assumes that no event is a duplicate. A batch of nothing but `order.placed` also assumes that its orders are new.
+async fn apply_unlocked(pool: &Pool, inputs: &[&PaymentInput], lease: Duration) -> Result<AfterCommit, HandleError> {
+    let are_all_placed = inputs.iter().all(|input| input.input == Input::Placed);
+    let stored = if are_all_placed {
+        Vec::new()
+    } else {
+        payment::find_by_order(pool, &orders(inputs)).await?
+    };
+    Ok(write_unlocked(pool, decide(inputs, stored, lease)).await?)
+}
+
+async fn apply_locked(pool: &Pool, inputs: &[&PaymentInput], lease: Duration) -> Result<AfterCommit, HandleError> {
+    if inputs.is_empty() {
+        return Ok(AfterCommit::default());
+    }
+    let mut transaction = pool.begin().await?;
+    let Locked { known, unknown } = payment::lock_by_order(&mut transaction, &orders(inputs)).await?;
     if let Some(unknown) = unknown.first() {
         // The message waits for a worker of that version.
         return Err(HandleError::Unavailable(unknown.to_string()));
     }
-    let mut known: BTreeMap<Uuid, Payment> = known.into_iter().map(|known| (known.order_id, known)).collect();
-    let mut new: BTreeMap<Uuid, Payment> = BTreeMap::new();
-    let (mut effects, mut placed) = (Effects::default(), Vec::new());
+    let done = write_locked(&mut transaction, decide(inputs, known, lease)).await?;
+    transaction.commit().await?;
+    Ok(done)
+}
+
+fn orders(inputs: &[&PaymentInput]) -> Vec<Uuid> {
+    inputs.iter().map(|input| input.order_id).collect()
+}
+
+/// Returns one change for each order. An order that has no payment in `stored` gets a new one.
+fn decide(inputs: &[&PaymentInput], stored: Vec<Payment>, lease: Duration) -> Vec<Change> {
+    let mut changes: BTreeMap<Uuid, Change> = BTreeMap::new();
+    for payment in stored {
+        changes.insert(payment.order_id, Change::of_stored(payment, lease));
+    }
     for input in inputs {
-        let payment = match known.get_mut(&input.order_id) {
-            Some(payment) => payment,
-            None => new.entry(input.order_id).or_insert_with(|| input.new_payment()),
-        };
-        if let (Input::Placed, Phase::New, Some(order)) = (input.input, payment.state.phase, &input.order) {
-            complete(payment, order);
-            placed.push(input.order_id);
+        let change = changes
+            .entry(input.order_id)
+            .or_insert_with(|| Change::of_new(input.new_payment(), lease));
+        if let (Input::Placed, Phase::New, Some(order)) = (input.input, change.payment.state.phase, &input.order) {
+            complete(&mut change.payment, order);
         }
-        effects.apply(payment, input.input, lease);
+        change.handled.push(input.event_id);
+        change.apply(input.input);
     }
-    let added: Vec<&Payment> = new.values().collect();
-    if !added.is_empty() && write::insert(transaction, &added).await? < added.len() as u64 {
-        return Ok(None);
-    }
-    for payment in placed.iter().filter_map(|order| known.get(order)) {
-        write::complete(transaction, payment).await?;
-    }
-    // Only the provider's answers are counted.
-    Ok(Some(effects.write(transaction, known.values()).await?.calls))
+    changes.into_values().collect()
 }
 
 /// Without a token the provider declines. A card number is not stored, though `order` accepts none.

@@ -1,45 +1,58 @@
-//! Makes calls again whose process crashed or that had no answer, when they are due, under the same key.
+//! Makes the calls that are due and that no worker is making: refunds, calls that had no answer, and calls whose worker
+//! crashed. A repeated call keeps its key.
 
 use crate::effects::Call;
 use crate::job::calls::Calls;
 use crate::provider::{Key, Provider};
-use crate::store::{payment, refund};
+use crate::store::{due, payment, refund};
+use crate::wake::{self, Schedule};
 use shop_kit_postgres::{Pool, StoreError};
+use shop_kit_wake::Intervals;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 const BATCH: i64 = 64;
-/// Between two reads: after one that found something, and at most.
-const PAUSE: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(1));
+const POLL: Duration = Duration::from_secs(1);
+const PAUSE: Duration = Duration::from_millis(50);
 
 pub async fn retry_due<P: Provider>(pool: Pool, calls: Calls<P>, stop: CancellationToken) {
-    let mut pause = PAUSE.1;
-    while !stop.is_cancelled() {
-        pause = match take_due(&pool, calls.settings.retry.lease).await {
-            Ok(due) if due.is_empty() => (pause * 2).min(PAUSE.1),
-            Ok(due) => {
-                calls.start(due).await;
-                PAUSE.0
-            }
-            Err(error) => {
-                tracing::warn!("due calls not read: {error}");
-                PAUSE.1
-            }
-        };
-        tokio::select! {
-            () = stop.cancelled() => {}
-            () = tokio::time::sleep(pause) => {}
-        }
-    }
+    let schedule = Schedule {
+        job: wake::CALLS,
+        // A lease that begins after one check cannot expire before the next. Every worker therefore learns of the calls
+        // of a crashed worker in time, although leases are not announced.
+        intervals: Intervals {
+            poll: POLL,
+            sweep: calls.settings.retry.lease,
+        },
+        pause: PAUSE,
+    };
+    schedule.run(&stop, || start_due(&pool, &calls)).await;
 }
 
-async fn take_due(pool: &Pool, lease: Duration) -> Result<Vec<Call>, StoreError> {
-    let payments = payment::take_due(pool, lease, BATCH).await?;
-    let payments = payments.iter().filter_map(|payment| {
-        let key = Key::of(payment.state.phase.call()?, payment.id)?;
-        let (charge, cause) = (payment.charge(), payment.cause);
-        Some(Call { key, charge, cause })
-    });
-    let refunds = refund::take_due(pool, lease, BATCH).await?;
-    Ok(payments.chain(refunds).collect())
+/// Returns the time until the next round is needed.
+async fn start_due<P: Provider>(pool: &Pool, calls: &Calls<P>) -> Result<Option<Duration>, StoreError> {
+    let (next, lease) = (due::calls(pool).await?, calls.settings.retry.lease);
+    let earliest = next.payment.into_iter().chain(next.refund).min();
+    if earliest != Some(Duration::ZERO) {
+        return Ok(earliest);
+    }
+    let mut taken = 0;
+    if next.payment == earliest {
+        let payments = payment::take_due(pool, lease, BATCH).await?;
+        let due: Vec<Call> = payments.into_iter().filter_map(call_of).collect();
+        taken += due.len();
+        calls.start(due).await;
+    }
+    if next.refund == earliest {
+        let due = refund::take_due(pool, lease, BATCH).await?;
+        taken += due.len();
+        calls.start(due).await;
+    }
+    // If nothing was taken, another worker was first or a transaction has locked the rows.
+    Ok(Some(if taken == 0 { POLL } else { Duration::ZERO }))
+}
+
+fn call_of(payment: payment::Payment) -> Option<Call> {
+    let key = Key::of(payment.state.phase.call()?, payment.id)?;
+    Some(Call::of(key, payment))
 }

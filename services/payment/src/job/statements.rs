@@ -3,28 +3,50 @@
 
 use super::answers::{Answer, apply_in};
 use super::calls::Calls;
-use crate::effects::Effects;
+use crate::TABLES;
+use crate::effects::event;
 use crate::provider::{Key, Outcome, Provider};
 use crate::store::payment::Payment;
-use crate::store::{reference, refund};
+use crate::store::{due, reference, refund};
+use crate::wake::{self, Schedule};
 use futures::future::join_all;
 use shop_contract::event::{PAYMENT_DISPUTED, PAYMENT_REFUND_FAILED};
-use shop_kit_postgres::{Pool, Time};
+use shop_kit_events::append_all;
+use shop_kit_postgres::{Pool, StoreError, Time};
+use shop_kit_wake::Intervals;
 use std::time::Duration;
 
-pub const EVERY: Duration = Duration::from_secs(1);
-/// Few, so that customers keep most of the provider's rate limit.
+pub const SCHEDULE: Schedule = Schedule {
+    job: wake::STATEMENTS,
+    intervals: Intervals {
+        poll: Duration::from_secs(1),
+        sweep: Duration::from_secs(30),
+    },
+    pause: Duration::from_millis(50),
+};
+/// Together with `PERIOD`, this leaves most of the provider's rate limit to customers.
 const BATCH: i64 = 5;
+/// The shortest time between the starts of two batches.
+const PERIOD: Duration = Duration::from_secs(1);
 
-pub async fn read_due<P: Provider>(pool: &Pool, calls: &Calls<P>) -> anyhow::Result<()> {
-    let due = reference::take_due(pool, BATCH).await?;
-    join_all(
-        due.into_iter()
-            .map(|(payment, lease)| read(pool, calls, payment, lease)),
-    )
-    .await
-    .into_iter()
-    .collect()
+/// Reads one batch if any statement is due. Returns the time until the next round is needed.
+pub async fn read_due<P: Provider>(pool: &Pool, calls: &Calls<P>) -> Result<Option<Duration>, StoreError> {
+    let next = due::statement(pool).await?;
+    if next != Some(Duration::ZERO) {
+        return Ok(next);
+    }
+    let period = tokio::time::sleep(PERIOD);
+    let mut reads = Vec::new();
+    for (payment, lease) in reference::take_due(pool, BATCH).await? {
+        reads.push(read(pool, calls, payment, lease));
+    }
+    for result in join_all(reads).await {
+        if let Err(error) = result {
+            tracing::warn!("a statement was not read and will be requested again: {error}");
+        }
+    }
+    period.await;
+    Ok(Some(Duration::ZERO))
 }
 
 async fn read<P: Provider>(pool: &Pool, calls: &Calls<P>, mut payment: Payment, lease: Time) -> anyhow::Result<()> {
@@ -37,9 +59,8 @@ async fn read<P: Provider>(pool: &Pool, calls: &Calls<P>, mut payment: Payment, 
     }
     if let Some((before, after)) = refund::take_back(&mut transaction, payment.id, &statement.failed).await? {
         payment.refunded_minor = after;
-        let mut effects = Effects::default();
-        effects.publish(&payment, PAYMENT_REFUND_FAILED, before - after);
-        effects.write(&mut transaction, [].iter()).await?;
+        let (outgoing, _) = event(&payment, PAYMENT_REFUND_FAILED, before - after);
+        append_all(&mut transaction, &TABLES, &[outgoing]).await?;
     }
     let mut answers = Vec::new();
     for reversal in &statement.reversals {
@@ -50,6 +71,7 @@ async fn read<P: Provider>(pool: &Pool, calls: &Calls<P>, mut payment: Payment, 
                 refund: reversal.refund,
             },
             outcome: Outcome::Done,
+            payment: None,
         });
     }
     let (mut done, _) = apply_in(&mut transaction, &answers, calls.settings.retry).await?;
@@ -61,10 +83,11 @@ async fn read<P: Provider>(pool: &Pool, calls: &Calls<P>, mut payment: Payment, 
             .events
             .last()
             .map_or(payment.refunded_minor, |(_, it)| it.refunded_minor);
-        let mut effects = Effects::default();
-        effects.publish(&payment, PAYMENT_DISPUTED, dispute.amount_minor);
-        done.events
-            .extend(effects.write(&mut transaction, [].iter()).await?.events);
+        let (outgoing, disputed) = event(&payment, PAYMENT_DISPUTED, dispute.amount_minor);
+        append_all(&mut transaction, &TABLES, &[outgoing]).await?;
+        done.events.push((PAYMENT_DISPUTED, disputed));
+        // The end of a dispute releases the refunds that it has held.
+        refund::announce(&mut transaction);
     }
     transaction.commit().await?;
     calls.metrics.count(&done.events);

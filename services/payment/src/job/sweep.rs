@@ -5,7 +5,7 @@ use crate::{IDEMPOTENCY, provider};
 use shop_kit_postgres::{Pool, StoreError};
 use std::time::Duration;
 
-pub const EVERY: Duration = Duration::from_secs(60);
+pub const EVERY: Duration = Duration::from_secs(300);
 
 pub async fn sweep(pool: &Pool) -> Result<(), StoreError> {
     payment::remove_old(pool).await?;

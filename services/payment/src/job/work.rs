@@ -13,10 +13,7 @@ use shop_kit_config::Secret;
 use shop_kit_events::{Broker, Consumer, EventMetrics, relay_one};
 use shop_kit_postgres::Pool;
 use shop_kit_process::run_periodically;
-use std::time::Duration;
 use tokio_util::sync::CancellationToken;
-
-const WEBHOOK_INTERVAL: Duration = Duration::from_millis(500);
 
 pub struct Worker<P> {
     pub pool: Pool,
@@ -55,15 +52,12 @@ impl<P: Provider> Worker<P> {
             all_begun.cancelled().await;
             calls.finish().await;
         };
-        let webhooks = || deliver_webhooks(&pool, &webhook_secret, &calls.metrics);
         tokio::join!(
             relay_one(pool.clone(), TABLES, broker, metrics, stop.clone()),
             begin,
             answers.run(pool.clone(), calls.clone(), ended),
-            run_periodically("webhooks", WEBHOOK_INTERVAL, &stop, webhooks),
-            run_periodically("statements", statements::EVERY, &stop, || statements::read_due(
-                &pool, &calls
-            )),
+            deliver_webhooks(pool.clone(), webhook_secret, calls.metrics.clone(), stop.clone()),
+            statements::SCHEDULE.run(&stop, || statements::read_due(&pool, &calls)),
             run_periodically("sweep", sweep::EVERY, &stop, || sweep(&pool)),
         );
     }

@@ -3,6 +3,7 @@
 
 use crate::machine::Operation;
 use crate::provider::Charge;
+use crate::wake;
 use shop_contract::api::payment::{PaymentWebhook, WebhookOutcome};
 use shop_kit_postgres::{Pool, StoreError, parsed, purge};
 use sqlx::Row;
@@ -104,7 +105,9 @@ pub(crate) async fn add_webhook(pool: &Pool, key: &str, declined: Option<&str>, 
         "insert into provider_webhooks (event_id, key, outcome, reason, deliveries_left) values ($1, $2, $3, $4, $5)";
     let insert = sqlx::query(insert).bind(Uuid::now_v7()).bind(key);
     let insert = insert.bind(outcome(declined).to_string()).bind(declined).bind(times);
-    pool.execute(insert).await.map(drop)
+    pool.execute(insert).await?;
+    shop_kit_wake::announce(wake::TEST_WEBHOOKS);
+    Ok(())
 }
 
 pub(crate) async fn due_webhooks(pool: &Pool, limit: i64) -> Result<Vec<PaymentWebhook>, StoreError> {

@@ -3,15 +3,37 @@
 
 use crate::metrics::PaymentMetrics;
 use crate::provider::ledger;
+use crate::wake::{self, Schedule};
 use crate::{signature, webhook};
 use shop_kit_config::Secret;
 use shop_kit_postgres::{Pool, StoreError};
 use shop_kit_token::now;
+use shop_kit_wake::Intervals;
+use std::time::Duration;
+use tokio_util::sync::CancellationToken;
 
 const BATCH: i64 = 64;
+/// The time between two deliveries of a webhook.
+const REPEAT_AFTER: Duration = Duration::from_millis(500);
+const SCHEDULE: Schedule = Schedule {
+    job: wake::TEST_WEBHOOKS,
+    intervals: Intervals {
+        poll: REPEAT_AFTER,
+        sweep: Duration::from_secs(30),
+    },
+    pause: Duration::from_millis(50),
+};
 
-pub async fn deliver_webhooks(pool: &Pool, secret: &Secret, metrics: &PaymentMetrics) -> Result<(), StoreError> {
-    for event in ledger::due_webhooks(pool, BATCH).await? {
+/// Runs until `stop` is cancelled.
+pub async fn deliver_webhooks(pool: Pool, secret: Secret, metrics: PaymentMetrics, stop: CancellationToken) {
+    SCHEDULE.run(&stop, || deliver_due(&pool, &secret, &metrics)).await;
+}
+
+/// Returns the time until the next round, if any webhook may have deliveries left.
+async fn deliver_due(pool: &Pool, secret: &Secret, metrics: &PaymentMetrics) -> Result<Option<Duration>, StoreError> {
+    let due = ledger::due_webhooks(pool, BATCH).await?;
+    let next = (!due.is_empty()).then_some(REPEAT_AFTER);
+    for event in due {
         let Ok(body) = serde_json::to_vec(&event) else { continue };
         let (event_id, now) = (event.event_id, now());
         let signature = signature::sign(secret.expose(), now, &body);
@@ -20,5 +42,5 @@ pub async fn deliver_webhooks(pool: &Pool, secret: &Secret, metrics: &PaymentMet
             Err(error) => tracing::warn!(%event_id, "webhook refused: {}", error.detail),
         }
     }
-    Ok(())
+    Ok(next)
 }

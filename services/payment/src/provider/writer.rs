@@ -1,12 +1,12 @@
-//! Records calls in the ledger, in batches: while one statement runs, the next batch gathers. A single call therefore waits
-//! for nobody, and hundreds in a second need few statements. A batch never holds a key twice.
+//! Records calls in the ledger in batches, so that hundreds of calls a second need few statements. A batch never holds a key
+//! twice.
 
+use crate::pace::{BATCH, Pace};
 use crate::provider::ledger::{self, CallRecord, Entry};
 use shop_kit_postgres::Pool;
 use std::collections::HashSet;
 use tokio::sync::{mpsc, oneshot};
 
-const BATCH: usize = 64;
 /// Calls that may wait in the queue; others wait for room in it.
 const QUEUE_CAPACITY: usize = 256;
 
@@ -38,11 +38,12 @@ impl LedgerWriter {
 
 async fn write_all(pool: Pool, mut queue: mpsc::Receiver<Request>) {
     let mut waiting: Vec<Request> = Vec::new();
+    let mut pace = Pace::default();
     loop {
-        let room = BATCH.saturating_sub(waiting.len());
-        if waiting.is_empty() && queue.recv_many(&mut waiting, room).await == 0 {
+        if waiting.is_empty() && queue.recv_many(&mut waiting, BATCH).await == 0 {
             return;
         }
+        pace.fill(&mut waiting, || queue.try_recv().ok()).await;
         let mut keys = HashSet::new();
         let first = |(entry, _): &Request| keys.insert(entry.key.clone());
         let (batch, repeated): (Vec<_>, Vec<_>) = waiting.into_iter().partition(first);

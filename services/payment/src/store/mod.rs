@@ -1,6 +1,9 @@
 //! SQL of this service, one file per noun. The test provider's ledger is not here: it is the provider's.
 
 pub mod account;
+pub mod changes;
+pub mod due;
+pub mod inbox;
 pub mod payment;
 pub mod reference;
 pub mod refund;

@@ -1,5 +1,5 @@
-//! Payments as the worker handles them: locked, changed in memory, written back by `write`. Rows are locked in the order of
-//! `order_id`, so that transactions wait for each other instead of deadlocking.
+//! Payments as the worker handles them: read, changed in memory, and written back by `changes`. Rows are locked in the order
+//! of `order_id`, so that transactions wait for each other instead of deadlocking.
 
 use crate::machine::State;
 use crate::provider::Charge;
@@ -16,7 +16,7 @@ use uuid::Uuid;
 pub(super) const COLUMNS: &str = "id, order_id, user_id, state, claimed, cancelled, amount_minor, currency, token, lines, \
      refunded_minor, reason, synthetic, attempts, traceparent, dispute ->> 'status' as dispute";
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Payment {
     pub id: Uuid,
     pub order_id: Uuid,
@@ -32,8 +32,6 @@ pub struct Payment {
     pub synthetic: bool,
     /// Calls without an answer since the state was entered.
     pub attempts: i32,
-    /// When the provider may be called again; written, never read.
-    pub retry_after: Duration,
     /// The span that made the last call due.
     pub cause: Option<SpanContext>,
 }
@@ -76,6 +74,16 @@ impl Payment {
             synthetic: self.synthetic,
         }
     }
+}
+
+/// Reads without a lock, and leaves out payments in an unknown state.
+pub async fn find_by_order(pool: &Pool, orders: &[Uuid]) -> Result<Vec<Payment>, StoreError> {
+    // The subquery hides the length of the array. PostgreSQL would otherwise plan the statement again for each small batch.
+    let select = format!("select {COLUMNS} from payments where order_id = any((select $1)::uuid[])");
+    let payments = pool
+        .fetch_all(sqlx::query(AssertSqlSafe(select)).bind(orders), read)
+        .await?;
+    Ok(payments.into_iter().flatten().collect())
 }
 
 pub async fn lock_by_order(transaction: &mut Transaction, orders: &[Uuid]) -> Result<Locked, StoreError> {
@@ -144,7 +152,6 @@ pub(super) fn read(row: &PgRow) -> sqlx::Result<Result<Payment, UnknownState>> {
         dispute: parsed_optional(row, "dispute")?,
         synthetic: row.try_get("synthetic")?,
         attempts: row.try_get("attempts")?,
-        retry_after: Duration::ZERO,
         cause: traceparent(row)?,
     }))
 }

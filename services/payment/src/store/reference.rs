@@ -1,6 +1,7 @@
 //! A payment's id at a real provider, and when that is asked for its statement.
 
 use super::payment::{COLUMNS, Payment, read};
+use crate::wake::{CALLS, STATEMENTS};
 use shop_contract::api::payment::Dispute;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
 use sqlx::postgres::PgRow;
@@ -29,7 +30,10 @@ pub async fn wake(pool: &Pool, reference: &str, is_reversal: bool) -> Result<(),
         true => "update payments set statement_due_at = 'epoch' where reference = $1",
         false => "update payments set due_at = now() where reference = $1 and state = 'authorizing' and attempts > 0",
     });
-    pool.execute(update.bind(reference)).await.map(drop)
+    if pool.execute(update.bind(reference)).await? > 0 {
+        shop_kit_wake::announce(if is_reversal { STATEMENTS } else { CALLS });
+    }
+    Ok(())
 }
 
 /// With the end of their lease.

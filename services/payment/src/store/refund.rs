@@ -3,6 +3,7 @@
 
 use crate::effects::Call;
 use crate::provider::{Charge, Key, Reversal};
+use crate::wake;
 use shop_contract::event::CreditEvent;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction, traceparent};
 use sqlx::Row;
@@ -17,6 +18,11 @@ pub struct NewRefund<'a> {
     pub amount_minor: i64,
     pub reason: Option<&'a str>,
     pub requested_by: Uuid,
+}
+
+/// Wakes the job that calls the provider for refunds, after the commit.
+pub fn announce(transaction: &mut Transaction) {
+    transaction.after_commit(|| shop_kit_wake::announce(wake::CALLS));
 }
 
 /// The sum of the refunds the provider has not answered.
@@ -35,6 +41,7 @@ pub async fn insert(transaction: &mut Transaction, refund: &NewRefund<'_>) -> Re
         .bind(refund.amount_minor)
         .bind(refund.reason)
         .bind(refund.requested_by);
+    announce(transaction);
     transaction.fetch_one(insert, |row| row.try_get(0)).await
 }
 
@@ -48,6 +55,7 @@ pub async fn insert_remaining(transaction: &mut Transaction, payment: Uuid, dela
          where rest > 0",
     );
     let insert = insert.bind(Uuid::now_v7()).bind(payment).bind(delay.as_secs_f64());
+    announce(transaction);
     transaction.execute(insert).await.map(drop)
 }
 
@@ -62,6 +70,7 @@ pub async fn insert_credit(transaction: &mut Transaction, credit: &CreditEvent) 
          insert into payment_refunds (id, payment_id, amount_minor, reason) \
          select md5($1)::uuid, id, amount, 'goods were returned or cancelled' from owed where amount > 0 on conflict do nothing",
     );
+    announce(transaction);
     transaction
         .execute(
             insert
@@ -140,6 +149,7 @@ pub async fn retry(
     let Some(attempts) = attempts.await? else { return Ok(()) };
     let update = "update payment_refunds set due_at = now() + $2 * interval '1 second' where id = $1";
     let update = sqlx::query(update).bind(refund).bind(delay(attempts).as_secs_f64());
+    announce(transaction);
     transaction.execute(update).await.map(drop)
 }
 
@@ -167,7 +177,12 @@ pub async fn take_due(pool: &Pool, lease: Duration, limit: i64) -> Result<Vec<Ca
             refund: row.try_get("id")?,
         };
         let cause = traceparent(row)?;
-        Ok(Call { key, charge, cause })
+        Ok(Call {
+            key,
+            charge,
+            cause,
+            payment: None,
+        })
     };
     pool.fetch_all(update.bind(lease.as_secs_f64()).bind(limit), read).await
 }

@@ -8,6 +8,7 @@ use shop_contract::api::Role;
 use shop_kit_events::{HandleError, Handler};
 use shop_kit_testshards::TIMEOUT;
 use shop_kit_token::now;
+use shop_payment::effects::AfterCommit;
 use shop_payment::job::answers::{Answer, apply};
 use shop_payment::provider::{Key, Outcome};
 use shop_payment::signature;
@@ -75,9 +76,17 @@ async fn its_answers_are_left_to_the_later_version() {
     let done = |payment| Answer {
         key: Key::Authorize(payment),
         outcome: Outcome::Done,
+        payment: None,
     };
     let answers = [done(payment), done(shop.payment_of(other.id).await)];
-    apply(&shop.pool, &answers, crate::shop::fast().retry).await.unwrap();
+    apply(
+        &shop.pool,
+        &answers,
+        crate::shop::fast().retry,
+        &mut AfterCommit::default(),
+    )
+    .await
+    .unwrap();
     assert_eq!(
         (shop.state(order.id).await, shop.state(other.id).await),
         ("held".to_owned(), "authorized".to_owned())

@@ -154,7 +154,10 @@ async fn an_order_another_worker_adds_meanwhile_is_seen() {
     added.execute(&mut *other).await.unwrap();
     let inputs = [PaymentInput::read(&order.cancelled()).unwrap()];
     let pool = shop.pool.clone();
-    let cancelled = tokio::spawn(async move { apply(&pool, &inputs, TIMEOUT).await });
+    let cancelled = tokio::spawn(async move {
+        let mut calls = Vec::new();
+        apply(&pool, &inputs, TIMEOUT, &mut calls).await.map(|()| calls)
+    });
     let begun = Instant::now();
     let waits = "select count(*) from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
     while shop.count(waits).await == 0 {

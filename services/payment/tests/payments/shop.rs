@@ -12,7 +12,6 @@ use shop_kit_config::Secret;
 use shop_kit_events::{Handler, Message};
 use shop_kit_http::HttpLayer;
 use shop_kit_postgres::Pool;
-use shop_kit_process::run_periodically;
 use shop_kit_telemetry::Metrics;
 use shop_kit_testshards::{OneDatabase, TIMEOUT};
 use shop_kit_token::{Claims, Signer, now};
@@ -78,7 +77,10 @@ pub fn patient() -> CallSettings {
 impl Shop {
     pub async fn start() -> Self {
         let database = OneDatabase::start(&[(migrator, MIGRATIONS_TABLE)]).await.unwrap();
-        let pool = database.pool("postgres/payments");
+        Self::with(database.pool("postgres/payments"))
+    }
+
+    pub fn with(pool: Pool) -> Self {
         let state = AppState {
             payments: pool.clone(),
             verifier: Signer::from_seed(SEED).unwrap().verifier(),
@@ -113,14 +115,8 @@ impl Shop {
         };
         tasks.spawn(answers.run(pool.clone(), calls.clone(), ended));
         tasks.spawn(retry_due(pool.clone(), calls.clone(), stop.clone()));
-        let (webhooks, stopped, metrics) = (pool.clone(), stop.clone(), calls.metrics.clone());
-        tasks.spawn(async move {
-            let (secret, every) = (Secret::new(WEBHOOK_SECRET), Duration::from_millis(500));
-            run_periodically("webhooks", every, &stopped, || {
-                deliver_webhooks(&webhooks, &secret, &metrics)
-            })
-            .await;
-        });
+        let (secret, metrics) = (Secret::new(WEBHOOK_SECRET), calls.metrics.clone());
+        tasks.spawn(deliver_webhooks(pool.clone(), secret, metrics, stop.clone()));
         Worker {
             handler: PaymentHandler { pool, calls },
             stop,
@@ -130,8 +126,15 @@ impl Shop {
 
     /// Applies an event without making the calls that follow.
     pub async fn apply(&self, message: &Message, lease: Duration) -> Vec<Call> {
-        let input = PaymentInput::read(message).unwrap();
-        apply(&self.pool, &[input], lease).await.unwrap()
+        self.apply_all(std::slice::from_ref(message), lease).await
+    }
+
+    /// Applies a batch of events without making the calls that follow.
+    pub async fn apply_all(&self, batch: &[Message], lease: Duration) -> Vec<Call> {
+        let inputs: Vec<PaymentInput> = batch.iter().map(|event| PaymentInput::read(event).unwrap()).collect();
+        let mut calls = Vec::new();
+        apply(&self.pool, &inputs, lease, &mut calls).await.unwrap();
+        calls
     }
 
     /// The state of an order's payment; empty when there is none.
