@@ -136,12 +136,14 @@ impl Holder {
     }
 }
 
-/// Who may connect to TCP ports of some pods.
+/// Who may connect to ports of some pods.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Listener {
     /// Their label `name`.
     pub pods: String,
     pub ports: RangeInclusive<u16>,
+    /// `TCP` or `UDP`.
+    pub protocol: &'static str,
     pub callers: Vec<Caller>,
 }
 
@@ -176,6 +178,7 @@ impl Listener {
         Self {
             pods: pods.into(),
             ports: port..=port,
+            protocol: "TCP",
             callers: callers.into_iter().collect(),
         }
     }

@@ -8,6 +8,8 @@ pub const POD: &str = "HOSTNAME";
 pub const LISTEN: &str = "SHOP_LISTEN";
 /// Address of health and metrics; default `[::]:8081`.
 pub const LISTEN_ADMIN: &str = "SHOP_LISTEN_ADMIN";
+/// The container's CPU request in millicores, which determines the number of threads; default one thread per core.
+pub const CPU_REQUEST: &str = "SHOP_CPU_REQUEST";
 /// The UDP address on which a worker receives wake-up calls; default `[::]:8083`.
 pub const LISTEN_WAKE: &str = "SHOP_LISTEN_WAKE";
 /// The workers of this process's service, as `host:port` entries separated by commas. A name can resolve to many workers.

@@ -111,11 +111,16 @@ enum Output {
     Json,
 }
 
-#[tokio::main]
-pub async fn main() -> ExitCode {
-    let code = run(Arguments::parse().verb).await;
-    shop_kit_telemetry::trace::flush().await;
-    code
+pub fn main() -> ExitCode {
+    let verb = Arguments::parse().verb;
+    match shop_kit_process::runtime() {
+        Ok(runtime) => runtime.block_on(async {
+            let code = run(verb).await;
+            shop_kit_telemetry::trace::flush().await;
+            code
+        }),
+        Err(error) => finish(Err(error.into())),
+    }
 }
 
 async fn run(verb: Verb) -> ExitCode {
@@ -158,6 +163,7 @@ async fn serve(service: &Service) -> anyhow::Result<()> {
     let Some(process) = start(service.name, own, tables(Instant::now() + MIGRATE_TIMEOUT)).await? else {
         return Ok(());
     };
+    process.join_workers(false).await?;
     let router = api(process.metrics.registry().clone(), process.stop.clone()).await?;
     process.serve(router).await
 }
@@ -168,6 +174,7 @@ async fn serve_all() -> anyhow::Result<()> {
     let Some(process) = start("all", own, schemas.migrate(Instant::now() + MIGRATE_TIMEOUT)).await? else {
         return Ok(());
     };
+    process.join_workers(true).await?;
     let router = apis.start(process.metrics.registry(), &process.stop).await?;
     let (registry, stop) = (process.metrics.registry().clone(), process.stop.clone());
     let working = tokio::spawn(async move {
@@ -186,6 +193,7 @@ async fn work(service: Option<&Service>) -> anyhow::Result<()> {
         let Some(process) = start("all", own, schemas.migrate(Instant::now() + MIGRATE_TIMEOUT)).await? else {
             return Ok(());
         };
+        process.join_workers(true).await?;
         let work = workers.run(process.metrics.registry(), &process.stop);
         return process.work(work, DRAIN_TIMEOUT).await;
     };
@@ -193,6 +201,7 @@ async fn work(service: Option<&Service>) -> anyhow::Result<()> {
     let Some(process) = start(service.name, own, tables(Instant::now() + MIGRATE_TIMEOUT)).await? else {
         return Ok(());
     };
+    process.join_workers(true).await?;
     let work = workers(process.metrics.registry().clone(), process.stop.clone());
     process.work(work, DRAIN_TIMEOUT).await
 }

@@ -26,7 +26,7 @@ fn policy(shop: &ValidatedShop, workload: &Object, listeners: &[Listener]) -> Op
     let (component, name) = (labels[names::COMPONENT].as_str()?, labels[names::NAME].as_str()?);
     let rule = |listener: &Listener| {
         let (first, last) = listener.ports.clone().into_inner();
-        let mut rule = json!({"ports": [{"protocol": "TCP", "port": first}]});
+        let mut rule = json!({"ports": [{"protocol": listener.protocol, "port": first}]});
         if last > first {
             rule["ports"][0]["endPort"] = json!(last);
         }

@@ -70,8 +70,11 @@ const ALLOWED: [(&str, &[&str]); 14] = [
     ),
 ];
 
+/// Every crate that retries may use this one.
+const BACKOFF: &str = "shop-kit-backoff";
+
 /// What would let `plan` do something.
-const IMPURE: [&str; 8] = ["tokio", "sqlx", "redis", "lapin", "reqwest", "rand", "tracing", "axum"];
+const IMPURE: [&str; 9] = [BACKOFF, "tokio", "sqlx", "redis", "lapin", "reqwest", "rand", "tracing", "axum"];
 
 pub fn metadata() -> Value {
     let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".into());
@@ -113,7 +116,7 @@ fn crates_know_only_what_the_architecture_allows() {
         let Some(found) = all.get(name) else { continue };
         for dependency in found.iter().filter(|dependency| dependency.starts_with("shop-")) {
             assert!(
-                allowed.contains(&dependency.as_str()),
+                allowed.contains(&dependency.as_str()) || dependency == BACKOFF,
                 "{name} must not depend on {dependency}"
             );
         }

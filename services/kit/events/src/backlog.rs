@@ -1,16 +1,22 @@
 //! The relay's side of the outbox: which rows wait, which are taken, which are done with.
 
 use crate::Tables;
+use crate::turns::OVERDUE;
 use shop_contract::database::RELAY_LOCK;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
+use std::time::Duration;
 use uuid::Uuid;
 
 /// Of a backlog, no more rows than this are counted, so that a long one costs no long statement.
 const MAX_COUNTED: i64 = 100_000;
 /// Rows that are published again are changed so many at a time.
 const BATCH: i64 = 5_000;
+const PUBLISHED: &str = "published_at = now(), attempts = attempts + 1";
+/// Puts rows that RabbitMQ refused behind the others, by up to a minute each time.
+const POSTPONED: &str =
+    "attempts = attempts + 1, retry_at = now() + least(60, power(2, least(attempts, 10))) * interval '1 second'";
 
 /// A row the relay has claimed.
 pub(crate) struct Claimed {
@@ -26,14 +32,48 @@ pub(crate) struct Backlog {
     pub oldest_seconds: f64,
 }
 
-/// Cheap enough for frequent polling: the partial index holds only what is not published.
-pub(crate) async fn any_due(pool: &Pool, tables: &Tables) -> Result<bool, StoreError> {
+/// A row that was read without a lock.
+pub(crate) struct Due {
+    pub row: Claimed,
+    pub is_overdue: bool,
+}
+
+/// Whether an event has been due for at least `time`. The partial index holds only unpublished events.
+pub(crate) async fn any_due_for(pool: &Pool, tables: &Tables, time: Duration) -> Result<bool, StoreError> {
     let statement = format!(
-        "select exists (select from {} where published_at is null and retry_at <= now())",
+        "select exists (select from {} where published_at is null and retry_at <= now() - $1 * interval '1 second')",
         tables.outbox
     );
-    pool.fetch_one(sqlx::query(AssertSqlSafe(statement)), |row| row.try_get(0))
+    let query = sqlx::query(AssertSqlSafe(statement)).bind(time.as_secs_f64());
+    pool.fetch_one(query, |row| row.try_get(0)).await
+}
+
+/// Reads the oldest due rows without locking them. Returns none while a restore point is made, so every row that it does
+/// return was committed before that point, or is published after all databases have it.
+pub(crate) async fn read_due(pool: &Pool, tables: &Tables, except: &[Uuid], limit: i64) -> Result<Vec<Due>, StoreError> {
+    let statement = format!(
+        "select id, kind, payload, retry_at <= now() - interval '{} milliseconds' as is_overdue from {} \
+         where published_at is null and retry_at <= now() and id <> all($1) \
+         and (select pg_try_advisory_xact_lock_shared({RELAY_LOCK})) order by id limit {limit}",
+        OVERDUE.as_millis(),
+        tables.outbox
+    );
+    let read = |row: &PgRow| {
+        Ok(Due {
+            row: claimed(row)?,
+            is_overdue: row.try_get("is_overdue")?,
+        })
+    };
+    pool.fetch_all(sqlx::query(AssertSqlSafe(statement)).bind(except), read)
         .await
+}
+
+fn claimed(row: &PgRow) -> sqlx::Result<Claimed> {
+    Ok(Claimed {
+        id: row.try_get("id")?,
+        kind: row.try_get("kind")?,
+        payload: row.try_get("payload")?,
+    })
 }
 
 /// Locks the oldest due rows; another relay skips them. None while a restore point is made.
@@ -47,15 +87,8 @@ pub(crate) async fn claim(
          and (select pg_try_advisory_xact_lock_shared({RELAY_LOCK})) order by id limit $1 for update skip locked",
         tables.outbox
     );
-    let read = |row: &PgRow| {
-        Ok(Claimed {
-            id: row.try_get("id")?,
-            kind: row.try_get("kind")?,
-            payload: row.try_get("payload")?,
-        })
-    };
     let query = sqlx::query(AssertSqlSafe(statement)).bind(limit);
-    transaction.fetch_all(query, read).await
+    transaction.fetch_all(query, claimed).await
 }
 
 pub(crate) async fn mark_published(
@@ -63,15 +96,33 @@ pub(crate) async fn mark_published(
     tables: &Tables,
     ids: &[Uuid],
 ) -> Result<(), StoreError> {
-    let change = "published_at = now(), attempts = attempts + 1";
-    change_rows(transaction, tables, change, ids).await
+    change_rows(transaction, tables, PUBLISHED, ids).await
 }
 
-/// Puts rows RabbitMQ did not take behind the others, up to a minute each time.
 pub(crate) async fn postpone(transaction: &mut Transaction, tables: &Tables, ids: &[Uuid]) -> Result<(), StoreError> {
-    let change = "attempts = attempts + 1, \
-         retry_at = now() + least(60, power(2, least(attempts, 10))) * interval '1 second'";
-    change_rows(transaction, tables, change, ids).await
+    change_rows(transaction, tables, POSTPONED, ids).await
+}
+
+pub(crate) async fn mark_published_unlocked(pool: &Pool, tables: &Tables, ids: &[Uuid]) -> Result<(), StoreError> {
+    change_unlocked_rows(pool, tables, PUBLISHED, ids).await
+}
+
+pub(crate) async fn postpone_unlocked(pool: &Pool, tables: &Tables, ids: &[Uuid]) -> Result<(), StoreError> {
+    change_unlocked_rows(pool, tables, POSTPONED, ids).await
+}
+
+/// Uses asynchronous commit, like the transaction that claims rows. See docs/decisions/durability.md.
+async fn change_unlocked_rows(pool: &Pool, tables: &Tables, change: &str, ids: &[Uuid]) -> Result<(), StoreError> {
+    if ids.is_empty() {
+        return Ok(());
+    }
+    let statement = format!(
+        "update {} set {change} where id = any($1) and published_at is null \
+         and (select set_config('synchronous_commit', 'off', true)) is not null",
+        tables.outbox
+    );
+    let query = sqlx::query(AssertSqlSafe(statement)).bind(ids);
+    pool.execute(query).await.map(drop)
 }
 
 /// Makes everything due that was published before this moment; returns how many events.

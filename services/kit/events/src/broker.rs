@@ -10,6 +10,7 @@ use lapin::{Channel, Connection, ConnectionProperties};
 use shop_contract::env;
 use shop_kit_config::{Env, HostPort, Secret};
 use shop_kit_tls::Tls;
+use shop_kit_wake::Workers;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -55,6 +56,8 @@ pub struct Broker {
     pub timeout: Duration,
     /// Where relays write every event as well.
     pub stream: Option<Stream>,
+    /// The workers among which the outboxes are divided. By default, those of this process's service.
+    pub workers: Workers,
     turn: Arc<AtomicUsize>,
 }
 
@@ -68,6 +71,7 @@ impl Broker {
             tls: None,
             timeout: CONNECT_TIMEOUT,
             stream: None,
+            workers: shop_kit_wake::workers().clone(),
             turn: Arc::default(),
         }
     }

@@ -5,26 +5,33 @@
 use crate::bundle::count;
 use crate::delivery::QueueHandler;
 use crate::publisher::Publisher;
-use crate::subscription::{Subscription, lost};
+use crate::subscription::{Link, Subscription, lost};
 use crate::{Broker, BrokerError, EventMetrics, Handler};
 use futures::StreamExt;
 use lapin::Consumer as Deliveries;
 use lapin::message::Delivery;
 use shop_contract::event::Queue;
+use shop_kit_backoff::Backoff;
+use std::sync::Arc;
 use std::time::Duration;
+use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-const RECONNECT: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(5));
+const RECONNECT: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(5));
+/// A subscription that lasted this long resets the backoff.
+const STABLE_AFTER: Duration = Duration::from_secs(10);
 /// How long a batch that is not full waits for more.
 const LINGER: Duration = Duration::from_millis(2);
 /// The same where nobody waits for the effect: a transaction for each message would cost the databases more than the
 /// orders themselves.
 const LONG_LINGER: Duration = Duration::from_millis(500);
 /// After this long a consumer subscribes again, however busy it is. RabbitMQ can believe that a consumer has messages
-/// which never reached it (rabbitmq-server issue 15473). It gives them out again only when their connection ends, and
+/// which never reached it (rabbitmq-server issue 15473). It gives them out again only when their channel ends, and
 /// until then gives the consumer so many fewer at a time.
 const RESUBSCRIBE_AFTER: Duration = Duration::from_secs(20);
+/// The same for a subscription that has received nothing.
+const RESUBSCRIBE_IDLE_AFTER: Duration = Duration::from_secs(90);
 const BATCH: u16 = 64;
 
 type Next = lapin::Result<Delivery>;
@@ -74,7 +81,7 @@ impl<H: Handler> Consumer<H> {
     /// Reconnects, to another node, as often as it has to.
     pub async fn run(self) {
         let queue = self.handler.queue.name;
-        let (mut retry, mut next) = (RECONNECT.0, None);
+        let (mut retry, mut next) = (RECONNECT, None);
         while !self.stop.is_cancelled() {
             let subscribed = match next.take() {
                 Some(subscription) => Ok(subscription),
@@ -84,8 +91,8 @@ impl<H: Handler> Consumer<H> {
                 Ok(subscription) => {
                     let begun = tokio::time::Instant::now();
                     let ended = self.read(subscription).await;
-                    if begun.elapsed() > RECONNECT.1 * 2 {
-                        retry = RECONNECT.0;
+                    if begun.elapsed() > STABLE_AFTER {
+                        retry.reset();
                     }
                     match ended {
                         Ok(successor) => {
@@ -100,9 +107,8 @@ impl<H: Handler> Consumer<H> {
             tracing::warn!(queue, "consumer: {error}");
             tokio::select! {
                 () = self.stop.cancelled() => {}
-                () = tokio::time::sleep(retry) => {}
+                () = tokio::time::sleep(retry.next_delay()) => {}
             }
-            retry = (retry * 2).min(RECONNECT.1);
         }
         if let Some(next) = next {
             next.close().await;
@@ -114,10 +120,13 @@ impl<H: Handler> Consumer<H> {
         self.batch.saturating_mul(2)
     }
 
-    /// One connection's life. At its end every batch under way is finished; RabbitMQ takes back what was not begun.
+    /// One subscription's life. At its end every batch under way is finished; RabbitMQ takes back what was not begun.
     async fn read(&self, mut subscription: Subscription) -> Result<Option<Subscription>, BrokerError> {
         let ended = self.read_until_replaced(&mut subscription).await;
-        subscription.close().await;
+        match &ended {
+            Ok(Some(successor)) => subscription.close_for(successor).await,
+            _ => subscription.close().await,
+        }
         ended
     }
 
@@ -126,7 +135,10 @@ impl<H: Handler> Consumer<H> {
     async fn read_until_replaced(&self, current: &mut Subscription) -> Result<Option<Subscription>, BrokerError> {
         let publisher = Publisher::new(current.connection());
         let (mut successor, mut next) = (JoinSet::new(), None);
+        let received = Arc::new(Notify::new());
         successor.spawn(subscribe_again(
+            current.link(),
+            received.clone(),
             self.broker.clone(),
             self.handler.queue.name,
             self.prefetch(),
@@ -145,6 +157,7 @@ impl<H: Handler> Consumer<H> {
                 }
                 first = current.deliveries.next() => first,
             };
+            received.notify_one();
             let (batch, failure) = self.gather(first, &mut current.deliveries).await;
             if !batch.is_empty() {
                 self.handler.deliver(&publisher, batch, &self.stop).await;
@@ -185,13 +198,26 @@ impl<H: Handler> Consumer<H> {
     }
 }
 
-/// After a while, and as soon as a node can be reached: meanwhile the old subscription goes on.
-async fn subscribe_again(broker: Broker, queue: &'static str, prefetch: u16) -> Subscription {
+/// Subscribes on a new channel after a while. If that fails, it tries new connections, which lead to the other nodes, while
+/// the old subscription goes on.
+async fn subscribe_again(
+    link: Link,
+    received: Arc<Notify>,
+    broker: Broker,
+    queue: &'static str,
+    prefetch: u16,
+) -> Subscription {
+    tokio::time::sleep(RESUBSCRIBE_AFTER).await;
+    let _ = tokio::time::timeout(RESUBSCRIBE_IDLE_AFTER - RESUBSCRIBE_AFTER, received.notified()).await;
+    match Subscription::open_on(link, queue, prefetch).await {
+        Ok(subscription) => return subscription,
+        Err(error) => tracing::info!(queue, "cannot subscribe again on the same connection: {error}"),
+    }
     loop {
-        tokio::time::sleep(RESUBSCRIBE_AFTER).await;
         match Subscription::open(&broker, queue, prefetch).await {
             Ok(subscription) => return subscription,
             Err(error) => tracing::info!(queue, "goes on with its connection: {error}"),
         }
+        tokio::time::sleep(RESUBSCRIBE_AFTER).await;
     }
 }

@@ -18,12 +18,15 @@ mod metrics;
 mod outbox;
 mod pace;
 mod publisher;
+mod publishing;
 mod refill;
 mod relay;
 mod relays;
 mod spans;
 pub mod stream;
 mod subscription;
+mod turns;
+mod unmarked;
 
 pub use backlog::{has_unsent, purge};
 pub use broker::{Broker, BrokerError};

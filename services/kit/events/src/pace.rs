@@ -5,12 +5,12 @@
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// After work.
-pub(crate) const SHORT: Duration = Duration::from_millis(20);
+/// At least, while the outbox is busy.
+const SHORT: Duration = Duration::from_millis(20);
 /// At most, while the outbox is busy. Each step of a saga may then take that much longer; no customer waits for it.
 const LONG_PAUSE: Duration = Duration::from_millis(250);
 /// Events in a second that make an outbox busy.
-const BUSY_PER_SECOND: f64 = 20.0;
+const BUSY_PER_SECOND: f64 = 8.0;
 /// Events that are to gather in a busy outbox.
 const TARGET_BATCH: f64 = 32.0;
 const SECOND: Duration = Duration::from_secs(1);
@@ -41,9 +41,13 @@ impl Pace {
         self.events += events;
     }
 
+    pub fn is_busy(&self) -> bool {
+        self.rate >= BUSY_PER_SECOND
+    }
+
     pub fn pause(&self) -> Duration {
-        if self.rate < BUSY_PER_SECOND {
-            return SHORT;
+        if !self.is_busy() {
+            return Duration::ZERO;
         }
         Duration::from_secs_f64(TARGET_BATCH / self.rate).clamp(SHORT, LONG_PAUSE)
     }
@@ -58,13 +62,13 @@ mod tests {
         let mut now = Instant::now();
         let mut pace = Pace::new(now);
         for (every, times, pause) in [
-            (100, 40, SHORT),
-            (20, 150, LONG_PAUSE),
-            (100, 40, SHORT),
+            (250, 40, Duration::ZERO),
+            (100, 40, LONG_PAUSE),
+            (250, 40, Duration::ZERO),
             (4, 800, Duration::from_millis(128)),
             (1, 2_100, Duration::from_millis(32)),
             // Ends in the middle of a busy second.
-            (60_000, 1, SHORT),
+            (600_000, 1, Duration::ZERO),
         ] {
             for _ in 0..times {
                 now += Duration::from_millis(every);

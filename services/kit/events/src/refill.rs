@@ -9,7 +9,7 @@ use crate::{BrokerError, RelayError, Tables, backlog};
 use lapin::options::{ExchangeDeclareOptions, QueueDeclareOptions};
 use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
 use lapin::types::FieldTable;
-use lapin::{Connection, ErrorKind, ExchangeKind};
+use lapin::{Channel, Connection, ErrorKind, ExchangeKind};
 use shop_contract::event::{OUTBOX_MARK, QUEUES};
 use shop_kit_postgres::Pool;
 use std::sync::Arc;
@@ -23,6 +23,8 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(15);
 #[derive(Default)]
 pub(crate) struct Refill {
     looked: Option<Instant>,
+    /// Reused for each check. RabbitMQ closes it when a marker is missing.
+    channel: Option<Channel>,
     /// Everything was published again, but the marker could not be made.
     unmarked: bool,
     /// The tier of a shard that had published its events before a move.
@@ -39,14 +41,15 @@ impl Refill {
 
     /// After a new connection, which may lead to another broker.
     pub fn check_now(&mut self) {
-        self.looked = None;
+        (self.looked, self.channel) = (None, None);
     }
 
-    /// Makes the events of the last hour due again when the marker is missing. Call it often: it looks when it is time.
+    pub fn is_due(&self) -> bool {
+        self.looked.is_none_or(|looked| looked.elapsed() >= CHECK_INTERVAL)
+    }
+
+    /// Makes the events of the last hour due again when the marker is missing.
     pub async fn run(&mut self, connection: &Connection, pool: &Pool, tables: &Tables) -> Result<(), RelayError> {
-        if self.looked.is_some_and(|looked| looked.elapsed() < CHECK_INTERVAL) {
-            return Ok(());
-        }
         let marker_of = |tier: &str| {
             format!(
                 "{OUTBOX_MARK}{}/{}",
@@ -55,9 +58,9 @@ impl Refill {
             )
         };
         let marker = marker_of(pool.tier());
-        if answer(&marker, is_lost(connection, &marker)).await? {
+        if answer(&marker, is_lost(connection, &mut self.channel, &marker)).await? {
             if let Some(former) = self.former.as_deref().map(marker_of) {
-                self.unmarked |= !answer(&former, is_lost(connection, &former)).await?;
+                self.unmarked |= !answer(&former, is_lost(connection, &mut self.channel, &former)).await?;
             }
             if !self.unmarked {
                 let events = backlog::mark_unpublished(pool, tables).await?;
@@ -76,14 +79,18 @@ impl Refill {
 }
 
 /// Whether the marker is missing although every queue is there. Before that, an event would not reach all of its queues.
-async fn is_lost(connection: &Connection, marker: &str) -> lapin::Result<bool> {
-    let channel = connection.create_channel().await?;
+async fn is_lost(connection: &Connection, kept: &mut Option<Channel>, marker: &str) -> lapin::Result<bool> {
+    let channel = match kept.take().filter(|channel| channel.status().connected()) {
+        Some(channel) => channel,
+        None => connection.create_channel().await?,
+    };
     let options = ExchangeDeclareOptions {
         passive: true,
         ..ExchangeDeclareOptions::default()
     };
     let known = channel.exchange_declare(marker.into(), ExchangeKind::Fanout, options, FieldTable::default());
     if exists(known.await)? {
+        *kept = Some(channel);
         return Ok(false);
     }
     // RabbitMQ has closed the other channel.

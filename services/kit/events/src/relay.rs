@@ -31,11 +31,24 @@ pub enum RelayError {
 
 /// What became of a batch; rows in neither list stay as they were.
 #[derive(Default)]
-struct Published {
-    confirmed: Vec<Uuid>,
-    refused: Vec<Uuid>,
+pub(crate) struct Published {
+    pub confirmed: Vec<Uuid>,
+    pub refused: Vec<Uuid>,
     /// Why the channel can no longer be used.
     lost: Option<String>,
+}
+
+impl Published {
+    /// The numbers of confirmed and of refused rows, or an error if the channel was lost.
+    pub fn counts(self) -> Result<(usize, usize), RelayError> {
+        match self.lost {
+            Some(detail) => Err(RelayError::Broker(BrokerError {
+                at: "while publishing".to_owned(),
+                detail,
+            })),
+            None => Ok((self.confirmed.len(), self.refused.len())),
+        }
+    }
 }
 
 /// `timeout` is for all confirms of the batch. Returns how many rows were confirmed and how many were refused.
@@ -47,24 +60,25 @@ pub async fn relay_batch(
 ) -> Result<(usize, usize), RelayError> {
     // A mark that a crash undoes is an event published twice, which its consumers recognise.
     let mut transaction = pool.begin_async_commit().await?;
-    let mut claimed = backlog::claim(&mut transaction, tables, BATCH as i64).await?;
-    let unbound = Vec::from_iter(
-        claimed
-            .extract_if(.., |row| row.kind == STOCK_CHANGED)
-            .map(|row| row.id),
-    );
-    let mut published = publish_traced(channel, &mut claimed, pool.shard(), timeout).await;
-    published.confirmed.extend(unbound);
+    let claimed = backlog::claim(&mut transaction, tables, BATCH as i64).await?;
+    let published = publish_rows(channel, claimed, pool.shard(), timeout).await;
     backlog::mark_published(&mut transaction, tables, &published.confirmed).await?;
     backlog::postpone(&mut transaction, tables, &published.refused).await?;
     transaction.commit().await?;
-    match published.lost {
-        Some(detail) => Err(RelayError::Broker(BrokerError {
-            at: "while publishing".to_owned(),
-            detail,
-        })),
-        None => Ok((published.confirmed.len(), published.refused.len())),
-    }
+    published.counts()
+}
+
+/// Events that are meant only for the event stream count as confirmed.
+pub(crate) async fn publish_rows(
+    channel: &Channel,
+    mut rows: Vec<Claimed>,
+    shard: Option<u16>,
+    timeout: Duration,
+) -> Published {
+    let unbound = Vec::from_iter(rows.extract_if(.., |row| row.kind == STOCK_CHANGED).map(|row| row.id));
+    let mut published = publish_traced(channel, &mut rows, shard, timeout).await;
+    published.confirmed.extend(unbound);
+    published
 }
 
 async fn publish_traced(channel: &Channel, rows: &mut [Claimed], shard: Option<u16>, timeout: Duration) -> Published {

@@ -1,4 +1,4 @@
-//! One connection's subscription to a work queue.
+//! One channel's subscription to a work queue.
 
 use crate::broker::answered;
 use crate::{Broker, BrokerError};
@@ -13,10 +13,14 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 const TAG: &str = "shop";
 
 pub(crate) struct Subscription {
-    connection: ClosedOnDrop,
+    link: Link,
     channel: Channel,
     pub deliveries: Deliveries,
 }
+
+/// A connection that consecutive subscriptions share.
+#[derive(Clone)]
+pub(crate) struct Link(Arc<ClosedOnDrop>);
 
 /// lapin keeps a connection open for ever when it is dropped while it subscribes, and the messages that RabbitMQ gives it
 /// are handled by nobody.
@@ -35,17 +39,32 @@ impl Subscription {
     /// At the next node.
     pub async fn open(broker: &Broker, queue: &'static str, prefetch: u16) -> Result<Self, BrokerError> {
         let (connection, channel) = broker.open(&format!("consumer {queue}")).await?;
-        let connection = ClosedOnDrop(Arc::new(connection));
+        let link = Link(Arc::new(ClosedOnDrop(Arc::new(connection))));
+        Self::start(link, channel, queue, prefetch).await
+    }
+
+    /// On a new channel of an existing connection.
+    pub async fn open_on(link: Link, queue: &'static str, prefetch: u16) -> Result<Self, BrokerError> {
+        let channel = answered(link.0.0.create_channel()).await;
+        let channel = channel.map_err(|error| lost(queue, error.to_string()))?;
+        Self::start(link, channel, queue, prefetch).await
+    }
+
+    async fn start(link: Link, channel: Channel, queue: &'static str, prefetch: u16) -> Result<Self, BrokerError> {
         let deliveries = answered(subscribe(&channel, queue, prefetch)).await;
         Ok(Self {
             deliveries: deliveries.map_err(|error| lost(queue, error.to_string()))?,
-            connection,
+            link,
             channel,
         })
     }
 
+    pub fn link(&self) -> Link {
+        self.link.clone()
+    }
+
     pub fn connection(&self) -> Arc<Connection> {
-        self.connection.0.clone()
+        self.link.0.0.clone()
     }
 
     /// Nothing new comes; what has arrived is still there, and its end after it.
@@ -56,7 +75,18 @@ impl Subscription {
 
     /// RabbitMQ takes back what was not acknowledged.
     pub async fn close(self) {
-        close(&self.connection.0).await;
+        close(&self.link.0.0).await;
+    }
+
+    /// Like [`Subscription::close`], but leaves the connection open if the successor uses it. If the channel does not close,
+    /// the connection is closed after all, so that the channel cannot keep messages.
+    pub async fn close_for(self, successor: &Self) {
+        if Arc::ptr_eq(&self.link.0, &successor.link.0)
+            && (!self.channel.status().connected() || answered(self.channel.close(200, "done".into())).await.is_ok())
+        {
+            return;
+        }
+        self.close().await;
     }
 }
 

@@ -3,10 +3,10 @@
 //! busy when the server is back.
 //! See docs/decisions/connection-pooling.md.
 
+use shop_kit_backoff::Backoff;
 use std::time::{Duration, Instant};
 
-const FIRST_PAUSE: Duration = Duration::from_millis(100);
-const LONGEST_PAUSE: Duration = Duration::from_millis(200);
+const PAUSES: Backoff = Backoff::new(Duration::from_millis(120), Duration::from_millis(240));
 
 /// What one pool knows of its server.
 #[derive(Debug)]
@@ -43,14 +43,14 @@ impl AcquireTimeout {
 #[derive(Debug)]
 pub(crate) struct Attempts {
     until: Instant,
-    pause: Duration,
+    pauses: Backoff,
 }
 
 impl Attempts {
     pub(crate) fn within(time: Duration) -> Self {
         Self {
             until: Instant::now() + time,
-            pause: FIRST_PAUSE,
+            pauses: PAUSES,
         }
     }
 
@@ -60,11 +60,11 @@ impl Attempts {
 
     /// Pauses before another attempt. False when there is no time for one.
     pub(crate) async fn again(&mut self) -> bool {
-        if self.left() <= self.pause {
+        let pause = self.pauses.next_delay();
+        if self.left() <= pause {
             return false;
         }
-        tokio::time::sleep(self.pause).await;
-        self.pause = (self.pause * 2).min(LONGEST_PAUSE);
+        tokio::time::sleep(pause).await;
         true
     }
 }

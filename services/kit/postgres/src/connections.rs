@@ -9,7 +9,7 @@ use crate::permits::{Permit, Permits};
 use crate::pool::FRESH;
 use crate::spare::Spare;
 use sqlx::pool::PoolConnection;
-use sqlx::{PgConnection, PgPool, Postgres};
+use sqlx::{Connection, PgConnection, PgPool, Postgres};
 use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -17,6 +17,10 @@ use tokio::sync::oneshot;
 
 /// How long a busy connection may stay out of sqlx's pool, which closes connections above a certain age.
 const MAX_BORROWED: Duration = Duration::from_secs(60);
+/// An unused connection stays out of sqlx's pool for at least this long, because returning it costs two round trips.
+const KEPT: Duration = Duration::from_secs(15);
+/// For the test of a connection that has not been used for a while. A slower one is left to sqlx's pool.
+const TEST_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// sqlx's pool, and beside it the connections that are kept warm.
 #[derive(Debug)]
@@ -77,7 +81,7 @@ impl Connections {
 
     pub(crate) async fn acquire(self: &Arc<Self>, attempts: &mut Attempts) -> Result<PooledConnection, sqlx::Error> {
         let permit = self.permits.acquire(attempts.left()).await?;
-        let (connection, out_since, permit) = match self.warmest() {
+        let (connection, out_since, permit) = match self.warmest().await {
             Some(warm) => (warm.connection, warm.out_since, permit),
             None => {
                 let (connection, permit) = self.connect(permit, attempts).await?;
@@ -129,14 +133,19 @@ impl Connections {
         outcome
     }
 
-    /// The most recently used. When that one is too cold, so are the others: all of them go back to sqlx's pool.
-    fn warmest(&self) -> Option<Warm> {
-        let mut idle = self.idle();
-        let warm = idle.warm.pop_if(|warm| warm.since.elapsed() < FRESH);
-        if warm.is_none() {
-            idle.warm.clear();
+    /// The most recently used connection, which is tested unless it is fresh. If it fails the test, the others go back to
+    /// sqlx's pool with it.
+    async fn warmest(&self) -> Option<Warm> {
+        let mut warm = self.idle().warm.pop()?;
+        if warm.since.elapsed() < FRESH {
+            return Some(warm);
         }
-        warm
+        let tested = tokio::time::timeout(TEST_TIMEOUT, warm.connection.ping()).await;
+        if matches!(tested, Ok(Ok(()))) {
+            return Some(warm);
+        }
+        self.test_the_others();
+        None
     }
 
     /// An error of the server is an answer, too. Without one the connection is lost.
@@ -179,12 +188,12 @@ impl Connections {
     /// Returns to sqlx's pool what nobody used again, until nothing is warm.
     async fn return_idle(self: Arc<Self>) {
         loop {
-            tokio::time::sleep(FRESH).await;
+            tokio::time::sleep(KEPT).await;
             let mut idle = self.idle();
             let cold = idle
                 .warm
                 .iter()
-                .take_while(|warm| warm.since.elapsed() >= FRESH)
+                .take_while(|warm| warm.since.elapsed() >= KEPT)
                 .count();
             idle.warm.drain(..cold);
             if idle.warm.is_empty() {

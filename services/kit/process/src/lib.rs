@@ -2,8 +2,10 @@
 //! health on the admin port and a token that is cancelled by SIGTERM or SIGINT. Knows no service.
 
 mod periodic;
+mod runtime;
 
 pub use periodic::run_periodically;
+pub use runtime::runtime;
 
 use anyhow::Context;
 use axum::Router;
@@ -12,6 +14,7 @@ use shop_kit_config::{ConfigError, Env};
 use shop_kit_http::{Drain, Health, HttpLayer, admin_router, serve};
 use shop_kit_telemetry::{Metrics, Resource, start_logs, trace};
 use shop_kit_tls::Tls;
+use shop_kit_wake::WakeSettings;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::process::ExitCode;
 use std::time::Duration;
@@ -29,6 +32,7 @@ pub struct ProcessSettings {
     pub shop: Option<String>,
     pub pod: Option<String>,
     pub otlp_endpoint: Option<String>,
+    pub wake: Option<WakeSettings>,
 }
 
 /// A process that has started.
@@ -47,7 +51,9 @@ impl ProcessSettings {
         let listen = env.parsed_or(env::LISTEN, any(port::SERVICE));
         let listen_admin = env.parsed_or(env::LISTEN_ADMIN, any(port::SERVICE_ADMIN));
         let log = env.optional(env::LOG).unwrap_or_else(|| "info".to_owned());
+        let wake = WakeSettings::read(env);
         Some(Self {
+            wake: wake?,
             listen: listen?,
             listen_admin: listen_admin?,
             tls: Tls::optional(env),
@@ -109,6 +115,13 @@ impl Process {
             health,
             stop,
         })
+    }
+
+    /// Connects this process to the workers of its service, if they are configured. See docs/decisions/wake-ups.md.
+    pub async fn join_workers(&self, is_worker: bool) -> anyhow::Result<()> {
+        let Some(wake) = &self.settings.wake else { return Ok(()) };
+        let joined = shop_kit_wake::workers().join(wake, is_worker).await;
+        joined.with_context(|| format!("cannot listen for wake-up calls on {}", wake.listen))
     }
 
     /// Serves the API until told to stop, then drains.

@@ -14,7 +14,7 @@ use shop_kit_events::{Broker, Message, events};
 use shop_kit_testbed::RabbitMq;
 use shop_kit_testshards::TIMEOUT;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 use uuid::Uuid;
@@ -28,7 +28,7 @@ pub struct TestBroker {
     /// Straight to the server, past the wire.
     pub channel: Channel,
     wire: watch::Sender<Wire>,
-    connections: Arc<AtomicUsize>,
+    counts: Arc<wire::Counts>,
     _connection: Connection,
 }
 
@@ -75,15 +75,15 @@ impl TestBroker {
             .expect("confirms");
         topology::make_exchanges(&channel).await;
         let (wire, state) = watch::channel(Wire::Open);
-        let connections = Arc::default();
-        let address = wire::lay(&server.host(), server.amqp_port(), state, Arc::clone(&connections)).await;
+        let counts = Arc::default();
+        let address = wire::lay(&server.host(), server.amqp_port(), state, Arc::clone(&counts)).await;
         let mut broker = Broker::new(vec![address], &vhost, server.admin(), Secret::new(server.password()));
         broker.timeout = TIMEOUT;
         Self {
             broker,
             channel,
             wire,
-            connections,
+            counts,
             _connection: connection,
         }
     }
@@ -98,7 +98,12 @@ impl TestBroker {
 
     /// How often somebody has connected through the wire.
     pub fn connections(&self) -> usize {
-        self.connections.load(Ordering::Relaxed)
+        self.counts.connections.load(Ordering::Relaxed)
+    }
+
+    /// How often somebody has subscribed to a queue through the wire.
+    pub fn subscriptions(&self) -> usize {
+        self.counts.subscriptions.load(Ordering::Relaxed)
     }
 
     /// Publishes as the relay does, past the wire; returns when RabbitMQ has it.

@@ -18,12 +18,22 @@ pub enum Wire {
     Muted,
 }
 
+/// The class and method IDs with which the frame `basic.consume` begins.
+const BASIC_CONSUME: [u8; 4] = [0, 60, 0, 20];
+
+/// What clients have done through the wire.
+#[derive(Default)]
+pub(crate) struct Counts {
+    pub connections: AtomicUsize,
+    pub subscriptions: AtomicUsize,
+}
+
 /// Returns the address the wire begins at; it listens already.
 pub(crate) async fn lay(
     host: &str,
     port: u16,
     state: watch::Receiver<Wire>,
-    connections: Arc<AtomicUsize>,
+    counts: Arc<Counts>,
 ) -> HostPort {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let at = listener.local_addr().expect("its address");
@@ -36,8 +46,8 @@ pub(crate) async fn lay(
             let Ok(server) = TcpStream::connect((host.as_str(), port)).await else {
                 continue;
             };
-            connections.fetch_add(1, Ordering::Relaxed);
-            tokio::spawn(carry(client, server, state.clone()));
+            counts.connections.fetch_add(1, Ordering::Relaxed);
+            tokio::spawn(carry(client, server, state.clone(), counts.clone()));
         }
     });
     HostPort {
@@ -46,21 +56,25 @@ pub(crate) async fn lay(
     }
 }
 
-async fn carry(client: TcpStream, server: TcpStream, mut state: watch::Receiver<Wire>) {
+async fn carry(client: TcpStream, server: TcpStream, mut state: watch::Receiver<Wire>, counts: Arc<Counts>) {
     let ((from_client, to_client), (from_server, to_server)) = (client.into_split(), server.into_split());
     let answers = state.clone();
+    let count = |bytes: &[u8]| {
+        let found = bytes.windows(BASIC_CONSUME.len()).filter(|bytes| *bytes == BASIC_CONSUME);
+        counts.subscriptions.fetch_add(found.count(), Ordering::Relaxed);
+        true
+    };
     tokio::select! {
         _ = state.wait_for(|wire| *wire == Wire::Cut) => {}
-        () = copy(from_client, to_server, None) => {}
-        () = copy(from_server, to_client, Some(answers)) => {}
+        () = copy(from_client, to_server, count) => {}
+        () = copy(from_server, to_client, |_| *answers.borrow() != Wire::Muted) => {}
     }
 }
 
-async fn copy(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, mute: Option<watch::Receiver<Wire>>) {
+async fn copy(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, passes: impl Fn(&[u8]) -> bool) {
     let mut buffer = vec![0; 16 * 1024];
     while let Ok(read) = from.read(&mut buffer).await {
-        let muted = mute.as_ref().is_some_and(|state| *state.borrow() == Wire::Muted);
-        if read == 0 || (!muted && to.write_all(&buffer[..read]).await.is_err()) {
+        if read == 0 || (passes(&buffer[..read]) && to.write_all(&buffer[..read]).await.is_err()) {
             return;
         }
     }

@@ -83,6 +83,11 @@ impl Alarm {
         self.announced.borrow_and_update().has_changed()
     }
 
+    /// Whether the next sleep would end at once.
+    pub fn is_announced(&self) -> bool {
+        self.announced.has_changed().unwrap_or(false)
+    }
+
     /// See [`Workers::rank`].
     pub fn rank(&self) -> Option<usize> {
         self.workers.rank(self.job)

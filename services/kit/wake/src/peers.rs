@@ -12,8 +12,10 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 use twox_hash::XxHash64;
 
-/// A list of workers that is older than this is looked up again when it is next used.
-const LIST_LIFETIME: Duration = Duration::from_secs(10);
+/// A list of workers that is older than this is looked up again when an announcement is sent or received.
+const LIST_LIFETIME: Duration = Duration::from_secs(5);
+/// The same for an idle worker that is in the list.
+const IDLE_LIST_LIFETIME: Duration = Duration::from_secs(60);
 /// Other processes may not know a new worker for this long, because they and the DNS servers cache the list.
 const UNKNOWN_FOR: Duration = Duration::from_secs(45);
 /// The owner of a job and the workers that take over if it fails.
@@ -87,7 +89,7 @@ impl Workers {
     /// The position of this worker among all workers for one job, by rendezvous hashing. The owner has rank 0. Returns
     /// `None` while no workers are known.
     pub fn rank(&self, job: Job) -> Option<usize> {
-        let list = self.list();
+        let list = self.idle_list();
         let ranked = ranked(&list.workers, &job.to_string());
         let position = ranked.iter().position(|worker| Some(*worker) == list.own);
         // A worker that is not in the list yet, or no longer, backs up the others.
@@ -98,7 +100,7 @@ impl Workers {
     pub fn is_reachable(&self) -> bool {
         let network = self.0.network.get();
         network.is_some_and(|network| network.is_fixed() || network.joined_at.elapsed() >= UNKNOWN_FOR)
-            && self.list().own.is_some()
+            && self.idle_list().own.is_some()
     }
 
     pub(crate) fn subscribe(&self, job: Job) -> watch::Receiver<()> {
@@ -131,10 +133,19 @@ impl Workers {
         }
     }
 
-    /// Starts a lookup in the background if the list is old. Nothing ever waits for DNS.
     fn list(&self) -> MutexGuard<'_, List> {
+        self.list_within(LIST_LIFETIME)
+    }
+
+    fn idle_list(&self) -> MutexGuard<'_, List> {
+        let is_listed = lock(&self.0.list).own.is_some();
+        self.list_within(if is_listed { IDLE_LIST_LIFETIME } else { LIST_LIFETIME })
+    }
+
+    /// Starts a lookup in the background if the list is older than `lifetime`. Nothing ever waits for DNS.
+    fn list_within(&self, lifetime: Duration) -> MutexGuard<'_, List> {
         let mut list = lock(&self.0.list);
-        let is_old = list.looked_up_at.is_none_or(|at| at.elapsed() >= LIST_LIFETIME);
+        let is_old = list.looked_up_at.is_none_or(|at| at.elapsed() >= lifetime);
         if is_old
             && list.to_repeat.is_none()
             && self.0.network.get().is_some()
@@ -171,7 +182,10 @@ impl Workers {
         let mut buffer = [0; MAX_ANNOUNCEMENT_BYTES];
         loop {
             match socket.recv(&mut buffer).await {
-                Ok(length) => self.ring(&String::from_utf8_lossy(&buffer[..length])),
+                Ok(length) => {
+                    drop(self.list());
+                    self.ring(&String::from_utf8_lossy(&buffer[..length]));
+                }
                 Err(error) => {
                     tracing::warn!("cannot receive wake-up calls: {error}");
                     tokio::time::sleep(LIST_LIFETIME).await;

@@ -1,13 +1,14 @@
 //! The environment of a service: for each thing it uses, the names of `shop_contract::env`. The user's own variables
 //! come last; validation has refused those that start with `SHOP_`.
 
-use super::Program;
+use super::{Program, wake};
 use crate::component::fragment::env::{optional_secret, plain, secret};
 use crate::component::{kafka, observability, opensearch, provider, storage};
 use crate::names::{self, key};
 use crate::shop::{self, ValidatedShop};
 use crate::task::SecretRef;
-use k8s_openapi::api::core::v1::EnvVar;
+use k8s_openapi::api::core::v1::{EnvVar, EnvVarSource, ResourceFieldSelector};
+use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use shop_api::spec::{EventWebhook, Payment, StaffLogin};
 use shop_contract::service::{BuiltIn, INVENTORY, PRODUCT, Uses};
 use shop_contract::{env, port};
@@ -28,6 +29,8 @@ pub fn environment(program: &Program<'_>) -> Vec<EnvVar> {
         plain(env::LISTEN_ADMIN, format!("[::]:{}", port::SERVICE_ADMIN)),
         plain(env::POOL_SIZE, service.pool_size.to_string()),
         accepted(shop, env::SYNTHETIC_KEY, key::SYNTHETIC_KEY),
+        wake::variable(program),
+        cpu_request(),
     ];
     always
         .into_iter()
@@ -38,6 +41,23 @@ pub fn environment(program: &Program<'_>) -> Vec<EnvVar> {
         )
         .chain(user)
         .collect()
+}
+
+/// The kubelet supplies the value, so it also follows a request that the user or an admission controller has changed.
+fn cpu_request() -> EnvVar {
+    let request = ResourceFieldSelector {
+        resource: "requests.cpu".into(),
+        divisor: Some(Quantity("1m".into())),
+        container_name: None,
+    };
+    EnvVar {
+        name: env::CPU_REQUEST.into(),
+        value: None,
+        value_from: Some(EnvVarSource {
+            resource_field_ref: Some(request),
+            ..EnvVarSource::default()
+        }),
+    }
 }
 
 fn key_of(shop: &ValidatedShop, name: &str, key: &str) -> EnvVar {

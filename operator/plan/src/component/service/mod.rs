@@ -6,6 +6,7 @@ mod objects;
 mod pod;
 #[cfg(test)]
 mod tests;
+mod wake;
 
 use super::provider;
 use super::workload_status::{only_rolls_out, stateless, wanted};
@@ -78,7 +79,8 @@ impl Component for Service {
         );
         let admin = |program: Program<'_>| Listener::new(&program.label(), SERVICE_ADMIN, [Caller::Monitoring]);
         let scraped = programs(shop, service).into_iter().filter(|_| self.built_in.is_some());
-        scraped.map(admin).chain([api]).collect()
+        let woken = programs(shop, service).into_iter().filter_map(|program| wake::listener(&program));
+        scraped.map(admin).chain([api]).chain(woken).collect()
     }
 
     fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {

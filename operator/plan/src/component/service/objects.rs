@@ -1,6 +1,6 @@
 //! The Kubernetes objects of one program of a service.
 
-use super::{NAME, Program, pod};
+use super::{NAME, Program, pod, wake};
 use crate::component::common_objects::{Backends, Owner, port};
 use crate::component::workload::deployment;
 use crate::object::{ComponentId, Object};
@@ -21,6 +21,7 @@ pub fn objects(program: &Program<'_>, component: ComponentId) -> Vec<Object> {
             vec![port(program.shop.scheme_of(program.service), program.service.port)],
         ));
     }
+    objects.extend(wake::service(program, &owner));
     if program.replicas().max() > 1 {
         objects.push(owner.budget(&name));
     }

@@ -3,7 +3,7 @@
 use super::{Program, environment};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
-use crate::component::fragment::probe::{ProbeAction, live, ready};
+use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::security;
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::workload::Pod;
@@ -74,6 +74,8 @@ fn container(program: &Program<'_>, volumes: &PodVolumes) -> Container {
         name: program.label(),
         args: arguments(program, program.worker.unwrap_or(SERVE)),
         ports: ports(if program.worker.is_some() { &named[1..] } else { &named }),
+        // Notices a new pod sooner than the readiness probe does. It waits a day, because a migration must not be interrupted.
+        startup_probe: Some(startup(&is_ready, 24 * 60)),
         readiness_probe: Some(ready(&is_ready)),
         liveness_probe: Some(live(&is_live)),
         image: Some(program.service.image.clone()),

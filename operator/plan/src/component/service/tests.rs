@@ -1,7 +1,7 @@
 //! The environment of services, workers, and how their health is told.
 
 use super::{Service, environment};
-use crate::contract::Component;
+use crate::contract::{Caller, Component};
 use crate::fixtures::{empty_world, evicted, pod, shop, shop_of, tiny_shop, without_image};
 use crate::health::State;
 use crate::names;
@@ -186,13 +186,33 @@ fn the_smallest_shop_is_one_process_with_everything() {
 }
 
 #[test]
-fn a_worker_runs_beside_the_api_without_a_service() {
+fn a_worker_runs_beside_the_api() {
     let shop = shop();
     let worker = object(&shop, "order", "Deployment", "demo-order-work").unwrap();
     let pod = &worker["spec"]["template"]["spec"];
     assert_eq!(pod["containers"][0]["args"], json!(["work", "order"]));
     assert!(object(&shop, "order", "Service", "demo-order").is_some());
-    assert!(object(&shop, "order", "Service", "demo-order-work").is_none());
+}
+
+#[test]
+fn the_pods_of_a_service_can_find_and_wake_its_ready_workers() {
+    for (shop, name, workers, callers) in [
+        (shop(), "order", "order-work", &["order", "order-work"][..]),
+        (tiny_shop(), "all-in-one", "all-in-one", &["all-in-one"]),
+    ] {
+        let found = object(&shop, name, "Service", &format!("demo-{name}-work")).unwrap();
+        assert_eq!(found["spec"]["clusterIP"], "None");
+        assert_eq!(found["spec"]["selector"][names::NAME], workers);
+        assert!(found["spec"]["publishNotReadyAddresses"].is_null());
+        let address = format!("demo-{name}-work.default.svc:8083");
+        assert_eq!(environment(&shop, name)["SHOP_WORKERS"], address);
+
+        let mut listeners = service(name).listeners(&shop);
+        listeners.retain(|listener| listener.protocol == "UDP");
+        let callers = Vec::from_iter(callers.iter().map(|name| Caller::Own((*name).into())));
+        assert_eq!(listeners.len(), 1);
+        assert_eq!((listeners[0].pods.as_str(), &listeners[0].callers), (workers, &callers));
+    }
 }
 
 #[test]

@@ -15,11 +15,14 @@ pub use sender::Sender;
 
 use crate::HandleError;
 use shop_contract::env;
+use shop_kit_backoff::Backoff;
 use shop_kit_config::{Env, HostPort, Secret};
 use shop_kit_postgres::StoreError;
 use shop_kit_tls::Tls;
 use std::fmt::Display;
 use std::time::Duration;
+
+const RETRY: Backoff = Backoff::new(Duration::from_millis(400), Duration::from_secs(5));
 
 /// Where Kafka is.
 #[derive(Clone, Debug)]
@@ -74,6 +77,6 @@ impl Failures {
             tracing::warn!("{who}: {error}");
         }
         self.0 += 1;
-        tokio::time::sleep(Duration::from_millis(150 << self.0.min(5))).await;
+        tokio::time::sleep(RETRY.delay_after(self.0)).await;
     }
 }

@@ -3,6 +3,7 @@
 
 use super::partition::{PartitionId, Partitions, Position, record};
 use super::{Failures, Stream, StreamError, StreamMetrics};
+use crate::turns::{Role, Turns};
 use futures::future::try_join_all;
 use shop_contract::stream::Streamed;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
@@ -16,8 +17,8 @@ use uuid::Uuid;
 const BATCH: usize = 500;
 /// Half of what Kafka takes at once.
 const BATCH_BYTES: usize = 512 * 1024;
-/// After work, and when idle.
-const POLL: (Duration, Duration) = (Duration::from_millis(150), Duration::from_millis(400));
+/// Events gather for this long after a batch, and while another relay has the outbox.
+const PAUSE: Duration = Duration::from_millis(150);
 /// Between two looks whether Kafka still has what it took.
 const CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// The offset of what is no business event.
@@ -31,6 +32,17 @@ struct Event {
     streamed: Option<Streamed>,
 }
 
+/// How a turn ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Turn {
+    Empty,
+    Written,
+    /// More events can be written at once.
+    Unfinished,
+    /// Another relay has the outbox.
+    Locked,
+}
+
 struct Relay<'a> {
     stream: &'a Stream,
     outbox: &'static str,
@@ -41,7 +53,7 @@ struct Relay<'a> {
 
 impl Stream {
     /// Until there is no pool any more.
-    pub(crate) async fn relay(&self, outbox: &'static str, pool: impl Fn() -> Option<Pool>, metrics: &StreamMetrics) {
+    pub(crate) async fn relay(&self, outbox: &'static str, pool: impl Fn() -> Option<Pool>, mut turns: Turns, metrics: &StreamMetrics) {
         let anew = || Relay {
             stream: self,
             outbox,
@@ -51,10 +63,21 @@ impl Stream {
         };
         let (mut relay, mut failures) = (anew(), Failures::default());
         while let Some(pool) = pool() {
+            // The lock on the outbox lets a backup write too. It merely comes later than the owner.
+            let is_backup = turns.role() == Role::Backup;
+            if !is_backup {
+                turns.begin();
+            }
             match relay.turn(&pool).await {
-                Ok(pause) => {
+                Ok(Turn::Unfinished) => failures = Failures::default(),
+                Ok(Turn::Locked) if !is_backup => tokio::time::sleep(PAUSE).await,
+                Ok(turn) => {
                     failures = Failures::default();
-                    tokio::time::sleep(pause).await;
+                    let limit = turns.end(turn == Turn::Written);
+                    if turn == Turn::Written {
+                        tokio::time::sleep(PAUSE).await;
+                    }
+                    turns.wait(limit).await;
                 }
                 Err(error) => {
                     relay = anew();
@@ -68,17 +91,16 @@ impl Stream {
 }
 
 impl Relay<'_> {
-    /// Returns how long to wait for the next.
-    async fn turn(&mut self, pool: &Pool) -> Result<Duration, StreamError> {
+    async fn turn(&mut self, pool: &Pool) -> Result<Turn, StreamError> {
         if self.checked.is_none_or(|at| at.elapsed() > CHECK_INTERVAL) {
             self.refill_if_lost(pool).await?;
             self.checked = Some(Instant::now());
         }
         if pool.execute(AssertSqlSafe(self.waiting(1))).await? == 0 {
-            return Ok(POLL.1);
+            return Ok(Turn::Empty);
         }
         let Some(mut transaction) = self.lock(pool).await? else {
-            return Ok(POLL.1);
+            return Ok(Turn::Locked);
         };
         let mut events = transaction
             .fetch_all(sqlx::query(AssertSqlSafe(self.waiting(BATCH))), read)
@@ -97,7 +119,7 @@ impl Relay<'_> {
             // The saga needs the connection to the database more.
             transaction.rollback().await?;
             self.partitions.open(self.stream, id).await?;
-            return Ok(Duration::ZERO);
+            return Ok(Turn::Unfinished);
         }
         let mut offsets = BTreeMap::from_iter(events.iter().map(|event| (event.id, LEFT_OUT)));
         offsets.extend(self.write(&events).await?);
@@ -111,9 +133,9 @@ impl Relay<'_> {
             .await?;
         transaction.commit().await?;
         Ok(if found == BATCH || events.len() < found {
-            Duration::ZERO
+            Turn::Unfinished
         } else {
-            POLL.0
+            Turn::Written
         })
     }
 

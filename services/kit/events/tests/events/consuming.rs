@@ -364,16 +364,18 @@ async fn a_busy_consumer_subscribes_again_too() {
     let handler = Noting::new(place.pool(0), |_| None);
     let consumer = Running::consumer(&broker.broker, &handler, &metrics());
     let (begun, mut sent) = (std::time::Instant::now(), 0);
-    while broker.connections() < 2 {
+    while broker.subscriptions() < 2 {
         assert!(
             begun.elapsed() < shop_kit_testshards::TIMEOUT,
-            "still the first connection"
+            "still the first subscription"
         );
         publish(&broker, "fine").await;
         sent += 1;
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
-    place.until(0, EFFECTS, sent).await;
+    publish(&broker, "fine").await;
+    place.until(0, EFFECTS, sent + 1).await;
+    assert_eq!(broker.connections(), 1, "a new channel is enough");
     consumer.stop().await;
 }
 

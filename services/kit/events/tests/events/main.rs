@@ -4,5 +4,6 @@
 
 mod consuming;
 mod dead_letters;
+mod ownership;
 mod place;
 mod relaying;
