@@ -28,7 +28,12 @@ pub struct Daemon {
     pub join: Vec<PathBuf>,
     /// The text of its configuration file, so that a change restarts it.
     pub config: String,
+    /// Whether the kernel may delay its timers a little, so that they expire together. Child processes inherit this.
+    pub has_lazy_timers: bool,
 }
+
+/// The Go runtime sleeps for microseconds many times after each wake-up, which is much of an idle daemon's CPU time.
+const TIMER_SLACK_NANOSECONDS: &str = "2000000";
 
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
@@ -90,6 +95,10 @@ impl Records {
         for procs in &daemon.join {
             line.args(["sh", "-c", r#"echo $$ >"$0" || exit 97; exec "$@""#])
                 .arg(procs);
+        }
+        if daemon.has_lazy_timers {
+            line.args(["sh", "-c", r#"echo "$0" >/proc/self/timerslack_ns; exec "$@""#]);
+            line.arg(TIMER_SLACK_NANOSECONDS);
         }
         if let Some(netns) = &daemon.netns {
             // Not `ip netns exec`: that remounts /sys and hides the cgroups from the kubelet.

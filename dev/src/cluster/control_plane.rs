@@ -27,6 +27,7 @@ fn daemon(place: &Place, tool: &list::Tool, join: &[PathBuf], args: Vec<String>)
         netns: None,
         join: join.to_vec(),
         config: String::new(),
+        has_lazy_timers: true,
     })
 }
 

@@ -101,6 +101,7 @@ impl Nodes<'_> {
             netns: Some(setup.node.handle()),
             join: join.to_vec(),
             config: String::new(),
+            has_lazy_timers: true,
         })
     }
 
@@ -109,6 +110,8 @@ impl Nodes<'_> {
         let args = vec!["--config".into(), text(&file), "--log-level".into(), "warn".into()];
         let mut daemon = self.daemon(setup, "containerd", &list::CONTAINERD, join, args)?;
         daemon.config = config;
+        // The containers would inherit them.
+        daemon.has_lazy_timers = false;
         // containerd finds its shim, and the shim finds runc, on the PATH.
         let shim = tools::path(self.place, &list::SHIM)?;
         let shim = shim.parent().context("a tool lies in a folder")?;

@@ -156,10 +156,14 @@ conf_dir = {cni}
             "maxPods": 110,
             "imageGCHighThresholdPercent": 100,
             "imageGCLowThresholdPercent": 99,
-            // Not in percent: on a large disk that others fill, all nodes would stop with gigabytes to spare.
-            "evictionHard": {"memory.available": "200Mi", "nodefs.available": "500Mi", "imagefs.available": "500Mi"},
-            // Quick answers matter more here than a quiet API server.
+            // With nothing to enforce, the kubelet does not ask every container for its statistics every ten seconds. All
+            // nodes share one machine, so they would all evict their pods at once anyway.
+            "evictionHard": {},
+            "localStorageCapacityIsolation": false,
+            // A change of the status is reported quickly. Otherwise the heartbeat is only the Lease, every five seconds.
             "nodeStatusUpdateFrequency": "5s",
+            "nodeStatusReportFrequency": "5m",
+            "nodeLeaseDurationSeconds": 20,
             "containerLogMonitorInterval": "1m",
             "registryPullQPS": 0,
             "serializeImagePulls": false,
@@ -169,15 +173,11 @@ conf_dir = {cni}
     }
 
     pub fn kube_proxy(&self) -> Value {
-        let gates = match self.kubernetes {
-            Kubernetes::Oldest => json!({"NFTablesProxyMode": true}),
-            _ => json!({}),
-        };
         json!({
             "apiVersion": "kubeproxy.config.k8s.io/v1alpha1",
             "kind": "KubeProxyConfiguration",
-            "mode": "nftables",
-            "featureGates": gates,
+            // Each renewal of a Patroni lock causes a sync, which costs less in this mode than with nftables.
+            "mode": "iptables",
             "clientConnection": {"kubeconfig": self.pki.join("proxy.conf")},
             "clusterCIDR": self.family.pods(),
             "hostnameOverride": self.node.name(),

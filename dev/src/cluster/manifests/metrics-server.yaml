@@ -73,7 +73,7 @@ spec:
         - --tls-private-key-file=/tls/tls.key
         - --kubelet-preferred-address-types=InternalIP
         - --kubelet-certificate-authority=/var/run/secrets/kubernetes.io/serviceaccount/ca.crt
-        - --metric-resolution=15s
+        - --metric-resolution=30s
         resources: {requests: {cpu: 10m, memory: 40Mi}, limits: {memory: 200Mi}}
         ports:
         - {name: https, containerPort: 10250}
