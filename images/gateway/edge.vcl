@@ -31,6 +31,13 @@ sub vcl_recv {
     unset req.http.x-shop-role;
     set req.url = regsub(req.url, "\?.*", "");
   }
+  # One stored response serves clients with and without gzip, so it must not vary by their header.
+  if (req.http.accept-encoding && req.http.x-edge-cache == "anonymous") {
+    if (req.http.accept-encoding ~ "(?i)(^|,)\s*gzip\s*($|,|;\s*q=(1|0\.0*[1-9]))") {
+      set req.http.x-edge-gzip = "1";
+    }
+    unset req.http.accept-encoding;
+  }
   # These answers are the same for all but staff, and the service is not told who asks.
   # Merchants' lists tell a customer that the role is missing, not the token.
   if (req.url !~ "^/api/v1/(products/(all|export|imports|pictures|search|[^/?]+/history)|vouchers)"
@@ -172,7 +179,28 @@ sub vcl_backend_response {
     # The most that a policy can ask for.
     set beresp.grace = 24h;
   }
+  call compress;
+  # Envoy replaces these headers, and would otherwise parse them at every hit.
+  unset beresp.http.server;
+  unset beresp.http.x-request-id;
   return (deliver);
+}
+
+# Only responses of built-in services to requests without credentials are compressed, because they cannot contain a secret.
+# The filters are set explicitly, because http_gzip_support would also change the requests and responses of custom services.
+sub compress {
+  if (bereq.http.x-edge-cache != "anonymous" || bereq.http.authorization || bereq.http.cookie
+      || beresp.status != 200 || beresp.http.content-type != "application/json" || beresp.http.content-encoding
+      || std.integer(beresp.http.content-length, 0) < 1024) {
+    return;
+  }
+  if (!beresp.uncacheable) {
+    set beresp.filters = "gzip";
+    # The first client then gets a Content-Length too.
+    set beresp.do_stream = false;
+  } elsif (bereq.http.x-edge-gzip) {
+    set beresp.filters = "gzip";
+  }
 }
 
 # If others wait for the same answer, Varnish keeps this one for a second, beside the expired one.
@@ -203,6 +231,9 @@ sub vcl_deliver {
     # Had it changed, it would have been purged.
     unset resp.http.age;
     unset resp.http.date;
+  }
+  if (resp.http.content-encoding == "gzip" && req.http.x-edge-cache == "anonymous" && !req.http.x-edge-gzip) {
+    set resp.filters = "gunzip " + resp.filters;
   }
   # RFC 9211.
   if (obj.hits > 0) {

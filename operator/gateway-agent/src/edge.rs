@@ -6,23 +6,29 @@ use shop_contract::api::BEST_SELLERS;
 use shop_contract::edge::{ANONYMOUS, CACHE, LONGEST_GAP, MAX_STALE, PRODUCT_CHANGES, SERVICE, SURROGATE_KEY};
 use shop_contract::port::{GATEWAY_EDGE, GATEWAY_ORIGIN};
 use shop_contract::service::RECOMMENDATION;
+use shop_kit_backoff::Backoff;
 use std::time::Duration;
 use tokio::sync::Notify;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 /// For the next line, and for an answer of the cache.
 const PATIENCE: Duration = Duration::from_secs(4);
-const PAUSE: Duration = Duration::from_secs(1);
+/// The longest delay is short, because no product is purged during it.
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(2));
 const BEST_SELLERS_INTERVAL: Duration = Duration::from_secs(30);
 
 pub async fn keep_current() {
     let (client, current) = (shop_kit_tls::plain_http_client(), Notify::new());
     let follow = async {
+        let mut backoff = BACKOFF;
         loop {
             // A pod that stops ends its stream, and the next is asked at once.
-            let pause = sleep(PAUSE);
+            let pause = sleep(backoff.next_delay());
             if let Err(error) = purge_changes(&client, &current).await {
                 tracing::debug!("cannot follow product changes: {error:#}");
+            }
+            if pause.deadline() <= Instant::now() {
+                backoff.reset();
             }
             pause.await;
         }
@@ -33,8 +39,9 @@ pub async fn keep_current() {
 /// While it is not known what changes, nothing stays fresh for long. Expired answers still stand in for errors.
 async fn expire_after_gaps(client: &Client, current: &Notify) {
     loop {
+        let mut backoff = BACKOFF;
         while command(client, "EXPIRE", "").await.is_err() {
-            sleep(PAUSE).await;
+            sleep(backoff.next_delay()).await;
         }
         let mut was_current = false;
         while timeout(LONGEST_GAP, current.notified()).await.is_ok() {

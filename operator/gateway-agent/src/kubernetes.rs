@@ -6,6 +6,7 @@ use k8s_openapi::NamespaceResourceScope;
 use kube::runtime::{reflector, watcher};
 use kube::{Api, Client, Config, Resource};
 use serde::de::DeserializeOwned;
+use shop_kit_backoff::Backoff;
 use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +14,7 @@ use std::time::Duration;
 /// Of one watch, which may have been cut off unnoticed.
 const WATCH_SECONDS: u32 = 30;
 const PATIENCE: Duration = Duration::from_secs(5);
-const PAUSE: Duration = Duration::from_secs(2);
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(2), Duration::from_secs(3));
 
 pub async fn client() -> Result<Client> {
     let mut config = Config::infer().await?;
@@ -27,7 +28,7 @@ pub async fn follow<K>(client: Client, which: watcher::Config, mut tell: impl Fn
 where
     K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + Debug + DeserializeOwned + Send + 'static,
 {
-    let mut has_failed = false;
+    let (mut has_failed, mut backoff) = (false, BACKOFF);
     loop {
         let (store, writer) = reflector::store();
         let api = Api::<K>::default_namespaced(client.clone());
@@ -37,6 +38,7 @@ where
                 Ok(watcher::Event::Init | watcher::Event::InitApply(_)) => {}
                 Ok(_) => {
                     has_failed = false;
+                    backoff.reset();
                     tell(Ok(store.state()));
                 }
                 Err(watcher::Error::InitialListFailed(error)) => {
@@ -51,6 +53,6 @@ where
                 Err(_) => break,
             }
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(backoff.next_delay()).await;
     }
 }

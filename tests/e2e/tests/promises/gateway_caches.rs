@@ -12,7 +12,7 @@ use futures::future::try_join_all;
 use k8s_openapi::api::core::v1::Pod;
 use kube::ResourceExt;
 use serde_json::{Value, json};
-use shop_contract::api::PRODUCTS;
+use shop_contract::api::{ORDERS, PRODUCTS};
 use shop_contract::database::CATALOG;
 use shop_contract::event::PRODUCT_CHANGED;
 use shop_e2e::{SOON, Shop, catalogue, eventually, pod, postgres};
@@ -189,7 +189,8 @@ async fn products(shop: &Shop, gateway: &Pod) {
     })
     .await;
     eventually(SOON, "its change is seen", || async {
-        let change = "with changed as (update products set name = 'Renamed', version = version + 1 where id = $1) \
+        let change = "with changed as (update products set name = 'Renamed', \
+            description = repeat('Long text. ', 100), version = version + 1 where id = $1) \
             insert into product_outbox (id, kind, payload) values ($2, $3, json_build_object('event_id', $2, 'product_id', $1))";
         let change = sqlx::query(change).bind(id).bind(Uuid::now_v7()).bind(PRODUCT_CHANGED);
         change.execute(&mut postgres::connect(shop, CATALOG, 0).await?).await?;
@@ -199,6 +200,35 @@ async fn products(shop: &Shop, gateway: &Pod) {
         has(gateway, call, "", &["Renamed"]).await
     })
     .await;
+    eventually(SOON, "only the catalogue is compressed", || compression(gateway, call)).await;
+}
+
+/// `call` reads a product that is large enough to be compressed.
+async fn compression(gateway: &Pod, call: &str) -> Result<()> {
+    const ACCEPTS: &str = "accept-encoding: br, gzip";
+    const COMPRESSED: &str = "content-encoding: gzip";
+    let answer = has(gateway, call, ACCEPTS, &[HIT, COMPRESSED, "vary: Accept-Encoding"]).await?;
+    let tag = answer.lines().find_map(|line| line.strip_prefix("etag: "));
+    let known = format!("{ACCEPTS}\r\nif-none-match: {}", tag.context("no tag")?);
+    has(gateway, call, &known, &["304 ", HIT]).await?;
+    has(
+        gateway,
+        call,
+        "accept-encoding: gzip;q=0",
+        &[HIT, "Long text. Long text."],
+    )
+    .await?;
+    let uncached = format!("{ACCEPTS}\r\ncache-control: no-cache");
+    has(
+        gateway,
+        &format!("GET {PRODUCTS}/openapi.json"),
+        &uncached,
+        &[COMPRESSED],
+    )
+    .await?;
+    let other = has(gateway, &format!("GET {ORDERS}/openapi.json"), ACCEPTS, &["200 OK"]).await?;
+    ensure!(!other.contains(COMPRESSED), "a response of `order` is compressed");
+    Ok(())
 }
 
 async fn crash(shop: &Shop, gateway: &Pod) -> Result<()> {

@@ -336,7 +336,7 @@ pub async fn ask(gateway: &Pod, client: &str, call: &str, headers: &str) -> Resu
     // After an answer of its own Envoy waits a second for the client to close.
     let mut answer = Vec::new();
     while connection.read_buf(&mut answer).await? > 0 && is_whole(&answer) != Some(true) {}
-    let answer = String::from_utf8(answer)?;
+    let answer = String::from_utf8_lossy(&answer).into_owned();
     let status = answer.split(' ').nth(1).context("no answer")?.parse()?;
     Ok((status, answer))
 }

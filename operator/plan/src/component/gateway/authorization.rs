@@ -29,6 +29,7 @@ pub const PRIVATE: [&str; 9] = [
     "/api/v1/users/me",
 ];
 pub const TOKENS: &str = "tokens";
+pub const ROLES: &str = "roles";
 const PROVIDER: &str = "shop";
 
 /// A filter. Where no token is needed, one that is not valid may be a custom service's own, and is passed on.
@@ -96,7 +97,7 @@ pub fn roles(shop: &ValidatedShop) -> Value {
     let uploads = json!({"url_path": {"path": {"prefix": UPLOADS}}});
     policies.insert("uploads".to_owned(), denial(uploads, &[Role::Merchant]));
     filter(
-        "roles",
+        ROLES,
         "rbac.v3.RBAC",
         json!({"rules": {"action": "DENY", "policies": policies}}),
     )

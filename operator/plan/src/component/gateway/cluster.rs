@@ -70,12 +70,17 @@ pub fn http_options(mut http: Value) -> Value {
     json!({HTTP_OPTIONS: http})
 }
 
+/// Makes Envoy ask the agent for a cluster's endpoints.
+pub fn from_agent(endpoints: Endpoints<'_>) -> Value {
+    json!({"service_name": endpoints.to_string(), "eds_config": config::agent()})
+}
+
 /// A cluster of the pods that the agent names.
 pub fn of_pods(name: &str, endpoints: Endpoints<'_>, http: Value) -> Value {
     json!({
         "name": name,
         "type": "EDS",
-        "eds_cluster_config": {"service_name": endpoints.to_string(), "eds_config": config::agent()},
+        "eds_cluster_config": from_agent(endpoints),
         // The pods of a lost node are named until Kubernetes has given that up: the next attempt may fare better.
         "connect_timeout": "0.5s",
         "upstream_connection_options": {

@@ -2,8 +2,8 @@
 //! as values.
 
 use super::{
-    authorization, client_address, cluster, cors, edge, host, overload, pictures, rate_limit, reply, route, storefront,
-    telemetry, tls,
+    authorization, client_address, cluster, compression, cors, edge, host, overload, pictures, rate_limit, reply,
+    route, storefront, telemetry, tls,
 };
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
@@ -68,6 +68,8 @@ pub fn bootstrap(shop: &ValidatedShop) -> Value {
     // No listener opens without its routes and filters, however long they take.
     let mut agent = agent();
     agent["initial_fetch_timeout"] = json!("0s");
+    // The watchdogs only count stalls. With the default of 0.2 s, they wake every thread ten times a second.
+    let watchdog = json!({"miss_timeout": "2s", "megamiss_timeout": "10s"});
     json!({
         "node": {"id": format!("{}-gateway", shop.name), "cluster": shop.name},
         "admin": {"address": {"socket_address": {"address": "127.0.0.1", "port_value": GATEWAY_ADMIN}}},
@@ -78,15 +80,9 @@ pub fn bootstrap(shop: &ValidatedShop) -> Value {
             "re2.max_program_size.error_level": 10_000,
             "envoy.reloadable_features.enable_formatter_for_ratelimit_action_descriptor_value": true,
         }}]},
-        // A socket for each query. Envoy 1.40 crashes when the kernel refuses to send on one that other queries share, as it
-        // does for a firewall in the pod's network. A new source port also gets a query past a DNS server that is lost.
-        "typed_dns_resolver_config": {
-            "name": "envoy.network.dns_resolver.cares",
-            "typed_config": {
-                "@type": "type.googleapis.com/envoy.extensions.network.dns_resolver.cares.v3.CaresDnsResolverConfig",
-                "udp_max_queries": 1,
-            },
-        },
+        "watchdogs": {"main_thread_watchdog": watchdog, "worker_watchdog": watchdog},
+        // Only histograms and the server's own gauges wait for a flush.
+        "stats_flush_interval": "10s",
         "overload_manager": overload::manager(shop.gateway.memory),
     })
 }
@@ -197,6 +193,7 @@ fn connection_manager(shop: &ValidatedShop) -> Value {
             authorization::tokens(shop),
             authorization::roles(shop),
             filter(BUFFER, "buffer.v3.Buffer", json!({"max_request_bytes": MAX_BODY_BYTES})),
+            compression::filter(),
             router(),
         ],
     })
@@ -211,6 +208,11 @@ pub fn filter(name: &str, message: &str, mut settings: Value) -> Value {
 /// Of a route that skips a filter.
 pub fn filter_off() -> Value {
     json!({"@type": "type.googleapis.com/envoy.config.route.v3.FilterConfig", "disabled": true})
+}
+
+/// For a route that uses a filter that is disabled by default.
+pub fn filter_on() -> Value {
+    json!({"@type": "type.googleapis.com/envoy.config.route.v3.FilterConfig", "config": {}})
 }
 
 /// Matches a request by one of its headers.

@@ -5,19 +5,21 @@
 use super::cluster::{self, Upstream};
 use super::config::{self, seconds};
 use super::route::{self, set_header};
-use super::{reply, service_policy};
+use super::{compression, reply, service_policy};
 use crate::shop::{Bytes, ValidatedShop};
 use jiff::SignedDuration;
 use serde_json::{Value, json};
 use shop_api::spec::DegradeMode;
 use shop_contract::api::{ANALYTICS, BEST_SELLERS, FOR_YOU, RECOMMENDATIONS};
 use shop_contract::edge::{ANONYMOUS, CACHE, DEFAULT, FALLBACK, MAX_STALE, MODE, POLICY, PRODUCT_CHANGES, SERVICE};
-use shop_contract::port::{GATEWAY_EDGE, GATEWAY_ORIGIN};
+use shop_contract::port::GATEWAY_ORIGIN;
 use shop_contract::service::PRODUCT;
 
 /// A cluster of its own: among customers' requests, a stream that never ends would make its pod look busy.
 const CHANGES: &str = "product-changes";
 const LOOPBACK: &str = "127.0.0.1";
+/// The abstract Unix socket on which `images/gateway/shop-edge` listens.
+const SOCKET: &str = "@shop-edge";
 /// Of a request in Varnish, with its threads and a share of the rest.
 const REQUEST_MEMORY: Bytes = Bytes(256 << 10);
 
@@ -46,16 +48,20 @@ pub fn routes(shop: &ValidatedShop, prefix: &str, upstream: &Upstream<'_>) -> Ve
     )
 }
 
-fn through_cache(shop: &ValidatedShop, prefix: &str, upstream: &Upstream<'_>, cache: &str) -> Option<Value> {
-    let (policy, mut route) = (upstream.policy.edge.as_ref()?, route::get(prefix, upstream));
-    let reads = json!({"name": ":method", "string_match": {"safe_regex": {"regex": "GET|HEAD"}}});
-    let takes_cached = json!({
+/// Matches a request that does not ask to bypass the cache.
+pub fn accepts_cached() -> Value {
+    json!({
         "name": "cache-control",
         "string_match": {"contains": "no-cache"},
         "invert_match": true,
         "treat_missing_header_as_empty": true,
-    });
-    route["match"]["headers"] = json!([reads, takes_cached]);
+    })
+}
+
+fn through_cache(shop: &ValidatedShop, prefix: &str, upstream: &Upstream<'_>, cache: &str) -> Option<Value> {
+    let (policy, mut route) = (upstream.policy.edge.as_ref()?, route::get(prefix, upstream));
+    let reads = json!({"name": ":method", "string_match": {"safe_regex": {"regex": "GET|HEAD"}}});
+    route["match"]["headers"] = json!([reads, accepts_cached()]);
     // A request may wait for another's miss first, and has to get its degraded answer after its own.
     let timeout = seconds(upstream.policy.timeout * 2 + SignedDuration::from_secs(2));
     let past_the_cache = json!({
@@ -72,7 +78,12 @@ fn through_cache(shop: &ValidatedShop, prefix: &str, upstream: &Upstream<'_>, ca
         "retry_policy": {"retry_on": "connect-failure,reset", "retry_priority": past_the_cache},
     });
     set_header(&mut route, SERVICE, upstream.name);
-    set_header(&mut route, CACHE, if policy.is_cached { cache } else { "off" });
+    let cache = if policy.is_cached { cache } else { "off" };
+    set_header(&mut route, CACHE, cache);
+    // Varnish compresses the responses on the other routes.
+    if cache != ANONYMOUS {
+        compression::enable(&mut route, prefix, upstream);
+    }
     set_header(&mut route, MAX_STALE, &seconds(policy.max_staleness));
     if matches!(policy.mode, DegradeMode::Default | DegradeMode::Omit) {
         set_header(&mut route, MODE, &format!("{:?}", policy.mode));
@@ -116,8 +127,8 @@ pub fn clusters(shop: &ValidatedShop) -> impl Iterator<Item = Value> {
 fn cache(shop: &ValidatedShop, upstream: &Upstream<'_>) -> Value {
     let (name, share) = (&name(upstream), if upstream.name == PRODUCT.name { 1 } else { 4 });
     let connections = memory(shop.gateway.memory).0 / REQUEST_MEMORY.0 / share;
-    let at = |port| cluster::endpoint(name, LOOPBACK, port)["endpoints"][0].take();
-    let (varnish, mut origin) = (at(GATEWAY_EDGE), at(GATEWAY_ORIGIN));
+    let varnish = json!({"lb_endpoints": [{"endpoint": {"address": {"pipe": {"path": SOCKET}}}}]});
+    let mut origin = cluster::endpoint(name, LOOPBACK, GATEWAY_ORIGIN)["endpoints"][0].take();
     origin["priority"] = json!(1);
     origin["lb_endpoints"][0]["endpoint"]["health_check_config"] = json!({"disable_active_health_check": true});
     json!({

@@ -4,9 +4,11 @@
 mod authorization;
 mod client_address;
 mod cluster;
+mod compression;
 mod config;
 mod cors;
 mod edge;
+mod fast_path;
 mod host;
 mod overload;
 mod pictures;
@@ -44,7 +46,7 @@ pub use tls::{PUBLIC_CERTIFICATE, PUBLIC_KEY};
 
 pub const NAME: &str = "gateway";
 
-/// Envoy's workers in a pod.
+/// The maximum number of Envoy's worker threads in a pod.
 pub const THREADS: u64 = 2;
 
 pub struct Gateway;

@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use shop_api::spec::DegradeMode;
 use shop_contract::api::PRODUCTS;
 use shop_contract::api::picture::{PICTURES, UPLOAD_FOLDER, UPLOADS};
+use shop_contract::gateway::Endpoints;
 use shop_contract::port::STORAGE;
 
 /// As in `images/gateway/edge.vcl`.
@@ -89,13 +90,12 @@ fn uploads(shop: &ValidatedShop) -> Option<Value> {
 
 pub fn store(shop: &ValidatedShop) -> Option<Value> {
     let (_, host) = own_bucket(shop)?;
+    let name = &storage::object_name(&shop.name);
     let mut store = json!({
         "name": storage::NAME,
-        "type": "STRICT_DNS",
-        "dns_lookup_family": "V4_PREFERRED",
-        "wait_for_warm_on_init": false,
+        "type": "EDS",
+        "eds_cluster_config": cluster::from_agent(Endpoints::Service { name, port: STORAGE }),
         "connect_timeout": "3s",
-        "load_assignment": cluster::endpoint(storage::NAME, &host, STORAGE),
         "circuit_breakers": {"thresholds": [{"max_connections": 16, "max_pending_requests": 16}]},
         // The store may refuse an upload before it has read it, and would take the rest for the next request.
         "typed_extension_protocol_options": cluster::http_options(json!({

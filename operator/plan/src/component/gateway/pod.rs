@@ -1,17 +1,21 @@
 //! The pod of one Envoy, with its agent and the edge cache.
 
 use super::config::BOOTSTRAP;
-use super::{NAME, edge, route};
+use super::{NAME, THREADS, edge, route};
+use crate::capacity::ONE_THREAD;
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, passwords, security};
-use crate::component::service;
 use crate::component::workload::Pod;
+use crate::component::{observability, service, storage};
 use crate::names::{self, key};
+use crate::quantity::millicores;
 use crate::topology::placement;
-use k8s_openapi::api::core::v1::{Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
+use k8s_openapi::api::core::v1::{
+    Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec, ResourceRequirements,
+};
 use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_RATE_LIMIT, GATEWAY_TLS, SERVICE_ADMIN};
 
 pub const CONFIG: &str = "/etc/envoy";
@@ -67,10 +71,12 @@ fn environment(owner: &Owner<'_>, made_for: &str) -> Vec<EnvVar> {
     let shop = &owner.shop.name;
     // An EndpointSlice has the labels of its Service.
     let slices = format!(
-        "{}={shop},{} in ({NAME},{})",
+        "{}={shop},{} in ({NAME},{},{},{})",
         names::INSTANCE,
         names::COMPONENT,
-        service::NAME
+        service::NAME,
+        observability::NAME,
+        storage::NAME
     );
     vec![
         env::plain("BOOTSTRAP", format!("{CONFIG}/{BOOTSTRAP}")),
@@ -90,13 +96,21 @@ fn notice(owner: &Owner<'_>) -> u16 {
     if owner.shop.gateway.is_local { 45 } else { 5 }
 }
 
+/// One worker thread for each core of the CPU limit, or of the request if there is no limit. Each worker has its own timers
+/// and upstream connections.
+pub fn workers(resources: &ResourceRequirements) -> u64 {
+    let mut lists = [&resources.limits, &resources.requests].into_iter().flatten();
+    let cpu = lists.find_map(|list| millicores(&list.get("cpu")?.0).ok());
+    cpu.map_or(THREADS, |cpu| cpu.div_ceil(ONE_THREAD).clamp(1, THREADS))
+}
+
 fn container(owner: &Owner<'_>, volumes: &PodVolumes, made_for: &str) -> Container {
     let gateway = &owner.shop.gateway;
     let health = |port| ProbeAction::Http(route::HEALTH, port);
     // A listener that is replaced has each of its connections end with the next answer.
     let args = format!(
-        "--concurrency {} --disable-hot-restart --drain-strategy immediate --log-level warning --file-flush-interval-msec 250",
-        super::THREADS
+        "--concurrency {} --disable-hot-restart --drain-strategy immediate --log-level warning --file-flush-interval-msec 1000",
+        workers(&gateway.resources)
     );
     let [port, notice] = [GATEWAY_ADMIN, notice(owner)].map(|number| number.to_string());
     let stop = ["/bin/bash", "-c", STOP_SCRIPT, "stop", &port, &notice].map(str::to_owned);

@@ -5,7 +5,7 @@ use super::cluster::{self, Upstream};
 use super::config::{BUFFER, seconds};
 use super::config::{fits, not};
 use super::telemetry::{self, CHECKOUT};
-use super::{edge, pictures, rate_limit, service_policy, storefront};
+use super::{compression, edge, fast_path, pictures, rate_limit, service_policy, storefront};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
@@ -15,6 +15,8 @@ use std::cmp::Reverse;
 
 /// Where the gateway itself says that it lives.
 pub const HEALTH: &str = "/healthz";
+/// A pattern for the characters of a path with its query.
+pub const VALID_PATH: &str = "[!$-;=?-~]*";
 const NOT_SENT: &str = "connect-failure,refused-stream";
 /// Of a request, unless its answer may take longer.
 pub const LONGEST_SILENCE: SignedDuration = SignedDuration::from_secs(30);
@@ -40,15 +42,19 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
     let all = |(prefix, upstream): (_, &Upstream<'_>)| {
         let cached = edge::routes(shop, prefix, upstream).into_iter();
         let cached = cached.map(|route| telemetry::propagating(route, shop, upstream.service));
-        let direct = [get(prefix, upstream), other(prefix, upstream)].map(|route| completed(route, shop, upstream));
+        let mut read = get(prefix, upstream);
+        compression::enable(&mut read, prefix, upstream);
+        let direct = [read, other(prefix, upstream)].map(|route| completed(route, shop, upstream));
         Vec::from_iter(cached.chain(direct).map(|route| match upstream.service.built_in {
             Some(_) => route,
             None => with_large_body(route, shop),
         }))
     };
-    [health(), internal]
+    let [bad_path, bad_host, bad_length] = malformed();
+    [health(), internal, bad_host]
         .into_iter()
-        .chain(malformed())
+        .chain(fast_path::route(shop, &upstreams))
+        .chain([bad_path, bad_length])
         .chain(checkouts(shop, &upstreams))
         .chain(imports(shop, &upstreams))
         .chain(pictures::routes(shop))
@@ -60,7 +66,7 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
 /// A server of HTTP/2 answers these by resetting the stream, for which its pod would be ejected.
 fn malformed() -> [Value; 3] {
     [
-        (":path", r"[!$-;=?-~]*"),
+        (":path", VALID_PATH),
         (":authority", r"(?:[\w.-]+|\[(?:[[:xdigit:]]*:){2,7}[[:xdigit:].]*\])(?::\d*)?"),
         ("content-length", r"\d{0,19}"),
     ]

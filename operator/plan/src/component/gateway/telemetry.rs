@@ -2,12 +2,13 @@
 //! gets counted once, also when no pod of a service runs. Traces begin here, so here it is decided which are sampled.
 //! See docs/decisions/observability.md.
 
-use super::cluster;
+use super::{cluster, config};
 use crate::component::observability::{self, Sampling, collector, sampling};
 use crate::shop::{Service, ValidatedShop};
 use serde_json::{Value, json};
 use shop_contract::api::recommendation::CLICK_REPORTS;
 use shop_contract::degradation::{DEGRADED, Degradation};
+use shop_contract::gateway::Endpoints;
 use shop_contract::port::OTLP_HTTP;
 use shop_contract::request_id::SAMPLED;
 use shop_contract::service::{ALL, INVENTORY, PRODUCT, USER};
@@ -216,8 +217,7 @@ end"#
 /// A route that hands the trace on as its service understands it.
 pub fn propagating(mut route: Value, shop: &ValidatedShop, service: &Service) -> Value {
     if gets_traceparent(shop, service) {
-        let enabled = json!({"@type": "type.googleapis.com/envoy.config.route.v3.FilterConfig", "config": {}});
-        route["typed_per_filter_config"] = json!({TRACEPARENT_FILTER: enabled});
+        route["typed_per_filter_config"] = json!({TRACEPARENT_FILTER: config::filter_on()});
     }
     route
 }
@@ -229,13 +229,12 @@ pub fn sampled(of_ten_thousand: u16) -> Value {
 
 /// The gateway starts without it, and drops the spans that it does not take.
 pub fn collector(shop: &ValidatedShop) -> Value {
+    let name = &observability::object_name(&shop.name, observability::COLLECTOR);
     json!({
         "name": COLLECTOR,
-        "type": "STRICT_DNS",
-        "dns_lookup_family": "V4_PREFERRED",
-        "wait_for_warm_on_init": false,
+        "type": "EDS",
+        "eds_cluster_config": cluster::from_agent(Endpoints::Service { name, port: OTLP_HTTP }),
         "connect_timeout": "1s",
-        "load_assignment": cluster::endpoint(COLLECTOR, &observability::collector_host(shop), OTLP_HTTP),
         "circuit_breakers": {"thresholds": [{"max_connections": 8, "max_pending_requests": 32}]},
     })
 }

@@ -1,6 +1,7 @@
 //! Routes: order, retries, and answers of the gateway's own.
 
 mod policies;
+mod reads;
 
 use super::{Gateway, config, route};
 use crate::contract::Component;

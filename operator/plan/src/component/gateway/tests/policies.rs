@@ -109,6 +109,8 @@ fn no_answer_to_a_token_is_shared_or_replaced_except_recommendations() {
         Some(format!("{} {}", route["name"].as_str()?, cache.as_str()?))
     };
     let expected = [
+        // The fast path and the general route.
+        "/api/v1/products anonymous",
         "/api/v1/products anonymous",
         "/api/v1/categories anonymous",
         "/api/v1/markets anonymous",
