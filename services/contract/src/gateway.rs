@@ -15,7 +15,7 @@ pub const TOKEN_KEYS: &str = "$(TOKEN_KEYS)";
 pub const SYNTHETIC_KEYS: &str = "$(SYNTHETIC_KEYS)";
 
 /// For so long the agent leaves Envoy's question for news unanswered.
-pub const LONGEST_POLL: Duration = Duration::from_secs(50);
+pub const LONGEST_POLL: Duration = Duration::from_secs(300);
 
 /// The path of the [`Report`], beside the gateway's metrics.
 pub const REPORT: &str = "/configuration";

@@ -5,7 +5,7 @@ use super::{NAME, THREADS, edge, route};
 use crate::capacity::ONE_THREAD;
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
-use crate::component::fragment::probe::{ProbeAction, live, ready};
+use crate::component::fragment::probe::{ProbeAction, live, ready_often};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::Pod;
@@ -133,7 +133,7 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes, made_for: &str) -> Contain
         args: Some(args.split(' ').map(str::to_owned).collect()),
         env: Some(environment(owner, made_for)),
         ports: ports(if owner.shop.is_encrypted { &named } else { &named[..3] }),
-        readiness_probe: Some(ready(&health(GATEWAY))),
+        readiness_probe: Some(ready_often(&health(GATEWAY))),
         // A pod whose connections are all taken is not restarted for that.
         liveness_probe: Some(live(&health(SERVICE_ADMIN))),
         lifecycle: Some(Lifecycle {

@@ -9,7 +9,7 @@ mod tests;
 
 use super::common_objects::{Backends, Owner, port};
 use super::fragment::port::ports;
-use super::fragment::probe::{ProbeAction, live, ready, startup};
+use super::fragment::probe::{ProbeAction, live, ready_often, startup};
 use super::fragment::volume::{PodVolumes, lock_command};
 use super::fragment::{env, security};
 use super::workload::{CLAIM, Pod, Stateful, stateful_set};
@@ -136,7 +136,7 @@ impl Engine {
             env: Some(vec![env::plain("SHOP_HEAP_MIB", settings.heap_mib.to_string())]),
             ports: ports(&[self.client_ports, self.member_ports, &[("metrics", SERVICE_ADMIN)]].concat()),
             startup_probe: Some(startup(&is_live, 5)),
-            readiness_probe: Some(ready(&ProbeAction::Http(READY, SERVICE_ADMIN))),
+            readiness_probe: Some(ready_often(&ProbeAction::Http(READY, SERVICE_ADMIN))),
             liveness_probe: Some(live(&is_live)),
             resources: Some(settings.resources.clone()),
             security_context: Some(security::container()),
