@@ -10,8 +10,10 @@ macro_rules! log {
 }
 
 mod backup;
+mod beat;
 mod member;
 mod pooler;
+mod reload;
 mod silence;
 mod vote;
 
@@ -29,16 +31,23 @@ async fn main() -> Result<()> {
         Some("member") => member::run().await,
         Some("pooler") => pooler::run().await,
         Some("backup") => backup::main(),
+        Some("reload") => reload::run(),
+        Some("watchdog") => pooler::watchdog::run(),
         Some("--version") => {
             println!("shop-sentinel {}", env!("CARGO_PKG_VERSION"));
             Ok(())
         }
-        _ => bail!("usage: shop-sentinel member | pooler | backup"),
+        _ => bail!("usage: shop-sentinel member | pooler | backup | reload | watchdog"),
     }
 }
 
 fn variable(name: &str) -> Result<String> {
     std::env::var(name).with_context(|| format!("{name} is not set"))
+}
+
+/// Gives a helper process its own name in `ps`, so that a signal for the sentinel does not reach it.
+fn name_process(name: &str) {
+    let _ = std::fs::write("/proc/self/comm", name);
 }
 
 /// None in a shop that speaks clear text.

@@ -9,17 +9,25 @@ const LONGEST_STEP: Duration = Duration::from_millis(300);
 pub struct Silence {
     lasted: Duration,
     looked: Option<Instant>,
+    pause: Duration,
 }
 
 impl Silence {
+    /// Lets this much time count before the next look, because the observer sleeps on purpose.
+    pub fn expect_pause(&mut self, pause: Duration) {
+        self.pause = pause;
+    }
+
     /// How long it has lasted.
     pub fn look(&mut self, now: Instant, has_happened: bool) -> Duration {
+        self.look_back(now, has_happened.then_some(Duration::ZERO))
+    }
+
+    /// The same for an observer that knows how long ago the event happened, if it happened since the last look.
+    pub fn look_back(&mut self, now: Instant, ago: Option<Duration>) -> Duration {
         let step = self.looked.replace(now).map_or(Duration::ZERO, |before| now - before);
-        self.lasted = if has_happened {
-            Duration::ZERO
-        } else {
-            self.lasted + step.min(LONGEST_STEP)
-        };
+        let step = step.min(LONGEST_STEP.max(std::mem::take(&mut self.pause)));
+        self.lasted = ago.map_or(self.lasted + step, |ago| ago.min(step));
         self.lasted
     }
 }
@@ -38,5 +46,18 @@ mod tests {
         };
         assert_eq!([look(0, true), look(100, false), look(60_000, false)], [0, 100, 400]);
         assert_eq!(look(60_100, true), 0);
+    }
+
+    #[test]
+    fn an_expected_pause_counts_once_and_limits_the_age_of_an_event() {
+        let (mut silence, begun, ms) = (Silence::default(), Instant::now(), Duration::from_millis);
+        silence.look(begun, true);
+        silence.expect_pause(ms(1000));
+        assert_eq!(silence.look(begun + ms(5000), false), ms(1000));
+        assert_eq!(silence.look(begun + ms(6000), false), ms(1300));
+        for (at, ago, lasted) in [(7000, 700, 700), (8000, 60_000, 1000)] {
+            silence.expect_pause(ms(1000));
+            assert_eq!(silence.look_back(begun + ms(at), Some(ms(ago))), ms(lasted));
+        }
     }
 }

@@ -7,6 +7,7 @@ use crate::Once;
 use anyhow::{Result, anyhow, ensure};
 use jiff::Timestamp;
 use serde::Serialize;
+use shop_kit_backoff::Backoff;
 use std::fs;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
@@ -27,8 +28,8 @@ const WAKE: &str = "/tmp/backup-wake";
 
 const LOOK: Duration = Duration::from_secs(120);
 const LOOK_IN_TROUBLE: Duration = Duration::from_secs(15);
-/// After a backup has failed. It doubles, since each try may read all data.
-const PAUSES: [Duration; 2] = [Duration::from_secs(15), Duration::from_secs(3600)];
+/// The pause after a failed backup grows, because each attempt may read all data.
+const PAUSES: Backoff = Backoff::new(Duration::from_secs(15), Duration::from_secs(3600));
 const SEGMENT_BYTES: u64 = 16 << 20;
 
 #[derive(Default, Serialize)]
@@ -46,8 +47,8 @@ struct Report {
 #[derive(Default)]
 struct Agent {
     running: Option<JoinHandle<Result<String>>>,
-    /// Of the last backup: why, when, and the pause since.
-    failure: Option<(anyhow::Error, Instant, Duration)>,
+    /// Why the last backup failed, when to try again, and how many backups have failed in a row.
+    failure: Option<(anyhow::Error, Instant, u32)>,
     report: Report,
     in_place: in_place::Worker,
 }
@@ -119,12 +120,10 @@ pub fn run() -> Result<()> {
 impl Agent {
     fn look(&mut self, backup: &Backup) -> Result<()> {
         if let Some(ended) = self.running.take_if(|it| it.is_finished()) {
-            let pause = self
-                .failure
-                .take()
-                .map_or(PAUSES[0], |(.., pause)| PAUSES[1].min(pause * 2));
+            let failures = self.failure.take().map_or(1, |(.., failures)| failures + 1);
+            let retry_at = Instant::now() + PAUSES.delay_after(failures);
             let outcome = ended.join().map_err(|_| anyhow!("a backup panicked"))?;
-            self.failure = outcome.err().map(|error| (error, Instant::now(), pause));
+            self.failure = outcome.err().map(|error| (error, retry_at, failures));
         }
         let repository = &backup.repository;
         self.report.is_continuous = false;
@@ -149,7 +148,10 @@ impl Agent {
         }
         let wanted = read_if_there(WANTED)?;
         self.report.is_continuous = backups.last().is_some_and(|it| Some(&it.label) != wanted.as_ref());
-        let may_try = self.failure.as_ref().is_none_or(|(_, at, pause)| at.elapsed() > *pause);
+        let may_try = self
+            .failure
+            .as_ref()
+            .is_none_or(|(_, retry_at, _)| Instant::now() > *retry_at);
         let is_asked = read_if_there(FULL_WANTED)?.as_ref() == last_full(&backups).map(|it| &it.label);
         match is_asked
             .then_some("full")

@@ -4,13 +4,15 @@
 mod kubernetes;
 mod patroni;
 mod postmaster;
+mod process;
 mod server;
 mod takeover;
 mod verdict;
 
-use crate::{Once, variable};
+use crate::{Once, beat, variable};
 use anyhow::{Context, Result, ensure};
 use kubernetes::Kubernetes;
+use process::Process;
 use server::{Role, Server};
 use std::time::{Duration, Instant};
 use takeover::{Case, Records};
@@ -18,7 +20,10 @@ use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 use verdict::{Judge, Verdict};
 
+/// The interval between two looks at the first sign of trouble.
 const CALM: Duration = Duration::from_millis(250);
+/// Paused looks fall between the poolers' probes, when the standby has confirmed the last one.
+const AFTER_PROBE: Duration = Duration::from_millis(250);
 const URGENT: Duration = Duration::from_millis(50);
 /// After it has acted, and while it has nobody to watch.
 const REST: Duration = Duration::from_secs(1);
@@ -30,6 +35,7 @@ pub async fn run() -> Result<()> {
     let (me, api) = (variable("POD_NAME")?, Kubernetes::new(variable("SCOPE")?)?);
     let (mut server, mut judge, mut reason) = (Server::new()?, Judge::default(), Once::default());
     let (tell, mut deletions) = mpsc::channel(1);
+    let mut replication = Process::default();
     tokio::spawn(api.clone().watch_deletions(tell));
     loop {
         if deletions.try_recv().is_ok() {
@@ -44,7 +50,7 @@ pub async fn run() -> Result<()> {
         if is_primary && !server.has_announced_something() && patroni::has_lock().await.unwrap_or(false) {
             let _ = server.announce_lock().await;
         }
-        let policy = patroni::policy().await;
+        let policy = patroni::policy();
         let role = seen.as_ref().map(|seen| seen.role);
         let has_standby = matches!(role, Ok(Role::Primary { waits: true, .. }));
         // Without a successor, sessions that go on are better than none.
@@ -67,8 +73,10 @@ pub async fn run() -> Result<()> {
             }
             Verdict::Calm => {
                 reason.clear();
-                if let Ok(Some(())) = timeout(CALM, deletions.recv()).await {
-                    judge.hear_of_deletion(Instant::now());
+                let pause = judge.pause().filter(|_| !server.postmaster.is_on_trial());
+                tokio::select! {
+                    Some(()) = deletions.recv() => judge.hear_of_deletion(Instant::now()),
+                    () = wait(pause.zip(seen.process), &mut replication) => {}
                 }
                 continue;
             }
@@ -98,6 +106,16 @@ pub async fn run() -> Result<()> {
                 sleep(CALM).await;
             }
         }
+    }
+}
+
+/// Waits for the next look. `pause` has the interval and the replication process, whose exit ends the wait.
+async fn wait(pause: Option<(Duration, i32)>, replication: &mut Process) {
+    match pause {
+        Some((interval, id)) => {
+            let _ = timeout(beat::until_next(interval, AFTER_PROBE), replication.exit(id)).await;
+        }
+        None => sleep(CALM).await,
     }
 }
 

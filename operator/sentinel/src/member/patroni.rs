@@ -39,14 +39,14 @@ impl Policy {
 }
 
 /// None also while Patroni leaves failover to people.
-pub async fn policy() -> Option<Policy> {
+pub fn policy() -> Option<Policy> {
     #[derive(Deserialize)]
     struct Settings {
         sentinel: Option<Policy>,
         #[serde(default)]
         pause: bool,
     }
-    let settings: Settings = serde_json::from_slice(&tokio::fs::read(SETTINGS).await.ok()?).ok()?;
+    let settings: Settings = serde_json::from_slice(&std::fs::read(SETTINGS).ok()?).ok()?;
     settings.sentinel.filter(|_| !settings.pause)
 }
 

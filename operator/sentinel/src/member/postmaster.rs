@@ -8,7 +8,9 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// From the beginning of one trial to that of the next. Each costs the server a process.
-const INTERVAL: Duration = Duration::from_secs(2);
+const INTERVAL: Duration = Duration::from_millis(1750);
+/// The same while the kernel shows that the postmaster is waiting for connections.
+const IDLE_INTERVAL: Duration = Duration::from_secs(60);
 const PATIENCE: Duration = Duration::from_millis(500);
 
 pub struct Postmaster {
@@ -41,9 +43,17 @@ impl Postmaster {
             if age < INTERVAL || trial.waits() {
                 return false;
             }
+            if age < IDLE_INTERVAL && trial.process.is_some_and(is_idle) {
+                return false;
+            }
         }
         self.last = self.begin(now).await.ok();
         false
+    }
+
+    /// Whether a connection is still waiting for the postmaster.
+    pub fn is_on_trial(&mut self) -> bool {
+        self.last.as_mut().is_some_and(Trial::waits)
     }
 
     async fn begin(&self, now: Instant) -> io::Result<Trial> {
@@ -66,6 +76,20 @@ impl Trial {
     fn waits(&mut self) -> bool {
         matches!(self.stream.read(&mut [0]), Err(error) if error.kind() == ErrorKind::WouldBlock)
     }
+}
+
+/// Whether a process sleeps in epoll_wait(2), which the postmaster does only to wait for connections. False if the kernel
+/// does not tell; see proc_pid_wchan(5).
+fn is_idle(process: i32) -> bool {
+    let read = |file: &str| std::fs::read_to_string(format!("/proc/{process}/{file}")).unwrap_or_default();
+    is_in_epoll(&read("wchan"), &read("stat"))
+}
+
+fn is_in_epoll(function: &str, stat: &str) -> bool {
+    let is_asleep = stat
+        .rsplit_once(") ")
+        .is_some_and(|(_, fields)| fields.starts_with('S'));
+    is_asleep && matches!(function, "ep_poll" | "do_epoll_wait")
 }
 
 /// How often a process has gone to sleep, by proc_pid_status(5). None while it runs or waits for a processor, and in a
@@ -93,6 +117,20 @@ for line in sys.stdin:
     if 'busy' not in line: connection.close()
     os.write(1, b'.')
 os.remove(sys.argv[1])";
+
+    #[test]
+    fn only_a_postmaster_that_waits_for_connections_needs_no_trial() {
+        let is_idle = |function: &str, state: &str| is_in_epoll(function, &format!("7 (postgres) {state} 1 7"));
+        assert!(is_idle("do_epoll_wait", "S") && is_idle("ep_poll", "S"));
+        for (function, state) in [
+            ("do_signal_stop", "T"),
+            ("pipe_write", "S"),
+            ("ep_poll", "D"),
+            ("0", "S"),
+        ] {
+            assert!(!is_idle(function, state), "{function} {state}");
+        }
+    }
 
     #[tokio::test]
     async fn one_that_does_not_stir_hangs_and_one_that_is_busy_does_not() {

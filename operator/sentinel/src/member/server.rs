@@ -15,22 +15,33 @@ const DEADLINE: Duration = Duration::from_secs(2);
 /// By a standby: as long as Patroni's lock lasts if it is not renewed.
 const ANNOUNCED_FOR: Duration = Duration::from_secs(20);
 
-/// A vote counts for a second, two probes, and once for each pod. Both times are this server's.
+/// A vote counts for a second, two probes, and once for each pod. All times are this server's. The statistics come from
+/// functions, because the joins in the views cost more than the rest of the statement.
 const LOOK: &str = "select case when not pg_is_in_recovery() then (pg_current_wal_flush_lsn() - '0/0')::int8 end,
     current_setting('synchronous_standby_names') <> '',
-    exists (select from pg_stat_wal_receiver where status = 'streaming'), current_setting('primary_conninfo') <> '',
-    (case when pg_is_in_recovery() then pg_last_wal_receive_lsn()
-        else (select max(flush_lsn) from pg_stat_replication where sync_state = 'sync') end - '0/0')::int8,
-    (select received_tli from pg_stat_wal_receiver), (pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn())::int8,
-    array(select distinct on (client_addr) application_name from pg_stat_activity
-        where usename = 'monitor' and application_name like 'sentinel %'
+    coalesce(receiver.status = 'streaming', false), current_setting('primary_conninfo') <> '',
+    (case when pg_is_in_recovery() then pg_last_wal_receive_lsn() else sender.flush_lsn end - '0/0')::int8,
+    receiver.received_tli, (pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn())::int8,
+    array(select distinct on (client_addr) application_name from pg_stat_get_activity(null)
+        where application_name like 'sentinel %' and usesysid = (select to_regrole('monitor'))
             and query_start between now() - interval '1 s' and now() + interval '1 s'
-        order by client_addr, query_start desc)";
+        order by client_addr, query_start desc),
+    case when pg_is_in_recovery() then receiver.pid else sender.pid end,
+    date_part('epoch', now() - case when pg_is_in_recovery() then receiver.last_msg_receipt_time
+        when sender.flush_lsn < pg_current_wal_flush_lsn()
+        then (select min(query_start) from pg_stat_get_activity(null) where wait_event = 'SyncRep') end)
+    from pg_stat_get_wal_receiver() as receiver,
+        (select max(flush_lsn) as flush_lsn, max(pid) as pid from pg_stat_get_wal_senders() where sync_state = 'sync') as sender";
 
 pub struct Seen {
     pub role: Role,
     /// How far the standby has got in the WAL: this one, or the synchronous one of this primary if it is connected.
     pub position: Option<i64>,
+    /// How long ago replication was last known to work. On a standby, this is the age of the last message from the primary.
+    /// On a primary, it is the age of the oldest statement that waits for the standby.
+    pub age: Duration,
+    /// The process ID of the WAL receiver, or of the WAL sender that serves the synchronous standby.
+    pub process: Option<i32>,
     /// Of the WAL that a standby is receiving.
     pub timeline: Option<u32>,
     /// Bytes of WAL that a standby has to replay before it can take writes.
@@ -83,11 +94,13 @@ impl Server {
             Option<i32>,
             Option<i64>,
             Vec<String>,
+            Option<i32>,
+            Option<f64>,
         );
         let row: Row = self
             .ask(async |server| sqlx::query_as(LOOK).fetch_one(server).await)
             .await?;
-        let (flushed, waits, is_streaming, follows, position, timeline, backlog, votes) = row;
+        let (flushed, waits, is_streaming, follows, position, timeline, backlog, votes, process, age) = row;
         if flushed.is_none() && self.announced.is_some_and(|at| at.elapsed() > ANNOUNCED_FOR) {
             self.connection = None;
         }
@@ -97,6 +110,8 @@ impl Server {
                 flushed,
             }),
             position,
+            age: Duration::try_from_secs_f64(age.unwrap_or(0.0)).unwrap_or_default(),
+            process,
             timeline: timeline.map(i32::cast_unsigned),
             backlog: backlog.unwrap_or(0),
             votes: votes.iter().filter_map(|text| Vote::parse(text)).collect(),

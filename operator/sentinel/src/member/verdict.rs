@@ -18,6 +18,11 @@ const HEAD_START: Duration = Duration::from_millis(1500);
 const TIME_TO_FOLLOW: Duration = Duration::from_secs(15);
 /// A takeover may have to be tried again: the deleted primary still renews its lock. By then Patroni has noticed the deletion.
 const DELETION_COUNTS_FOR: Duration = Duration::from_secs(6);
+/// The interval between two looks while replication works. It is at most half of the detection time, so that trouble is
+/// seen before the time for a decision has come.
+const PAUSE: Duration = Duration::from_secs(1);
+/// A commit that has waited this long for the standby is a sign of trouble.
+const SLOW_COMMIT: Duration = Duration::from_millis(250);
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -38,6 +43,7 @@ pub struct Judge {
     same_timeline: Silence,
     silence: Silence,
     deletion: Option<Instant>,
+    pause: Option<Duration>,
 }
 
 impl Judge {
@@ -54,7 +60,21 @@ impl Judge {
         };
     }
 
+    /// How long the next look can wait, provided that the replication process keeps running. None at any sign of trouble.
+    pub fn pause(&self) -> Option<Duration> {
+        self.pause
+    }
+
     pub fn look(&mut self, now: Instant, seen: &Seen, policy: &Policy) -> Verdict {
+        // The exit of the replication process ends a pause, so the time before the exit was no silence.
+        let paused = self.pause.take().filter(|_| seen.process.is_some()).unwrap_or_default();
+        self.silence.expect_pause(paused);
+        self.same_timeline.expect_pause(paused);
+        let pause = if policy.detection_time() >= PAUSE * 2 {
+            PAUSE
+        } else {
+            PAUSE / 2
+        };
         let is_deleted = self.deletion.is_some_and(|at| now - at < DELETION_COUNTS_FOR);
         let has_moved = std::mem::replace(&mut self.position, seen.position) != seen.position;
         let is_majority = |votes: usize| votes * 2 > policy.voters;
@@ -64,9 +84,10 @@ impl Judge {
                 let is_new = seen.timeline.is_some_and(|timeline| timeline != self.timeline);
                 let is_established = self.same_timeline.look(now, is_new) >= TIME_TO_FOLLOW;
                 self.timeline = seen.timeline.unwrap_or(self.timeline);
+                let silence = self.silence.look_back(now, has_moved.then_some(seen.age));
                 let own = Vote {
                     timeline: self.timeline,
-                    overdue: self.silence.look(now, has_moved).saturating_sub(PROBE_INTERVAL),
+                    overdue: silence.saturating_sub(PROBE_INTERVAL),
                     is_gone: !is_streaming,
                 };
                 let all = || seen.votes.iter().chain([&own]);
@@ -92,6 +113,7 @@ impl Judge {
                 } else if !follows || is_deleted {
                     failed(Evidence::PodMissing)
                 } else if seen.votes.iter().all(|vote| vote.is_calm()) {
+                    self.pause = (has_moved && own.is_calm()).then_some(pause);
                     Verdict::Calm
                 } else {
                     Verdict::Doubt
@@ -103,7 +125,8 @@ impl Judge {
             }
             Role::Primary { flushed, .. } => {
                 let keeps_up = seen.position.is_some_and(|confirmed| has_moved || confirmed >= flushed);
-                let stalled = self.silence.look(now, keeps_up);
+                let stalled = self.silence.look_back(now, keeps_up.then_some(seen.age));
+                self.pause = (keeps_up && stalled < SLOW_COMMIT).then_some(pause);
                 // A connection that has ended need not be waited for.
                 let limit = seen.position.map_or(Duration::ZERO, |_| policy.detection_time());
                 let limit = if seen.votes.len() + 1 < policy.voters {
@@ -151,6 +174,8 @@ mod tests {
         Seen {
             role,
             position: Some(0),
+            age: Duration::ZERO,
+            process: Some(1),
             timeline: Some(TIMELINE),
             backlog: 0,
             votes: votes.to_vec(),
@@ -190,6 +215,61 @@ mod tests {
             failed(standby(false, false), false, &[WELL]),
             Some(Evidence::PodMissing)
         );
+    }
+
+    /// Replication stops at `failure`. Returns the time of the decision and the number of looks before the failure, for a
+    /// sentinel that pauses whenever it may. Times are in milliseconds.
+    fn decision(role: Role, votes: &[Vote], failure: u64) -> (u64, usize) {
+        let (mut judge, begun, ms) = (Judge::default(), Instant::now(), Duration::from_millis);
+        let (mut now, mut looks) = (0_u64, 0);
+        loop {
+            let seen = Seen {
+                position: Some(now.min(failure).cast_signed()),
+                age: ms(now.saturating_sub(failure)),
+                ..seen(role, votes)
+            };
+            let verdict = judge.look(begun + ms(now), &seen, &Policy::example());
+            if matches!(verdict, Verdict::PrimaryFailed(_) | Verdict::StandbyFailed) {
+                return (now, looks);
+            }
+            assert!(now < 60_000, "{verdict:?}");
+            looks += usize::from(now < failure);
+            now += judge.pause().map_or(50, |pause| pause.as_millis() as u64);
+        }
+    }
+
+    #[test]
+    fn pauses_neither_delay_nor_hasten_a_decision() {
+        let primary = Role::Primary {
+            waits: true,
+            flushed: i64::MAX,
+        };
+        for failure in (3050..=4000).step_by(50) {
+            assert_eq!(decision(primary, &[WELL, WELL], failure), (failure + 2000, 4));
+            assert_eq!(decision(primary, &[WELL], failure), (failure + 3500, 4));
+            assert_eq!(decision(STREAMING, &[late(2)], failure).0, failure + 2500);
+        }
+    }
+
+    #[test]
+    fn a_standby_pauses_only_while_wal_arrives_and_all_votes_are_calm() {
+        let (mut judge, begun) = (Judge::default(), Instant::now());
+        let mut pause = |second: u64, position: i64, age: u64, vote: Vote| {
+            let seen = Seen {
+                position: Some(position),
+                age: Duration::from_millis(age),
+                ..seen(STREAMING, &[vote])
+            };
+            let verdict = judge.look(begun + Duration::from_secs(second), &seen, &Policy::example());
+            (judge.pause(), matches!(verdict, Verdict::PrimaryFailed(_)))
+        };
+        assert_eq!(pause(0, 1, 0, late(1)), (None, false));
+        assert_eq!(pause(1, 2, 0, WELL), (Some(PAUSE), false));
+        assert_eq!(pause(2, 3, 900, WELL), (Some(PAUSE), false));
+        // The silence has lasted 1.9 s, 2.2 s and 2.5 s.
+        assert_eq!(pause(3, 3, 0, WELL), (None, false));
+        assert_eq!(pause(4, 3, 0, late(2)), (None, false));
+        assert_eq!(pause(5, 3, 0, late(2)), (None, true));
     }
 
     #[test]

@@ -20,6 +20,12 @@ const GRACE: Duration = Duration::from_millis(300);
 /// For those that came through the Service, which may have led to the successor.
 const SERVICE_GRACE: Duration = Duration::from_secs(2);
 const STATE_INTERVAL: Duration = Duration::from_secs(1);
+/// The settings that differ when PgBouncer connects to a member's address. No certificate names an address. Connections
+/// need not expire soon, because a change of the address closes them, and each new one costs a login and cold caches.
+const BY_ADDRESS: [(&str, &str); 2] = [
+    ("server_tls_sslmode = verify-full", "server_tls_sslmode = verify-ca"),
+    ("server_lifetime = 60\n", "server_lifetime = 600\n"),
+];
 
 pub struct Console {
     login: PgConnectOptions,
@@ -36,6 +42,8 @@ pub struct Console {
     /// When the transactions that are left on a former one count as stuck.
     stuck: Option<Instant>,
     may_hold: bool,
+    /// Whether PgBouncer was found paused although the primary is available.
+    is_paused: bool,
     /// When its state was last asked for, and when it was last known that no pause is forgotten.
     asked: Instant,
     in_order: Instant,
@@ -62,21 +70,27 @@ impl Console {
             member: None,
             stuck: None,
             may_hold: false,
+            is_paused: false,
             asked: Instant::now(),
             in_order: Instant::now(),
         })
     }
 
+    /// Whether [`Self::ensure`] has unfinished work and must be called again soon.
+    pub fn is_busy(&self) -> bool {
+        self.route.is_none() || self.stuck.is_some() || self.is_paused
+    }
+
     /// `serves`: the primary has just written.
     pub async fn ensure(&mut self, route: Route, serves: bool) -> Result<()> {
         if !serves || self.route != Some(route) || !matches!(route, Route::Member(_)) {
-            self.in_order = Instant::now();
+            (self.in_order, self.is_paused) = (Instant::now(), false);
         }
         if self.route == Some(route) {
             timeout(DEADLINE, self.end_stuck())
                 .await
                 .context("it does not answer")??;
-            if self.asked.elapsed() < STATE_INTERVAL {
+            if self.asked.elapsed() < STATE_INTERVAL || !matches!(route, Route::Member(_)) {
                 return Ok(());
             }
             let done = timeout(DEADLINE, self.end_forgotten_pause()).await;
@@ -140,14 +154,9 @@ impl Console {
     }
 
     async fn lead_to(&mut self, address: IpAddr, grace: Duration) -> Result<()> {
-        let Self { database, port, .. } = &self;
         let base = std::fs::read_to_string(&self.base)?;
-        let rest = base.lines().find_map(|line| Some(line.split_once(" dbname=")?.1));
-        let rest = rest.context("its settings name no database")?;
-        let text = format!("{base}[databases]\n{database} = host={address} port={port} dbname={rest}\n");
-        // No certificate knows an address. A second section `[pgbouncer]` would reset the first.
-        self.reload(text.replace("server_tls_sslmode = verify-full", "server_tls_sslmode = verify-ca"))
-            .await?;
+        let settings = by_address(&base, &self.database, address, self.port)?;
+        self.reload(settings).await?;
         if self.member.is_some_and(|before| before != address) {
             // A primary that stops in order has the pooler paused itself.
             self.may_hold = true;
@@ -168,10 +177,10 @@ impl Console {
     /// The pause of one database is a person's, and stays.
     async fn end_forgotten_pause(&mut self) -> Result<()> {
         let state = self.tell("SHOW STATE").await?;
-        if !state
+        self.is_paused = state
             .iter()
-            .any(|row| (text(row, "key"), text(row, "value")) == ("paused", "yes"))
-        {
+            .any(|row| (text(row, "key"), text(row, "value")) == ("paused", "yes"));
+        if !self.is_paused {
             self.in_order = Instant::now();
         } else if self.in_order.elapsed() > FORGOTTEN_PAUSE {
             log!(
@@ -223,7 +232,36 @@ impl Console {
     }
 }
 
+/// The settings in `base`, changed so that they lead to one member.
+fn by_address(base: &str, database: &str, address: IpAddr, port: u16) -> Result<String> {
+    let rest = base.lines().find_map(|line| Some(line.split_once(" dbname=")?.1));
+    let rest = rest.context("its settings name no database")?;
+    // A second section `[pgbouncer]` would reset the first.
+    let mut settings = format!("{base}[databases]\n{database} = host={address} port={port} dbname={rest}\n");
+    for (from, to) in BY_ADDRESS {
+        settings = settings.replace(from, to);
+    }
+    Ok(settings)
+}
+
 /// The answer to a simple query is text, whatever the column's type.
 fn text<'a>(row: &'a PgRow, column: &str) -> &'a str {
     row.try_get_unchecked(column).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn connections_to_an_address_skip_the_host_name_check_and_live_longer() {
+        let start = "[databases]\norders = host=service port=5432 dbname=orders\n[pgbouncer]\n";
+        let base = format!("{start}server_lifetime = 60\nserver_tls_sslmode = verify-full\n");
+        let expected = format!(
+            "{start}server_lifetime = 600\nserver_tls_sslmode = verify-ca\n\
+             [databases]\norders = host=10.0.0.1 port=5434 dbname=orders\n"
+        );
+        let address = IpAddr::from([10, 0, 0, 1]);
+        assert_eq!(by_address(&base, "orders", address, 5434).unwrap(), expected);
+    }
 }

@@ -5,23 +5,25 @@ mod console;
 mod postmaster;
 mod probe;
 mod route;
+pub mod watchdog;
 
 use crate::{Once, variable};
 use anyhow::Result;
 use console::Console;
 use probe::{Answer, Outlook};
-use route::Router;
+use route::{LOOK, Route, Router};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, watch};
-use tokio::task::AbortHandle;
-use tokio::time::{sleep, timeout};
+use tokio::task::{AbortHandle, JoinSet};
+use tokio::time::timeout;
+use watchdog::Heartbeat;
 
-/// Between two looks at a primary that says nothing.
-const LOOK: Duration = Duration::from_millis(100);
 /// A new member takes longer to become the synchronous standby.
 const LOOKUP_INTERVAL: Duration = Duration::from_secs(3);
+/// A primary that answers names its standbys itself.
+const CALM_LOOKUP_INTERVAL: Duration = Duration::from_secs(25);
 /// A member that DNS no longer names may still serve: a pod that was deleted by force.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(30);
 
@@ -42,16 +44,14 @@ pub async fn run() -> Result<()> {
     let mut console = Console::new(port)?;
     let (tell, mut news) = mpsc::channel(64);
     let outlook = watch::Sender::new(Outlook::default());
-    tokio::spawn(look_up(variable("MEMBERS")?, tell.clone()));
+    let (name, mut lookups, mut looked_up) = (variable("MEMBERS")?, JoinSet::new(), Instant::now());
+    lookups.spawn(look_up(name.clone(), tell.clone()));
     let (mut members, mut router) = (BTreeMap::<IpAddr, Member>::new(), Router::default());
     let mut failure = Once::default();
-    let heartbeat = variable("HEARTBEAT_FILE")?;
+    let (heartbeat, mut pause) = (Heartbeat::new()?, LOOK);
     loop {
-        // Whoever started this program removes it every five seconds, and ends one that has not made it again.
-        if !std::fs::exists(&heartbeat)? {
-            std::fs::write(&heartbeat, "")?;
-        }
-        let heard = timeout(LOOK, news.recv()).await.ok().flatten();
+        let heard = timeout(pause, news.recv()).await.ok().flatten();
+        heartbeat.give()?;
         let now = Instant::now();
         match heard {
             // A lone instance has no successor to look for.
@@ -79,23 +79,26 @@ pub async fn run() -> Result<()> {
         }
         let (route, vote) = router.look(now);
         let next = Outlook { route, vote };
-        // Probes wake up for trouble only.
-        outlook.send_if_modified(|before| !std::mem::replace(before, next).is_urgent() && next.is_urgent());
+        // Probes wake up only when trouble begins or ends.
+        outlook.send_if_modified(|before| std::mem::replace(before, next).is_urgent() != next.is_urgent());
+        let is_calm = matches!(route, Route::Member(_)) && vote.is_calm();
+        let interval = if is_calm { CALM_LOOKUP_INTERVAL } else { LOOKUP_INTERVAL };
+        if now - looked_up >= interval && lookups.try_join_next().is_some() {
+            lookups.spawn(look_up(name.clone(), tell.clone()));
+            looked_up = now;
+        }
         match console.ensure(route, vote.is_calm()).await {
             Ok(()) => failure.clear(),
             Err(error) => failure.warn(format!("cannot update PgBouncer's target: {error:#}")),
         }
+        pause = if console.is_busy() { LOOK } else { router.pause(route) };
     }
 }
 
 /// While DNS does not answer, the members stay what they were.
 async fn look_up(name: String, tell: mpsc::Sender<News>) {
-    loop {
-        if let Ok(found) = tokio::net::lookup_host((name.as_str(), 0)).await {
-            let _ = tell
-                .send(News::Members(found.map(|socket| socket.ip()).collect()))
-                .await;
-        }
-        sleep(LOOKUP_INTERVAL).await;
+    if let Ok(found) = tokio::net::lookup_host((name.as_str(), 0)).await {
+        let members = found.map(|socket| socket.ip()).collect();
+        let _ = tell.send(News::Members(members)).await;
     }
 }

@@ -4,7 +4,7 @@ use super::News;
 use super::postmaster::Postmaster;
 use super::route::Route;
 use crate::vote::{HAS_LOCK, POSTMASTER_HANGS, PROBE_INTERVAL, Vote};
-use crate::{AUTHORITIES, CERTIFICATE, KEY, Once, certificate_folder, password};
+use crate::{AUTHORITIES, CERTIFICATE, KEY, Once, beat, certificate_folder, password};
 use sqlx::postgres::{PgConnectOptions, PgSslMode};
 use sqlx::{ConnectOptions, Connection, PgConnection};
 use std::collections::BTreeSet;
@@ -17,8 +17,8 @@ use tokio::time::{sleep, timeout};
 
 /// Between two questions while a successor is looked for.
 const URGENT: Duration = Duration::from_millis(25);
-/// The same at other times. A standby may take over although the primary answers.
-const STANDBY_INTERVAL: Duration = Duration::from_millis(125);
+/// The interval between two probes of a primary that cannot be used yet.
+const RETRY: Duration = Duration::from_millis(100);
 /// Between two attempts to connect while a successor is looked for.
 const URGENT_CONNECT: Duration = Duration::from_millis(100);
 /// An outage of this length is no failover.
@@ -31,16 +31,17 @@ const STANDBY_PATIENCE: Duration = Duration::from_secs(3);
 const KNOCK: Duration = Duration::from_millis(200);
 
 /// The message is a record in the WAL that is flushed: it needs no table and no transaction id, and waits for no standby.
-/// With NULL for `$2` nothing is written.
+/// With NULL for `$2` nothing is written. The statistics come from functions, because the joins in the views cost more than
+/// the rest of the statement.
 const PROBE: &str = "select case when not pg_is_in_recovery()
         then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', $2)), 8) end,
-    array(select application_name from pg_stat_activity where usename = 'postgres' and application_name like 'shop-sentinel%'),
-    array(select host(client_addr) from pg_stat_replication where client_addr is not null),
+    coalesce(array_agg(application_name)
+        filter (where usesysid = 'postgres'::regrole and application_name like 'shop-sentinel%'), '{}'),
+    coalesce(array_agg(host(client_addr)) filter (where backend_type = 'walsender' and client_addr is not null), '{}'),
     case when current_setting('synchronous_standby_names') <> '' and pg_has_role('pg_read_all_stats', 'usage')
-        then (select coalesce(max(flush_lsn) - '0/0', 0)::int8 from pg_stat_replication where sync_state <> 'async') end,
-    set_config('application_name', $1, false)";
-/// Between two writes, so that a primary that stops is noticed soon. Its own sleep would last as long as its clock goes back.
-const PINGS: u32 = 5;
+        then (select coalesce(max(flush_lsn) - '0/0', 0)::int8 from pg_stat_get_wal_senders() where sync_state <> 'async') end,
+    set_config('application_name', $1, false)
+    from pg_stat_get_activity(null)";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
@@ -87,15 +88,15 @@ pub async fn run(address: IpAddr, port: u16, mut outlook: watch::Receiver<Outloo
         }
         let Outlook { route, vote } = *outlook.borrow_and_update();
         // One that writes and is not used yet may be a successor that is about to tell of its lock.
-        let pings = match route {
-            _ if !was_primary => 0,
-            Route::Member(primary) if primary == address => PINGS,
-            Route::HoldFor(successor) if successor != address => PINGS,
-            _ => 1,
+        let pause = match route {
+            _ if !was_primary => Duration::ZERO,
+            Route::Member(primary) if primary == address => until_next_probe(),
+            Route::HoldFor(successor) if successor != address => until_next_probe(),
+            _ => RETRY,
         };
         let was_standby = matches!(last, Some(Answer::Standby { .. }));
         // A promotion is a write too, and the checkpoint that follows it keeps the disk busy.
-        let asking = ask(&mut kept, (address, port), vote, pings, !was_standby);
+        let asking = ask(&mut kept, (address, port), vote, pause, !was_standby);
         last = match timeout(if was_standby { STANDBY_PATIENCE } else { PATIENCE }, asking).await {
             Ok(Ok((answer, standbys))) => {
                 // DNS may name a new member only after it has become the primary.
@@ -120,7 +121,8 @@ pub async fn run(address: IpAddr, port: u16, mut outlook: watch::Receiver<Outloo
         match last {
             Some(Answer::Primary { .. }) => refusal.clear(),
             Some(Answer::Standby { has_lock }) if is_urgent || has_lock => sleep(URGENT).await,
-            Some(Answer::Standby { .. }) => drop(timeout(STANDBY_INTERVAL, outlook.changed()).await),
+            // A vote expires after a second, and a standby may take over although the primary answers.
+            Some(Answer::Standby { .. }) => drop(timeout(until_next_probe(), outlook.changed()).await),
             // Each refusal is a line in the server's log.
             Some(Answer::Unknown) => sleep(PATIENCE).await,
             _ if was_primary => {}
@@ -129,6 +131,10 @@ pub async fn run(address: IpAddr, port: u16, mut outlook: watch::Receiver<Outloo
             _ => sleep(PROBE_INTERVAL).await,
         }
     }
+}
+
+fn until_next_probe() -> Duration {
+    beat::until_next(PROBE_INTERVAL, Duration::ZERO)
 }
 
 /// Returns as soon as its kernel answers, or ours says why not. A pooler that comes back from a cut with the former primary
@@ -147,6 +153,21 @@ struct Session {
     postmaster: Postmaster,
 }
 
+impl Session {
+    /// Waits for `pause`, and fails as soon as the server stops.
+    async fn rest(&mut self, pause: Duration) -> sqlx::Result<()> {
+        let end = Instant::now() + pause;
+        while Instant::now() < end {
+            if !self.postmaster.keep_watching(Instant::now()).await {
+                self.connection.ping().await?;
+            }
+            let left = end.saturating_duration_since(Instant::now());
+            self.postmaster.wait(left).await;
+        }
+        Ok(())
+    }
+}
+
 /// From one question to the next.
 #[derive(Default)]
 struct Kept {
@@ -160,7 +181,7 @@ async fn ask(
     kept: &mut Kept,
     at: (IpAddr, u16),
     vote: Vote,
-    pings: u32,
+    pause: Duration,
     flushes: bool,
 ) -> sqlx::Result<(Answer, BTreeSet<IpAddr>)> {
     let mut session = match kept.session.take() {
@@ -170,11 +191,7 @@ async fn ask(
             postmaster: Postmaster::new(at),
         },
     };
-    for _ in 0..pings {
-        session.postmaster.keeps_up(Instant::now()).await;
-        session.connection.ping().await?;
-        sleep(PROBE_INTERVAL / PINGS).await;
-    }
+    session.rest(pause).await?;
     let mut writes = true;
     let (timeline, has_lock, standbys, confirmed) = loop {
         let probe = sqlx::query_as(PROBE).bind(vote.text()).bind(writes.then_some(flushes));
@@ -186,7 +203,7 @@ async fn ask(
         }
         // The standby would take them for a sign of life.
         writes = !says(POSTMASTER_HANGS);
-        sleep(PROBE_INTERVAL / PINGS).await;
+        sleep(RETRY).await;
     };
     // It falls when the primary gives up the connection to its standby.
     let is_stranded = confirmed.is_some() && confirmed <= kept.confirmed;

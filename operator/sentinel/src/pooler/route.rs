@@ -7,6 +7,10 @@ use std::net::IpAddr;
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
+/// The interval between two looks at a primary that is in trouble.
+pub const LOOK: Duration = Duration::from_millis(100);
+/// The time after a write at which the vote is no longer calm.
+const CALM_FOR: Duration = PROBE_INTERVAL.saturating_mul(2);
 /// So long clients wait in the pooler for the successor of a primary that has stopped. After that they are better told that there is none.
 const LONGEST_HOLD: Duration = Duration::from_secs(5);
 /// A primary that has written within this time is left only for one that is known to have the leader lock.
@@ -135,6 +139,17 @@ impl Router {
         };
         (route, vote)
     }
+
+    /// How long the next look can wait if no answer arrives. `route` is the result of the last look.
+    pub fn pause(&mut self, route: Route) -> Duration {
+        let pause = match route {
+            Route::Member(_) if self.stranded_since.is_none() => CALM_FOR.saturating_sub(self.lasted).max(LOOK),
+            Route::Service if self.primary.is_none() => CALM_FOR,
+            _ => LOOK,
+        };
+        self.silence.expect_pause(pause);
+        pause
+    }
 }
 
 fn is_gone(answer: Answer) -> bool {
@@ -187,6 +202,17 @@ mod tests {
         watched.0.hear(NEW, writes(5));
         watched.0.hear(OLD, writes(4));
         assert_eq!(watched.after(0), (Route::Member(NEW), false));
+    }
+
+    #[test]
+    fn pauses_do_not_delay_the_vote() {
+        let Watched(mut router, begun) = Watched::new();
+        let (mut now, mut looks) = (begun, Vec::new());
+        while !router.look(now).1.is_against(DETECTION) {
+            now += router.pause(Route::Member(OLD));
+            looks.push((now - begun).as_millis());
+        }
+        assert_eq!(looks, Vec::from_iter((1000..=2500).step_by(100)));
     }
 
     #[test]

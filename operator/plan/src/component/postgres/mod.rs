@@ -18,6 +18,7 @@ mod pg_settings;
 mod pod;
 mod pooler;
 pub mod records;
+mod reload;
 mod rollout;
 pub(crate) mod sentinel;
 mod settings;

@@ -6,11 +6,11 @@ use super::config::{self, DATA, FILE, FOLDER, PATRONI_PORT, POSTGRES_PORT, SCRIP
 use super::pooler::{self, Upstream};
 use super::shards::{self, Ports};
 use super::view::CAUGHT_UP;
-use super::{Shard, credentials, names, sentinel};
+use super::{Shard, credentials, names, reload, sentinel};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::{self, PodVolumes};
-use crate::component::fragment::{env, passwords, reload, security};
+use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::{CLAIM, Pod};
 use crate::task::SecretRef;
 use crate::topology::placement;
@@ -52,16 +52,11 @@ pub fn pod(shard: &Shard<'_>) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateful(&selector)
     };
-    let watched = reload::certificate(shop)
-        .into_iter()
-        .chain([passwords::path(credentials::PATRONI)]);
-    let mut pod = Pod::new(spec)
+    let pod = Pod::new(spec)
         .with_config_digest(&(config::fixed(shard), SCRIPTS))
-        .with_certificate(shop, &shard.label())
-        .reloading(
-            watched,
-            &format!("python3 {FOLDER}/{START_SCRIPT} --password && {}", reload::SIGHUP),
-        );
+        .with_certificate(shop, &shard.label());
+    let write_password = format!("python3 {FOLDER}/{START_SCRIPT} --password");
+    let mut pod = reload::on_change(pod, shop, credentials::PATRONI, &write_password);
     pod.labels.insert(names::SCOPE_LABEL.into(), shard.scope());
     pod
 }

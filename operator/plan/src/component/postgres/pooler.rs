@@ -4,12 +4,12 @@
 //! See docs/decisions/connection-pooling.md.
 
 use super::config::{MONITOR, OS_USER, POOLER_PORT};
-use super::{Shard, credentials, names, sentinel, shards};
+use super::{Shard, credentials, names, reload, sentinel, shards};
 use crate::component::common_objects::{Backends, port_named};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready};
 use crate::component::fragment::volume::PodVolumes;
-use crate::component::fragment::{env, passwords, reload, security};
+use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::{Pod, deployment};
 use crate::names::host;
 use crate::names::key::{ACCEPTED, LOGIN_SUFFIX, SUFFIXES, UPDATED};
@@ -140,8 +140,10 @@ fn config(shard: &Shard<'_>, upstream: Upstream) -> String {
         // After a failover: notice the lost primary soon, and try the new one at once.
         ("server_connect_timeout", limit("3", "2")),
         ("server_login_retry", "0.2".into()),
-        // A connection that still leads to a former primary ends by itself.
+        // A connection that still leads to a former primary ends by itself. A sentinel that knows the primary's address
+        // finds this line by its text and raises the value.
         ("server_lifetime", "60".into()),
+        ("server_idle_timeout", "60".into()),
         // Sooner than a service gives up: it then knows that nothing was executed.
         ("query_wait_timeout", limit("9", "2")),
         ("dns_max_ttl", "5".into()),
@@ -194,9 +196,6 @@ fn pod(shard: &Shard<'_>, upstream: Upstream) -> Pod {
         LOGIN_SUFFIX,
         UPDATED,
     ];
-    let watched = reload::certificate(shard.shop)
-        .into_iter()
-        .chain([passwords::path(UPDATED)]);
     let volumes = PodVolumes::default()
         .passwords(shard.shop, &keys)
         .config("config", &name, CONFIG)
@@ -212,10 +211,10 @@ fn pod(shard: &Shard<'_>, upstream: Upstream) -> Pod {
         volumes: Some(volumes.volumes),
         ..placement::stateless(&shard.pooler_owner(upstream).selector())
     };
-    Pod::new(spec)
+    let pod = Pod::new(spec)
         .with_config_digest(&config(shard, upstream))
-        .with_certificate(shard.shop, &Upstream::Primary.label(shard))
-        .reloading(watched, &format!(r#"sh -ec "$WRITE_USERS" && {}"#, reload::SIGHUP))
+        .with_certificate(shard.shop, &Upstream::Primary.label(shard));
+    reload::on_change(pod, shard.shop, UPDATED, r#"sh -ec "$WRITE_USERS""#)
 }
 
 /// `"login" "password"`, readable by PgBouncer alone. A second password is that of the other login.

@@ -101,9 +101,10 @@ pub fn count_voters(databases: &mut [Database], seen: &Observed) {
 pub const BESIDE_MEMBER: &str = "while command -v shop-sentinel > /dev/null; do shop-sentinel member; sleep 1; done &";
 
 /// The same for a pooler's. One that has ended or hangs leaves PgBouncer connected to the Service, and holding nobody back.
+/// The inner loop runs only in a custom image whose `shop-sentinel` lacks the subcommand `watchdog`.
 pub const BESIDE_POOLER: &str = r#"while command -v shop-sentinel > /dev/null; do
   shop-sentinel pooler &
-  while sleep 5; rm "$HEARTBEAT_FILE"; do :; done
+  shop-sentinel watchdog || while sleep 5; rm "$HEARTBEAT_FILE"; do :; done
   kill -KILL $! || :
   echo "%include $BASE_FILE" > "$ROUTE_FILE"
   kill -HUP 1
