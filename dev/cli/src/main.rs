@@ -7,7 +7,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 use shop_dev::place::Place;
 use shop_dev::verbs::{self, dashboards, down, images as images_verb, node, seed, status, up};
 use shop_dev::{choice, failure, process, screen, supervisor};
-use shop_test_runner::commands::{browser, fault, fleet, fuzz, load, overhead};
+use shop_test_runner::commands::{bench, browser, fault, fleet, fuzz, load, overhead};
 use shop_test_runner::{soak, suite};
 
 #[derive(Parser)]
@@ -48,7 +48,7 @@ enum Verb {
     /// Check the orders acknowledged under load against the stored orders, stock, payments and emails
     Audit(load::ShopLoadArgs),
     /// Benchmark the running shop; ./shop bench -- --help lists the benchmarks
-    Bench(load::ShopLoadArgs),
+    Bench(bench::Bench),
     /// Measure the overhead of observability or TLS by comparing two shops, with the feature on and off
     Overhead(overhead::Overhead),
     /// Benchmark the operator with many shops on simulated nodes, and compare it with another operator
@@ -101,7 +101,7 @@ fn run(cli: &Cli) -> anyhow::Result<()> {
         Verb::Seed(flags) => seed::run(&place, flags),
         Verb::Load(passed) => load::run(&place, "load", passed),
         Verb::Audit(passed) => load::run(&place, "audit", passed),
-        Verb::Bench(passed) => load::run(&place, "bench", passed),
+        Verb::Bench(flags) => bench::run(&place, flags),
         Verb::Overhead(flags) => overhead::run(&place, flags),
         Verb::Fleet(flags) => fleet::run(&place, flags),
         Verb::Browser(flags) => browser::run(&place, flags),

@@ -63,9 +63,24 @@ pub enum Verb {
     /// Compare the log of acknowledged orders with shards, stock, payments and emails.
     Audit(Audit),
     /// Run benchmarks on this machine and report the median of several rounds.
-    Bench(Bench),
+    Bench(Box<Bench>),
+    /// Compare two sets of results that `bench --json` has written.
+    Compare(Compare),
     /// Compare the latency and CPU usage of shops with and without observability.
     Overhead(Overhead),
+}
+
+#[derive(Args)]
+pub struct Compare {
+    /// The result files of one side; their rounds are pooled.
+    #[arg(long, required = true, num_args = 1..)]
+    pub before: Vec<PathBuf>,
+    /// The result files of the other side.
+    #[arg(long, required = true, num_args = 1..)]
+    pub after: Vec<PathBuf>,
+    /// Also write the comparison to this file as JSON.
+    #[arg(long)]
+    pub json: Option<PathBuf>,
 }
 
 #[derive(Args)]
@@ -144,11 +159,17 @@ pub struct Audit {
 #[derive(Args)]
 pub struct Bench {
     /// Number of rounds; the median is reported.
-    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=20))]
+    #[arg(long, env = "SHOP_LOAD_ROUNDS", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=20))]
     pub rounds: u32,
     /// How long each measurement lasts.
     #[arg(long = "for", value_parser = duration, default_value = "10s")]
     pub lasting: Duration,
+    /// How long each measurement of the idle shop lasts; the default includes the jobs that run once a minute.
+    #[arg(long, value_parser = duration, default_value = "60s")]
+    pub idle_for: Duration,
+    /// Also write the results to this file as JSON. `capacity` prints its own JSON instead.
+    #[arg(long)]
+    pub json: Option<PathBuf>,
     /// Benchmarks to run, comma-separated; defaults to all except `overload` and `capacity`.
     #[arg(long, value_enum, value_delimiter = ',')]
     pub only: Vec<Part>,
@@ -167,9 +188,12 @@ pub struct Bench {
     /// Directory with the `shop-server` binary, for the `cache` benchmark.
     #[arg(long, env = "SHOP_LOAD_BIN")]
     pub bin: Option<PathBuf>,
-    /// The shop's pods for `capacity`: component=uid, comma-separated.
+    /// The shop's pods: component=uid, comma-separated.
     #[arg(long, env = "SHOP_LOAD_PODS", value_delimiter = ',')]
     pub pods: Vec<String>,
+    /// The cluster's other pods, in the format of --pods.
+    #[arg(long, env = "SHOP_LOAD_OTHER_PODS", value_delimiter = ',')]
+    pub other_pods: Vec<String>,
     /// The file with the figures of the capacity model.
     #[arg(long, env = "SHOP_LOAD_MODEL")]
     pub model: Option<PathBuf>,
@@ -196,6 +220,8 @@ pub enum Scenario {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Part {
+    /// CPU and memory of each component without customers.
+    Idle,
     /// Asynchronous checkout compared with synchronous checkout.
     Inline,
     /// Product reads with and without cache, and queries saved.

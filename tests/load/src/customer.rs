@@ -33,6 +33,13 @@ impl Customer {
         Ok(shop.log_in(&self.email, PASSWORD).await?.access_token)
     }
 
+    async fn start_session(&self, shop: &Client) -> anyhow::Result<()> {
+        let session = with_retries(async || shop.log_in(&self.email, PASSWORD).await).await;
+        let client = shop.with_token(&session.context("logging a customer in")?.access_token);
+        *self.client.lock().await = Some((Instant::now(), client));
+        Ok(())
+    }
+
     /// The shop's client with a token that holds.
     pub async fn client(&self, shop: &Client) -> anyhow::Result<Client> {
         let mut kept = self.client.lock().await;
@@ -65,6 +72,14 @@ pub fn sign(signer: &Signer, user: Uuid, role: Role) -> String {
 pub async fn register(shop: &Client, signer: Option<Arc<Signer>>, count: u32) -> anyhow::Result<Vec<Customer>> {
     let one = |number: u32| register_one(shop, signer.clone(), number);
     futures::stream::iter((0..count).map(one))
+        .buffer_unordered(AT_A_TIME)
+        .try_collect()
+        .await
+}
+
+/// Logs the customers in, so that their tokens name real sessions and no login falls into the next ten minutes.
+pub async fn start_sessions(shop: &Client, customers: &[Customer]) -> anyhow::Result<()> {
+    futures::stream::iter(customers.iter().map(|customer| customer.start_session(shop)))
         .buffer_unordered(AT_A_TIME)
         .try_collect()
         .await

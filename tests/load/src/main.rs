@@ -26,6 +26,7 @@ async fn main() -> ExitCode {
         Verb::Load(load) => load::run(&arguments.access, &load).await,
         Verb::Audit(audit) => audit::run(&arguments.access, &audit).await,
         Verb::Bench(bench) => bench::run(&arguments.access, &bench).await,
+        Verb::Compare(compare) => bench::compare::run(&compare),
         Verb::Overhead(overhead) => bench::overhead::run(&overhead).await,
     };
     match done {

@@ -1,9 +1,11 @@
 //! What the capacity model is made of: the work of each part at rest, for a request, a checkout and a log-in, each measured
 //! alone. Then the mix of `./shop load`, which neither these figures nor the model's were made from, tests both.
 
+use super::meter::SHOP;
 use super::report::median;
-use super::{Setup, processes, saga};
+use super::{Setup, saga};
 use crate::arguments::{CANCELLED_PERCENT, JOURNEYS_PER_SECOND, PAYMENTS};
+use crate::customer::start_sessions;
 use crate::load::checkout::{Recorder, Tokens};
 use crate::load::{Run, journey::run_journey};
 use crate::order_log::OrderLog;
@@ -55,6 +57,7 @@ pub async fn run(setup: &Setup<'_>) -> Result<()> {
     let mut rounds = Vec::new();
     for round in 1..=setup.bench.rounds {
         eprintln!("round {round} of {}", setup.bench.rounds);
+        start_sessions(&setup.client, &setup.customers).await?;
         let (mut looking, mut buying) = (plan(LOOKING), plan(BUYING));
         looking.retain(|it| !matches!(it.journey, Journey::Checkout | Journey::Cart));
         buying.iter_mut().for_each(|it| it.journey = Journey::Checkout);
@@ -175,8 +178,11 @@ async fn phase(
 }
 
 async fn so_far(setup: &Setup<'_>, pods: &BTreeMap<&str, Vec<String>>) -> Result<Amounts> {
-    let cpu = processes::cpu_by_part(pods).into_iter();
-    let mut amounts = Amounts::from_iter(cpu.map(|(part, millis)| (("cpu", part), millis)));
+    let (sample, mut amounts) = (setup.meter.sample(), Amounts::new());
+    for &part in pods.keys() {
+        let millis = sample.millis_of(|component| component.strip_prefix(SHOP) == Some(part));
+        amounts.insert(("cpu", part.to_owned()), millis);
+    }
     let mut add = async |database: &str, pool: &Pool| {
         let read = pool.fetch_one(sqlx::query(TOTALS), |row| Ok((row.try_get(0)?, row.try_get(1)?)));
         let (transactions, bytes): (f64, f64) = read.await?;

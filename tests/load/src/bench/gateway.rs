@@ -1,8 +1,8 @@
 //! The gateway with and without its edge cache, and beside an Envoy that only passes requests on.
 
+use super::Setup;
 use super::reads::{Wanted, as_fast_as_answered, failed, scheduled};
 use super::report::Report;
-use super::{Setup, processes};
 use crate::arguments::Access;
 use crate::customer::{Customer, sign, signer};
 use crate::target;
@@ -39,12 +39,9 @@ pub async fn edge(access: &Access, setup: &Setup<'_>, report: &mut Report) -> an
     report.add("browsing, p50 ms", read.ms(0.5));
     failed(report, read.failed);
     for (name, wanted) in [("browsing through the edge", cached), ("browsing past the edge", past)] {
-        let before = processes::cpu();
+        let before = setup.meter.sample();
         let read = as_fast_as_answered(gateway, None, &wanted, bench.users, bench.lasting).await?;
-        report.add_cpu(
-            name,
-            processes::per(&before, &processes::cpu(), read.times.len() as f64),
-        );
+        report.add_cpu(name, &setup.meter.since(&before), read.times.len() as f64);
         report.add(&format!("{name} /s"), read.per_second());
         failed(report, read.failed);
     }

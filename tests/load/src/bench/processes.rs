@@ -1,5 +1,5 @@
-//! CPU and memory of the shop's processes, read from /proc: those whose cgroup is a pod's. Named by program and, for a
-//! service, by verb: `order` serves, `order work` works.
+//! CPU and memory of the machine and of its processes, read from /proc. The processes in pods are named by program and, for
+//! a service, by verb: `order` serves, `order work` works.
 
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -15,25 +15,35 @@ pub struct Usage {
     pub mib: f64,
 }
 
-/// CPU milliseconds so far, by process.
-pub fn cpu() -> BTreeMap<String, f64> {
-    sum(in_pods())
+/// The CPU milliseconds that the whole machine has used since it started.
+pub fn machine_millis() -> f64 {
+    busy_millis(&std::fs::read_to_string("/proc/stat").unwrap_or_default())
 }
 
-/// The same of the pods with these UIDs.
+/// Adds up the columns user, nice, system, irq and softirq of the first line, and skips idle and iowait.
+fn busy_millis(stat: &str) -> f64 {
+    let columns = stat.split_whitespace().skip(1).take(7).enumerate();
+    let busy = columns.filter(|(column, _)| !matches!(column, 3 | 4));
+    busy.filter_map(|(_, ticks)| ticks.parse::<f64>().ok()).sum::<f64>() * TICK_MILLIS
+}
+
+/// The CPU milliseconds so far of a process and of its children that have ended. `process` is an ID or `self`.
+pub fn cpu_millis(process: &str) -> Option<f64> {
+    millis_in(&std::fs::read_to_string(format!("/proc/{process}/stat")).ok()?)
+}
+
+/// After the name, which may hold anything: the 12th to 15th fields are user and system time, its own and that of its
+/// children that have ended, such as PostgreSQL's sessions.
+fn millis_in(stat: &str) -> Option<f64> {
+    let times = stat.rsplit_once(')')?.1.split_whitespace().skip(11).take(4);
+    let ticks = times.map(|ticks| ticks.parse::<f64>().ok()).sum::<Option<f64>>()?;
+    Some(ticks * TICK_MILLIS)
+}
+
+/// CPU milliseconds so far of the pods with these UIDs, by process.
 pub fn cpu_in(pods: &[String]) -> BTreeMap<String, f64> {
     let is_theirs = |process: &Process| pods.iter().any(|uid| process.cgroup.contains(uid));
     sum(in_pods().into_iter().filter(is_theirs))
-}
-
-/// CPU milliseconds so far of each group of pods, given by their UIDs.
-pub fn cpu_by_part(parts: &BTreeMap<&str, Vec<String>>) -> BTreeMap<String, f64> {
-    let all = in_pods();
-    let of = |pods: &[String]| {
-        let theirs = all.iter().filter(|it| pods.iter().any(|uid| it.cgroup.contains(uid)));
-        theirs.map(|it| it.cpu_millis).sum()
-    };
-    parts.iter().map(|(part, pods)| ((*part).into(), of(pods))).collect()
 }
 
 fn sum(processes: impl IntoIterator<Item = Process>) -> BTreeMap<String, f64> {
@@ -105,15 +115,11 @@ fn read(folder: &Path) -> Option<Process> {
     if name == "pause" {
         return None;
     }
-    // After the name, which may hold anything: the 12th to 15th fields are user and system time, its own and that of its
-    // children that have ended, such as PostgreSQL's sessions.
-    let times = stat.rsplit_once(')')?.1.split_whitespace().skip(11).take(4);
-    let ticks: f64 = times.map(|ticks| ticks.parse::<f64>().ok()).sum::<Option<f64>>()?;
     let pages: f64 = text("statm")?.split_whitespace().nth(1)?.parse().ok()?;
     Some(Process {
         cgroup,
         name,
-        cpu_millis: ticks * TICK_MILLIS,
+        cpu_millis: millis_in(&stat)?,
         mib: pages * PAGE_KIB / 1024.0,
     })
 }
@@ -140,6 +146,11 @@ mod tests {
         assert_eq!(named_by("/usr/bin/shop-server\0serve\0order\0"), "order");
         assert_eq!(named_by("/usr/bin/shop-server\0serve\0"), "shop-server");
         assert_eq!(named("7 (a) (b) S", "x\0").as_deref(), Some("a) (b"));
+    }
+
+    #[test]
+    fn the_machine_is_not_busy_while_it_waits() {
+        assert_eq!(busy_millis("cpu  1 2 3 400 500 6 7 800 0 0\ncpu0 1 2 3"), 190.0);
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! Product reads: as many as connections can ask for one after another, and at a fixed rate whatever the answers take.
 
+use super::Setup;
 use super::raw::Connection;
 use super::report::Report;
-use super::{Setup, processes};
 use crate::latency::{histogram, micros};
 use crate::popularity::Zipf;
 use hdrhistogram::Histogram;
@@ -88,12 +88,9 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
     let (wanted, bench) = (Wanted::of(&setup.products), setup.bench);
     // Fills the cache; not counted.
     as_fast_as_answered(&setup.gateway, None, &wanted, bench.users, bench.lasting / 4).await?;
-    let before = processes::cpu();
+    let before = setup.meter.sample();
     let read = as_fast_as_answered(&setup.gateway, None, &wanted, bench.users, bench.lasting).await?;
-    report.add_cpu(
-        "cached read",
-        processes::per(&before, &processes::cpu(), read.times.len() as f64),
-    );
+    report.add_cpu("cached read", &setup.meter.since(&before), read.times.len() as f64);
     report.add("cached reads through the gateway /s", read.per_second());
     report.add("cached reads through the gateway p99 ms", read.ms(0.99));
     failed(report, read.failed);

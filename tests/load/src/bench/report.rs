@@ -1,9 +1,13 @@
 //! Figures of all rounds, their medians and the ratios between them.
 
+use super::costs::{Costs, Figures};
+use super::meter::{ByComponent, Used};
 use super::processes::Usage;
 use crate::arguments::Output;
+use anyhow::Context;
 use serde_json::json;
 use std::collections::BTreeMap;
+use std::path::Path;
 
 /// What is compared with what: name, left figure, right figure, goal.
 const RATIOS: [(&str, &str, &str, f64); 6] = [
@@ -34,7 +38,7 @@ const RATIOS: [(&str, &str, &str, f64); 6] = [
     ),
     (
         "checkouts with the whole saga / bare SQL",
-        "saga drained orders/s",
+        "confirmed checkouts /s",
         "bare SQL orders/s",
         0.2,
     ),
@@ -49,14 +53,10 @@ const GOALS: [(&str, bool, f64); 6] = [
     ("cached reads, scheduled, p99 ms", false, 50.0),
 ];
 
-/// Processes that work before a checkout is answered, besides the databases, whose share cannot be told apart.
-const FRONT: [&str; 4] = ["envoy", "order", "inventory", "product"];
-
 #[derive(Default)]
 pub struct Report {
     figures: BTreeMap<String, Vec<f64>>,
-    /// CPU milliseconds per checkout and per read, by process.
-    cpu: BTreeMap<&'static str, BTreeMap<String, Vec<f64>>>,
+    costs: Costs,
     pub memory: Vec<Usage>,
     /// Work a core did in a fixed time.
     pub noise: Vec<f64>,
@@ -68,14 +68,20 @@ impl Report {
         self.figures.entry(name.to_owned()).or_default().push(value);
     }
 
-    pub fn add_cpu(&mut self, per: &'static str, by_process: BTreeMap<String, f64>) {
-        for (process, millis) in by_process {
-            self.cpu
-                .entry(per)
-                .or_default()
-                .entry(process)
-                .or_default()
-                .push(millis);
+    pub fn add_idle(&mut self, used: &Used, working_set: ByComponent, anonymous: &ByComponent) {
+        let figures = self.costs.add_idle(used, working_set, anonymous);
+        self.add_all(figures);
+    }
+
+    /// Adds the CPU time that was used while `count` requests were served.
+    pub fn add_cpu(&mut self, request: &'static str, used: &Used, count: f64) {
+        let figures = self.costs.add_requests(request, used, count);
+        self.add_all(figures);
+    }
+
+    fn add_all(&mut self, figures: Figures) {
+        for (name, value) in figures {
+            self.add(&name, value);
         }
     }
 
@@ -103,31 +109,29 @@ impl Report {
         }
     }
 
-    fn json(&self) -> serde_json::Value {
+    pub fn json(&self) -> serde_json::Value {
         let figures: BTreeMap<&String, serde_json::Value> = self
             .figures
             .iter()
             .map(|(name, values)| (name, json!({"median": median(values), "rounds": values})))
-            .collect();
-        let cpu: BTreeMap<&str, BTreeMap<&String, f64>> = self
-            .cpu
-            .iter()
-            .map(|(per, processes)| {
-                (
-                    *per,
-                    processes.iter().map(|(name, values)| (name, median(values))).collect(),
-                )
-            })
             .collect();
         let ratios: Vec<_> = self
             .ratios()
             .into_iter()
             .map(|(name, ratio, goal)| json!({"name": name, "ratio": ratio, "goal": goal}))
             .collect();
-        json!({
-            "ratios": ratios, "figures": figures, "cpu_ms": cpu, "memory": self.memory,
-            "noise_percent": spread(&self.noise), "load_average": load_average(), "notes": self.notes,
-        })
+        let mut report = self.costs.json();
+        for (key, value) in [
+            ("ratios", json!(ratios)),
+            ("figures", json!(figures)),
+            ("memory", json!(self.memory)),
+            ("noise_percent", json!(spread(&self.noise))),
+            ("load_average", json!(load_average())),
+            ("notes", json!(self.notes)),
+        ] {
+            report[key] = value;
+        }
+        report
     }
 
     fn text(&self) {
@@ -138,39 +142,41 @@ impl Report {
             load_average()
         );
         for (name, ratio, goal) in self.ratios() {
-            println!("{name:<44}{ratio:>10.2}x   goal ≥ {goal}x");
+            println!("{name:<54}{ratio:>10.2}x   goal ≥ {goal}x");
         }
         for (name, values) in &self.figures {
             let goal = GOALS.iter().find(|(of, ..)| of == name);
             let goal = goal.map(|(_, least, goal)| format!("   goal {} {goal}", if *least { "≥" } else { "≤" }));
-            let rounds: Vec<String> = values.iter().map(|value| format!("{value:.1}")).collect();
+            let rounds: Vec<String> = values.iter().copied().map(number).collect();
             println!(
-                "{name:<44}{:>10.1}   of {}{}",
-                median(values),
+                "{name:<54}{:>10}   of {}{}",
+                number(median(values)),
                 rounds.join(" "),
                 goal.unwrap_or_default()
             );
         }
-        for (per, processes) in &self.cpu {
-            let total: f64 = processes.values().map(|values| median(values)).sum();
-            let front: f64 = FRONT
-                .iter()
-                .filter_map(|name| processes.get(*name))
-                .map(|values| median(values))
-                .sum();
-            println!(
-                "CPU per {per}: {total:.2} ms, of which {front:.2} ms by {}",
-                FRONT.join(", ")
-            );
-            for (process, values) in processes.iter().filter(|(_, values)| median(values) >= 0.005) {
-                println!("  {process:<30}{:>8.2} ms", median(values));
-            }
-        }
+        self.costs.print();
         for usage in &self.memory {
             println!("memory idle  {:<28}{:>8.1} MiB", usage.process, usage.mib);
         }
         self.notes.iter().for_each(|note| println!("note: {note}"));
     }
+}
+
+pub fn write_json(file: &Path, value: &serde_json::Value) -> anyhow::Result<()> {
+    std::fs::write(file, format!("{value:#}\n")).with_context(|| format!("cannot write {}", file.display()))
+}
+
+/// Small figures get more decimal places.
+pub fn number(value: f64) -> String {
+    let places = if value.abs() < 10.0 { 3 } else { 1 };
+    format!("{value:.places$}")
+}
+
+/// The smallest and the largest value.
+pub fn range(values: &[f64]) -> (f64, f64) {
+    let least = values.iter().copied().fold(f64::MAX, f64::min);
+    (least, values.iter().copied().fold(f64::MIN, f64::max))
 }
 
 pub fn median(values: &[f64]) -> f64 {
@@ -185,8 +191,7 @@ pub fn median(values: &[f64]) -> f64 {
 
 /// The largest less the smallest, in percent of the median.
 fn spread(values: &[f64]) -> f64 {
-    let most = values.iter().copied().fold(f64::MIN, f64::max);
-    let least = values.iter().copied().fold(f64::MAX, f64::min);
+    let (least, most) = range(values);
     (most - least) / median(values) * 100.0
 }
 
@@ -209,7 +214,7 @@ mod tests {
         assert_eq!(spread(&[90.0, 100.0, 110.0]), 20.0);
         let mut report = Report::default();
         assert!(report.ratios().is_empty());
-        report.add("saga drained orders/s", 600.0);
+        report.add("confirmed checkouts /s", 600.0);
         report.add("bare SQL orders/s", 3_000.0);
         assert_eq!(
             report.ratios(),

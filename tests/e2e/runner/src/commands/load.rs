@@ -1,4 +1,4 @@
-//! `./shop load | audit | bench`: runs `shop-load` of this workspace (compiled like the services) against the demo shop.
+//! `./shop load | audit`: runs `shop-load` of this workspace (compiled like the services) against the demo shop.
 //! In: its arguments, passed through. Out: its own words and its exit. What it needs to know it gets as environment.
 
 use std::path::{Path, PathBuf};
@@ -41,29 +41,12 @@ pub fn run(place: &Place, verb: &str, passed: &ShopLoadArgs) -> Result<()> {
     } else {
         command(place, &Cluster::kube(place)?, &program)?
     };
-    if verb == "bench" && !help {
-        anyhow::ensure!(
-            !demo::has_engines(&Cluster::kube(place)?)?,
-            "benchmarks require a shop without Kafka and OpenSearch: run ./shop up --engines off"
-        );
-        warn_of_quick_build(place);
-        let pods = demo::pods(&Cluster::kube(place)?)?;
-        command.env(
-            "SHOP_LOAD_PODS",
-            Vec::from_iter(pods.iter().filter_map(part_and_uid)).join(","),
-        );
-        command.env(
-            "SHOP_LOAD_MODEL",
-            place.checkout.join("operator/plan/src/capacity/measured.json"),
-        );
-        let server = binary(place, "shop-server")?;
-        command.env("SHOP_LOAD_BIN", server.parent().context("a program lies in a folder")?);
-    }
-    let ended = command
-        .arg(verb)
-        .args(&passed.args)
-        .status()
-        .context("cannot start shop-load")?;
+    run_or_exit(command.arg(verb).args(&passed.args))
+}
+
+/// If `shop-load` fails, this process ends with the same exit code.
+pub fn run_or_exit(command: &mut Command) -> Result<()> {
+    let ended = command.status().context("cannot start shop-load")?;
     if !ended.success() {
         // It has said why.
         std::process::exit(ended.code().unwrap_or(1));
@@ -78,15 +61,6 @@ pub fn warn_of_quick_build(place: &Place) {
             "shop: this cluster runs unoptimised binaries; for meaningful figures, first run ./shop up --release"
         );
     }
-}
-
-/// As the capacity model names it: `order-work`, `orders`, `orders-standby`, `orders-pooler`.
-fn part_and_uid(pod: &serde_json::Value) -> Option<String> {
-    let labels = &pod["metadata"]["labels"];
-    let words = labels["app.kubernetes.io/name"].as_str()?.split('-');
-    let mut words = Vec::from_iter(words.filter(|word| word.parse::<u16>().is_err()));
-    words.extend((labels["role"] == "replica").then_some("standby"));
-    Some(format!("{}={}", words.join("-"), pod["metadata"]["uid"].as_str()?))
 }
 
 /// Where the logs of acknowledged orders are.
@@ -125,7 +99,7 @@ pub fn program(place: &Place) -> Result<PathBuf> {
     binary(place, "shop-load").inspect(|found| drop(FOUND.set(found.clone())))
 }
 
-fn binary(place: &Place, name: &str) -> Result<PathBuf> {
+pub fn binary(place: &Place, name: &str) -> Result<PathBuf> {
     images::program(place, name, &place.log("programs"))
 }
 

@@ -1,5 +1,6 @@
 //! The commands of `./shop` that test or measure a running shop, one in each file.
 
+pub mod bench;
 pub mod browser;
 pub mod fault;
 pub mod fleet;

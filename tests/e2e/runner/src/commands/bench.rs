@@ -1,0 +1,165 @@
+//! `./shop bench`: runs the benchmarks of `shop-load` against a demo shop, once or with two sets of images in turn.
+
+mod compare;
+mod images;
+
+use std::path::PathBuf;
+use std::process::Command;
+
+use anyhow::{Context, Result, ensure};
+use serde_json::Value;
+
+use super::load::{self, ShopLoadArgs};
+use images::Images;
+use shop_dev::cluster::Cluster;
+use shop_dev::failure::Failure;
+use shop_dev::kube::Kube;
+use shop_dev::place::{Build, Place};
+use shop_dev::shop::demo;
+use shop_dev::{choice, owner};
+
+const ALLOW_DEBUG: &str = "--allow-debug";
+
+/// These options must precede the arguments for `shop-load`.
+#[derive(clap::Args, Debug)]
+pub struct Bench {
+    /// Run even if the shop or the load generator is not a release build
+    #[arg(long)]
+    allow_debug: bool,
+    /// Benchmark the demo that the checkout in this directory has started
+    #[arg(long, value_name = "CHECKOUT")]
+    demo_of: Option<PathBuf>,
+    /// Compare these images with those of --after: `current`, a server image, or NAME=IMAGE,... with the names server,
+    /// gateway, postgres, redis and rabbitmq
+    #[arg(long, value_name = "IMAGES", value_parser = Images::parse, requires = "after")]
+    before: Option<Images>,
+    /// The other side of the comparison, in the format of --before
+    #[arg(long, value_name = "IMAGES", value_parser = Images::parse, requires = "before")]
+    after: Option<Images>,
+    /// How often each side of a comparison is measured
+    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=20))]
+    pairs: u32,
+    #[command(flatten)]
+    passed: ShopLoadArgs,
+}
+
+/// The running demo, and the load generator of this checkout.
+struct Target {
+    /// The checkout that has started the demo.
+    place: Place,
+    kube: Kube,
+    generator: PathBuf,
+    /// For the `cache` benchmark, which starts `shop-server` on the demo's catalogue. The demo of another checkout has
+    /// none, because this checkout's server would migrate its database.
+    server: Option<PathBuf>,
+    model: PathBuf,
+    arguments: Vec<String>,
+}
+
+pub fn run(place: &Place, flags: &Bench) -> Result<()> {
+    if flags.passed.asks_for_help() {
+        return load::run(place, "bench", &flags.passed);
+    }
+    let mut demo_place = place.clone();
+    if let Some(checkout) = &flags.demo_of {
+        let checkout = checkout
+            .canonicalize()
+            .with_context(|| format!("cannot find the checkout {}", checkout.display()))?;
+        demo_place.checkout = checkout;
+        demo_place.build = choice::build(&demo_place);
+    }
+    owner::running(&demo_place)?;
+    let mut arguments = flags.passed.args.clone();
+    let allow_debug = flags.allow_debug || arguments.iter().any(|argument| argument == ALLOW_DEBUG);
+    arguments.retain(|argument| argument != ALLOW_DEBUG);
+    check_builds(demo_place.build, place.build, allow_debug)?;
+    let kube = Kube {
+        kubeconfig: Some(demo_place.kubeconfig()),
+        ..Cluster::kube(place)?
+    };
+    ensure!(
+        !demo::has_engines(&kube)?,
+        "benchmarks require a shop without Kafka and OpenSearch: run ./shop up --engines off"
+    );
+    let is_own = demo_place.checkout == place.checkout;
+    let target = Target {
+        place: demo_place,
+        kube,
+        generator: load::program(place)?,
+        server: is_own.then(|| load::binary(place, "shop-server")).transpose()?,
+        model: place.checkout.join("operator/plan/src/capacity/measured.json"),
+        arguments,
+    };
+    match (&flags.before, &flags.after) {
+        (Some(before), Some(after)) => compare::run(&target, [before, after], flags.pairs),
+        _ => load::run_or_exit(&mut target.command()?),
+    }
+}
+
+/// The load generator shares the CPUs with the shop, so its build matters too.
+fn check_builds(shop: Build, generator: Build, allow_debug: bool) -> Result<()> {
+    let what = match (shop, generator) {
+        (Build::Release, Build::Release) => return Ok(()),
+        (Build::Release, _) => "the load generator is not a release build",
+        _ => "the demo shop does not run release builds",
+    };
+    if !allow_debug {
+        return Err(Failure::new(what)
+            .way_out(format!(
+                "run ./shop up --release, or pass {ALLOW_DEBUG} to measure anyway"
+            ))
+            .into());
+    }
+    eprintln!("shop: {what}, so these figures do not apply to a release");
+    Ok(())
+}
+
+impl Target {
+    /// One run of `shop-load bench` against the pods that exist now.
+    fn command(&self) -> Result<Command> {
+        let mut command = load::command(&self.place, &self.kube, &self.generator)?;
+        let of_shop = demo::pods(&self.kube)?;
+        let mut others = self.kube.items(&["get", "pods", "--all-namespaces"])?;
+        others.retain(|pod| {
+            of_shop
+                .iter()
+                .all(|own| own["metadata"]["uid"] != pod["metadata"]["uid"])
+        });
+        for (variable, pods) in [("SHOP_LOAD_PODS", of_shop), ("SHOP_LOAD_OTHER_PODS", others)] {
+            command.env(
+                variable,
+                Vec::from_iter(pods.iter().filter_map(component_and_uid)).join(","),
+            );
+        }
+        if let Some(folder) = self.server.as_ref().and_then(|server| server.parent()) {
+            command.env("SHOP_LOAD_BIN", folder);
+        }
+        command.env("SHOP_LOAD_MODEL", &self.model);
+        command.arg("bench").args(&self.arguments);
+        Ok(command)
+    }
+}
+
+/// Names the component as the capacity model does: `order-work`, `orders`, `orders-standby`, `orders-pooler`.
+fn component_and_uid(pod: &Value) -> Option<String> {
+    let labels = &pod["metadata"]["labels"];
+    let name = labels["app.kubernetes.io/name"].as_str();
+    let words = name.or(pod["spec"]["containers"][0]["name"].as_str())?.split('-');
+    let mut words = Vec::from_iter(words.filter(|word| word.parse::<u16>().is_err()));
+    words.extend((labels["role"] == "replica").then_some("standby"));
+    Some(format!("{}={}", words.join("-"), pod["metadata"]["uid"].as_str()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_release_builds_are_measured_without_the_flag() {
+        assert!(check_builds(Build::Release, Build::Release, false).is_ok());
+        for (shop, generator) in [(Build::Quick, Build::Release), (Build::Release, Build::Quick)] {
+            assert!(check_builds(shop, generator, false).is_err());
+            assert!(check_builds(shop, generator, true).is_ok());
+        }
+    }
+}
