@@ -179,7 +179,7 @@ fn settings(ip: &str, port: u16) -> Vec<String> {
         ("fsync", "off"),
         ("full_page_writes", "off"),
         ("synchronous_commit", "off"),
-        ("max_connections", "200"),
+        ("max_connections", "500"),
         ("shared_buffers", "32MB"),
         ("dynamic_shared_memory_type", "mmap"),
         ("logging_collector", "off"),

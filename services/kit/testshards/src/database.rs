@@ -18,7 +18,10 @@ pub struct OneDatabase {
 impl OneDatabase {
     /// On the server all tests of a binary share.
     pub async fn start(migrations: &[Migrations]) -> anyhow::Result<Self> {
-        let server = Postgres::shared().await?;
+        Self::start_on(Postgres::shared().await?, migrations).await
+    }
+
+    pub async fn start_on(server: &Postgres, migrations: &[Migrations]) -> anyhow::Result<Self> {
         let name = unique_name("test");
         create_database(server, &name, migrations).await?;
         Ok(Self {
@@ -29,6 +32,7 @@ impl OneDatabase {
     }
 
     /// From now on a commit on a new connection that waits until it is durable waits for a standby that does not exist.
+    /// The database must be on the shared server.
     pub async fn lose_standby(&self) -> anyhow::Result<()> {
         let server = Postgres::shared().await?;
         let statements = [

@@ -6,6 +6,9 @@ use ed25519_dalek::SigningKey;
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use shop_contract::env;
 use shop_contract::shard_map::{Address, FILE, ShardMap};
+use shop_kit_testbed::Redis;
+use shop_kit_testbroker::TestBroker;
+use shop_stories::{MailServer, STOREFRONT};
 use std::path::Path;
 
 pub const SYNTHETIC_KEY: &str = "the operator's own key, for tests";
@@ -24,6 +27,20 @@ pub struct Servers {
 }
 
 impl Servers {
+    pub fn new(postgres: Address, redis: &Redis, broker: &TestBroker, own: String) -> Self {
+        let broker = &broker.broker;
+        let at = &broker.addresses[0];
+        Self {
+            postgres,
+            redis: format!("{}:{}", redis.host(), redis.port()),
+            redis_account: (redis.user().to_owned(), redis.password().to_owned()),
+            rabbitmq: format!("{}:{}", at.host, at.port),
+            rabbitmq_account: (broker.user.clone(), broker.password.expose().to_owned()),
+            vhost: broker.vhost.clone(),
+            own,
+        }
+    }
+
     /// Nothing listens there.
     pub fn nobody() -> Self {
         let account = || ("shop".to_owned(), "secret".to_owned());
@@ -69,6 +86,16 @@ pub fn environment(servers: &Servers, folder: &Path) -> Vec<(&'static str, Strin
     pairs.extend(keys());
     pairs.extend(databases(&servers.postgres));
     pairs
+}
+
+pub fn mail_settings(server: &MailServer) -> [(&'static str, String); 5] {
+    [
+        (env::SMTP_HOST, server.address.ip().to_string()),
+        (env::SMTP_PORT, server.address.port().to_string()),
+        (env::SMTP_TLS, "none".into()),
+        (env::SMTP_FROM, "Tea, Inc. <shop@tea.example>".into()),
+        (env::STOREFRONT_URL, STOREFRONT.into()),
+    ]
 }
 
 const SEED: [u8; 32] = [7; 32];

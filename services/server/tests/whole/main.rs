@@ -1,5 +1,6 @@
-//! The one process, with all services in it.
+//! Tests of the `shop-server` binary against real datastores.
 
+mod budgets;
 mod collector;
 mod environment;
 mod fits;

@@ -1,4 +1,4 @@
-//! The program `shop-server` with all services, as a child process that ends with the value.
+//! The program `shop-server` as a child process that ends with the value.
 
 use crate::shop::until;
 use anyhow::{Context, Result, ensure};
@@ -7,8 +7,9 @@ use shop_contract::env;
 use shop_contract::probe::{METRICS, READY};
 use shop_kit_telemetry::OPEN_METRICS;
 use std::fs::File;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU32, Ordering};
 use tokio::process::{Child, Command};
 use tokio::sync::Mutex;
 use uuid::Uuid;
@@ -19,6 +20,13 @@ static STARTING: Mutex<()> = Mutex::const_new(());
 /// Of user, product, order, inventory and payment.
 const OUTBOXES: usize = 5;
 
+/// One process of one service.
+pub struct Launch {
+    /// For example `["work", "order"]`.
+    pub arguments: [&'static str; 2],
+    pub environment: Vec<(&'static str, String)>,
+}
+
 pub struct Process {
     admin: SocketAddr,
     /// Standard output and standard error.
@@ -27,13 +35,32 @@ pub struct Process {
 }
 
 impl Process {
-    /// Returns when it is ready and its workers have reached their databases.
+    /// Starts all services in one process. Returns when it is ready and its workers have reached their databases.
     pub async fn start(environment: Vec<(&str, String)>, folder: &Path) -> Result<Self> {
         let _turn = STARTING.lock().await;
-        let (admin, output) = (free_address()?, folder.join("output"));
-        let file = File::create(&output)?;
+        let this = Self::spawn(&["serve"], environment, folder.join("output")).await?;
+        let measured = async || anyhow::Ok(this.metrics().await?.matches("shop_outbox_oldest_seconds{").count());
+        until(measured, |outboxes| *outboxes >= OUTBOXES).await?;
+        Ok(this)
+    }
+
+    /// Starts each process when the previous one is ready.
+    pub async fn start_each(launches: Vec<Launch>, folder: &Path) -> Result<Vec<Self>> {
+        let _turn = STARTING.lock().await;
+        let mut started = Vec::new();
+        for Launch { arguments, environment } in launches {
+            let output = folder.join(format!("output-{}", started.len()));
+            let process = Self::spawn(&arguments, environment, output).await;
+            started.push(process.with_context(|| format!("starting `{}`", arguments.join(" ")))?);
+        }
+        Ok(started)
+    }
+
+    /// Returns when the process is ready.
+    async fn spawn(arguments: &[&str], environment: Vec<(&str, String)>, output: PathBuf) -> Result<Self> {
+        let (admin, file) = (free_address()?, File::create(&output)?);
         let mut command = Command::new(env!("CARGO_BIN_EXE_shop-server"));
-        command.arg("serve").env_clear().envs(environment);
+        command.args(arguments).env_clear().envs(environment);
         command.env(env::LISTEN_ADMIN, admin.to_string());
         let _child = command
             .stdout(file.try_clone()?)
@@ -42,8 +69,6 @@ impl Process {
             .spawn()?;
         let this = Self { admin, output, _child };
         until(async || anyhow::Ok(this.get(READY).await), Result::is_ok).await??;
-        let measured = async || anyhow::Ok(this.metrics().await?.matches("shop_outbox_oldest_seconds{").count());
-        until(measured, |outboxes| *outboxes >= OUTBOXES).await?;
         Ok(this)
     }
 
@@ -108,4 +133,20 @@ impl Drop for Process {
 pub fn free_address() -> Result<SocketAddr> {
     let [a, b, ..] = Uuid::new_v4().into_bytes();
     Ok(TcpListener::bind((Ipv4Addr::new(127, a, b, 2), 0))?.local_addr()?)
+}
+
+/// A UDP address for a worker's wake-up calls. A worker recognises its own address only on 127.0.0.1, which all tests
+/// share. The port is therefore below the ephemeral range, where no other socket takes it before the worker has started.
+pub fn free_wake_address() -> Result<SocketAddr> {
+    const FIRST_PORT: u32 = 20_000;
+    const PORTS: u32 = 10_000;
+    static TRIED: AtomicU32 = AtomicU32::new(0);
+    let offset = std::process::id() % 100 * 100;
+    for _ in 0..PORTS {
+        let port = FIRST_PORT + (offset + TRIED.fetch_add(1, Ordering::Relaxed)) % PORTS;
+        if let Ok(socket) = UdpSocket::bind((Ipv4Addr::LOCALHOST, u16::try_from(port)?)) {
+            return Ok(socket.local_addr()?);
+        }
+    }
+    anyhow::bail!("none of the {PORTS} UDP ports from {FIRST_PORT} is free on 127.0.0.1")
 }

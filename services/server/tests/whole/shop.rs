@@ -1,7 +1,7 @@
 //! A whole shop in one process, on real servers of its own: migrated, serving on a loopback port, working.
 
-use crate::environment::{DATABASE_PASSWORD, Servers, environment, token_seed};
-use crate::process::{Process, free_address};
+use crate::environment::{DATABASE_PASSWORD, Servers, environment, mail_settings, token_seed};
+use crate::process::{Process, free_address, free_wake_address};
 use anyhow::{Context, Result, ensure};
 use shop_client::Client;
 use shop_contract::api::Role;
@@ -13,7 +13,7 @@ use shop_kit_testbed::{Postgres, Redis};
 use shop_kit_testbroker::TestBroker;
 use shop_kit_testshards::TIMEOUT;
 use shop_kit_token::{Claims, Signer};
-use shop_stories::{MailServer, STOREFRONT};
+use shop_stories::MailServer;
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::fmt::Debug;
 use std::net::Ipv4Addr;
@@ -55,30 +55,21 @@ impl Shop {
             make_database(&postgres, name).await?;
         }
         let own = free_address()?.to_string();
-        let at = &broker.broker.addresses[0];
-        let servers = Servers {
-            postgres: Address {
-                host: postgres.host().to_owned(),
-                port: postgres.port(),
-            },
-            redis: format!("{}:{}", redis.host(), redis.port()),
-            redis_account: (redis.user().to_owned(), redis.password().to_owned()),
-            rabbitmq: format!("{}:{}", at.host, at.port),
-            rabbitmq_account: (broker.broker.user.clone(), broker.broker.password.expose().to_owned()),
-            vhost: broker.broker.vhost.clone(),
-            own: own.clone(),
+        let at = Address {
+            host: postgres.host().to_owned(),
+            port: postgres.port(),
         };
+        let servers = Servers::new(at, redis, &broker, own.clone());
         let (folder, mail) = (
             tempfile::tempdir()?,
             MailServer::start(Ipv4Addr::LOCALHOST.into()).await,
         );
         let mut environment = environment(&servers, folder.path());
-        environment.push((env::SMTP_PORT, mail.address.port().to_string()));
+        environment.extend(mail_settings(&mail));
+        let wake = free_wake_address()?.to_string();
         let settings = [
-            (env::SMTP_HOST, "127.0.0.1"),
-            (env::SMTP_TLS, "none"),
-            (env::SMTP_FROM, "Tea, Inc. <shop@tea.example>"),
-            (env::STOREFRONT_URL, STOREFRONT),
+            (env::WORKERS, wake.as_str()),
+            (env::LISTEN_WAKE, wake.as_str()),
             (env::LOG, "trace"),
             ("WEBHOOKS_PRIVATE", "allow"),
         ];
@@ -125,23 +116,31 @@ impl Shop {
 
     /// A new product with so many in stock.
     pub async fn sell(&self, quantity: i32) -> Result<Uuid> {
-        let merchant = self.merchant()?;
-        let product = NewProduct {
-            name: "A tested thing".to_owned(),
-            price_minor: Some(1250),
-            currency: "EUR".to_owned(),
-            ..NewProduct::default()
-        };
-        let product = merchant.create_product(&product).await?.id;
-        merchant.restock(product, quantity).await?;
-        Ok(product)
+        sell(&self.api, &self.api, quantity).await
     }
 
-    /// Its token is signed here: a shop's first merchant is made by a command.
     pub fn merchant(&self) -> Result<Client> {
-        let claims = Claims::new(Uuid::now_v7(), false, shop_kit_token::now()).with_role(Role::Merchant);
-        Ok(self.api.with_token(&Signer::from_seed(&token_seed())?.sign(&claims)))
+        merchant(&self.api)
     }
+}
+
+/// Creates a product through the API of `product`, and stocks it through the API of `inventory`.
+pub async fn sell(product: &Client, inventory: &Client, quantity: i32) -> Result<Uuid> {
+    let new = NewProduct {
+        name: "A tested thing".to_owned(),
+        price_minor: Some(1250),
+        currency: "EUR".to_owned(),
+        ..NewProduct::default()
+    };
+    let id = merchant(product)?.create_product(&new).await?.id;
+    merchant(inventory)?.restock(id, quantity).await?;
+    Ok(id)
+}
+
+/// Its token is signed here: a shop's first merchant is made by a command.
+fn merchant(api: &Client) -> Result<Client> {
+    let claims = Claims::new(Uuid::now_v7(), false, shop_kit_token::now()).with_role(Role::Merchant);
+    Ok(api.with_token(&Signer::from_seed(&token_seed())?.sign(&claims)))
 }
 
 /// Asks until the answer is the one wanted.
