@@ -6,8 +6,6 @@ use shop_contract::tls;
 
 const CHECK_SECONDS: u8 = 10;
 
-/// Of a container whose first process reads its files again then.
-pub const SIGHUP: &str = "kill -HUP 1";
 
 /// The file that changes with a pod's certificate, if it has one.
 pub fn certificate(shop: &ValidatedShop) -> Option<String> {

@@ -8,13 +8,13 @@ use super::shards::{self, Ports};
 use super::view::CAUGHT_UP;
 use super::{Shard, credentials, names, reload, sentinel};
 use crate::component::fragment::port::ports;
-use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
+use crate::component::fragment::probe::{ProbeAction, live, ready_often, startup};
 use crate::component::fragment::volume::{self, PodVolumes};
 use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::{CLAIM, Pod};
 use crate::task::SecretRef;
 use crate::topology::placement;
-use k8s_openapi::api::core::v1::{Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec, Probe};
+use k8s_openapi::api::core::v1::{Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
 
 pub const PROGRAM: &str = "/usr/bin/patroni";
 pub const CONTAINER: &str = "postgres";
@@ -88,11 +88,7 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
         env: Some(environment(shard)),
         ports: ports(&[(POSTGRES_PORT, postgres), (PATRONI_PORT, patroni)]),
         // Each costs Patroni a thread, a handshake and a query. The operator hears by it of a standby that has failed.
-        readiness_probe: Some(Probe {
-            period_seconds: Some(5),
-            failure_threshold: Some(2),
-            ..ready(&ask(&caught_up, patroni))
-        }),
+        readiness_probe: Some(ready_often(&ask(&caught_up, patroni))),
         liveness_probe: Some(live(&ask("/liveness", patroni))),
         // A clone of a large database keeps Patroni's loop busy; it answers all the while.
         startup_probe: Some(startup(&ask("/liveness", patroni), 10)),

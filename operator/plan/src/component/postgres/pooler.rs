@@ -7,7 +7,7 @@ use super::config::{MONITOR, OS_USER, POOLER_PORT};
 use super::{Shard, credentials, names, reload, sentinel, shards};
 use crate::component::common_objects::{Backends, port_named};
 use crate::component::fragment::port::ports;
-use crate::component::fragment::probe::{ProbeAction, live, ready};
+use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::{Pod, deployment};
@@ -282,6 +282,7 @@ fn container(shard: &Shard<'_>, upstream: Upstream, volumes: &PodVolumes) -> Con
             env::plain("USERS", format!("{USERS}/users.txt")),
         ]),
         ports: ports(&[(POOLER_PORT, port)]),
+        startup_probe: Some(startup(&ProbeAction::Tcp(port), 2)),
         readiness_probe: Some(ready(&ProbeAction::Tcp(port))),
         liveness_probe: Some(live(&ProbeAction::Tcp(port))),
         lifecycle: Some(Lifecycle {

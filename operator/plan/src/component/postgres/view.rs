@@ -177,7 +177,7 @@ impl View {
         Some((self.primary()?.name.as_str(), self.free_space?))
     }
 
-    /// Lag in steps that matter. Less space matters with the next pass.
+    /// Lag in steps that matter, and no sizes. [`crate::thresholds`] compares the free space.
     pub fn steady(&self) -> Self {
         let mut steady = self.clone();
         steady.free_space = None;

@@ -12,8 +12,8 @@ use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
 use crate::{names, pod};
-use jiff::SignedDuration;
 use jiff::civil::DateTime;
+use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use shop_api::backup::{Backup, BackupStatus, Phase};
 use shop_api::condition::{RESTORING, SUSPENDED};
@@ -91,11 +91,29 @@ fn task(shop: &ValidatedShop) -> crate::Task {
         superuser_password: SecretRef::of(&shop.name, credentials::SUPERUSER),
         turn: match &shop.restore {
             Some(it) if it.phase == Phase::Stopping => -it.generation,
-            // Not all shops at once.
-            _ => (shop.now.as_second() + shop.uid.bytes().map(i64::from).sum::<i64>()) / EVERY_SECONDS,
+            _ => (shop.now.as_second() + offset_seconds(shop)) / EVERY_SECONDS,
         },
     }
     .into()
+}
+
+/// Shops create their restore points at different times.
+fn offset_seconds(shop: &ValidatedShop) -> i64 {
+    shop.uid.bytes().map(i64::from).sum()
+}
+
+/// The times at which the next restore point is due and at which the newest one becomes too old.
+pub fn deadlines(shop: &ValidatedShop, status: Option<&BackupStatus>) -> Vec<Timestamp> {
+    if shop.spec.backup.is_none() || shop.suspend {
+        return Vec::new();
+    }
+    let second = shop.now.as_second();
+    let next = Timestamp::from_second(second + EVERY_SECONDS - (second + offset_seconds(shop)) % EVERY_SECONDS);
+    let too_old = status.and_then(|status| {
+        let made = DateTime::strptime(POINT_NAME, status.newest_point.as_ref()?).ok()?;
+        jiff::tz::Offset::UTC.to_timestamp(made).ok()?.checked_add(TOO_OLD).ok()
+    });
+    next.ok().into_iter().chain(too_old).collect()
 }
 
 pub fn restore_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
