@@ -14,6 +14,7 @@ pub mod oidc;
 pub mod password;
 pub mod refresh_token;
 pub mod router;
+pub mod schedule;
 pub mod second_factor;
 pub mod start;
 pub mod store;

@@ -1,17 +1,14 @@
-//! Events → mails to be sent. The note in the inbox and the mails of a batch are one transaction per shard;
-//! `mail::sender` sends them afterwards.
+//! Turns events into mails, with one statement for each shard that a batch touches. `mail::sender` sends them afterwards.
 
-use crate::TABLES;
 use crate::mail::{MailData, MailMetrics};
+use crate::schedule::ShardWaker;
 use crate::store::mail::{NewMail, add};
+use futures::future::join_all;
 use shop_contract::api::payment::DisputeStatus;
 use shop_contract::event::{EMAIL_WORK, OrderEvent, PAYMENT_REFUNDED, PaymentEvent, USER_REGISTERED, UserRegistered};
-use shop_kit_events::{HandleError, Handler, Message, record_new_events};
-use shop_kit_postgres::{Pool, ShardedPool};
+use shop_kit_events::{HandleError, Handler, Message};
+use shop_kit_postgres::{Shard, ShardedPool, StoreError};
 use shop_kit_telemetry::Scope;
-use std::sync::Arc;
-use tokio::sync::Notify;
-use uuid::Uuid;
 
 pub struct Mails {
     pub shards: ShardedPool,
@@ -19,35 +16,32 @@ pub struct Mails {
     /// Whether there is a mail server.
     pub to_be_sent: bool,
     /// Wakes the sender.
-    pub wake: Arc<Notify>,
+    pub waker: ShardWaker,
 }
 
 impl Handler for Mails {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
         let mut mails = Vec::new();
         for message in batch {
-            mails.extend(mail(message)?.map(|mail| (message.id, mail)));
+            mails.extend(mail(message)?);
         }
-        for (shard, mails) in self.shards.group_by_user(mails, |(_, mail)| mail.user_id)? {
-            self.add(&shard.pool, mails).await?;
+        let mut writes = Vec::new();
+        for (shard, mails) in self.shards.group_by_user(mails, |mail| mail.user_id)? {
+            writes.push(self.add(shard, mails));
         }
-        Ok(())
+        let written: Result<(), StoreError> = join_all(writes).await.into_iter().collect();
+        Ok(written?)
     }
 }
 
 impl Mails {
-    async fn add(&self, pool: &Pool, mails: Vec<(Uuid, NewMail)>) -> Result<(), HandleError> {
-        let events: Vec<Uuid> = mails.iter().map(|(event, _)| *event).collect();
-        let mut transaction = pool.begin_unless_away().await?;
-        let first = record_new_events(&mut transaction, &TABLES, EMAIL_WORK.name, &events).await?;
-        let mails = mails.into_iter().filter(|(event, _)| first.contains(event));
-        let mails: Vec<NewMail> = mails.map(|(_, mail)| mail).collect();
-        let added = add(&mut transaction, &mails, self.to_be_sent).await?;
-        transaction.commit().await?;
+    async fn add(&self, shard: Shard, mails: Vec<NewMail>) -> Result<(), StoreError> {
+        let statement = add(&shard.pool, &mails, self.to_be_sent);
+        let added = shard.pool.unless_away(statement).await?;
         if !self.to_be_sent {
             self.metrics.unsent(added);
         } else if added > 0 {
-            self.wake.notify_one();
+            self.waker.wake(shard.index);
         }
         Ok(())
     }
@@ -95,6 +89,7 @@ fn mail(message: &Message) -> Result<Option<NewMail>, HandleError> {
         kind => return Err(HandleError::Poison(format!("there is no mail for {kind}"))),
     };
     Ok((!synthetic).then(|| NewMail {
+        event_id: message.id,
         object_id,
         kind: message.kind.clone(),
         user_id,

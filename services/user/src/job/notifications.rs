@@ -1,15 +1,13 @@
-//! Events → the customer's feed, and deliveries for webhooks. Both and the note in the inbox are one
-//! transaction per shard; `webhook::sender` delivers afterwards.
+//! Turns events into entries of the customer's feed and into webhook deliveries, with one statement for each shard that a
+//! batch touches. `webhook::sender` delivers them afterwards.
 
-use crate::TABLES;
 use crate::store::notification::{self, NewNotification};
-use crate::store::webhook::{self, NewDelivery};
 use crate::webhook::WebhookSender;
+use futures::future::join_all;
 use serde_json::{Map, Value, json};
-use shop_contract::event::NOTIFICATION_WORK;
 use shop_contract::order_number;
-use shop_kit_events::{HandleError, Handler, Message, record_new_events};
-use shop_kit_postgres::{Pool, ShardedPool};
+use shop_kit_events::{HandleError, Handler, Message};
+use shop_kit_postgres::{Shard, ShardedPool, StoreError};
 use shop_kit_telemetry::Scope;
 use uuid::Uuid;
 
@@ -44,49 +42,47 @@ const TOLD: [&str; 9] = [
 
 impl Handler for Notifications {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
-        let mut events: Vec<(&Message, Event)> = Vec::new();
+        let mut new = Vec::new();
         for message in batch {
             let event: Event = message.read()?;
             if !event.synthetic {
-                events.push((message, event));
+                new.push(self.notification(message, &event));
             }
         }
-        for (shard, events) in self.shards.group_by_user(events, |(_, event)| event.user_id)? {
-            add(&shard.pool, &events, &self.senders).await?;
+        let mut writes = Vec::new();
+        for (shard, new) in self.shards.group_by_user(new, |one| one.user_id)? {
+            writes.push(self.add(shard, new));
         }
-        Ok(())
+        let written: Result<(), StoreError> = join_all(writes).await.into_iter().collect();
+        Ok(written?)
     }
 }
 
-async fn add(pool: &Pool, events: &[(&Message, Event)], senders: &[WebhookSender]) -> Result<(), HandleError> {
-    let ids: Vec<Uuid> = events.iter().map(|(message, _)| message.id).collect();
-    let mut transaction = pool.begin_unless_away().await?;
-    let first = record_new_events(&mut transaction, &TABLES, NOTIFICATION_WORK.name, &ids).await?;
-    let new = || events.iter().filter(|(message, _)| first.contains(&message.id));
-    let feed = new().map(|(message, event)| NewNotification {
-        user_id: event.user_id,
-        kind: message.kind.clone(),
-        order_id: event.order_id,
-    });
-    notification::add(&mut transaction, &feed.collect::<Vec<_>>()).await?;
-    let deliveries = new().map(|(message, event)| NewDelivery {
-        event_id: message.id,
-        user_id: event.user_id,
-        kind: message.kind.clone(),
-        body: body(&message.kind, event),
-        cause: Scope::current().span_of_event(message.id),
-    });
-    let (deliveries, mut with_work) = (Vec::from_iter(deliveries), Vec::new());
-    for sender in senders {
-        let added = match &sender.endpoint {
-            Some(endpoint) => webhook::add_for(&mut transaction, endpoint, &deliveries).await?,
-            None => webhook::add(&mut transaction, &deliveries).await?,
-        };
-        with_work.extend((added > 0).then_some(sender));
+impl Notifications {
+    fn notification(&self, message: &Message, event: &Event) -> NewNotification {
+        let endpoints = self.senders.iter().filter_map(|sender| sender.endpoint.as_ref());
+        let endpoints = endpoints.filter(|endpoint| endpoint.takes(&message.kind));
+        NewNotification {
+            event_id: message.id,
+            user_id: event.user_id,
+            order_id: event.order_id,
+            kind: message.kind.clone(),
+            body: body(&message.kind, event),
+            endpoints: endpoints.map(|endpoint| endpoint.name.clone()).collect(),
+            cause: Scope::current().span_of_event(message.id),
+        }
     }
-    transaction.commit().await?;
-    with_work.iter().for_each(|sender| sender.wake.notify_one());
-    Ok(())
+
+    async fn add(&self, shard: Shard, new: Vec<NewNotification>) -> Result<(), StoreError> {
+        let statement = notification::add(&shard.pool, &new);
+        let with_deliveries = shard.pool.unless_away(statement).await?;
+        for sender in &self.senders {
+            if with_deliveries.contains(&sender.endpoint.as_ref().map(|endpoint| endpoint.name.clone())) {
+                sender.waker.wake(shard.index);
+            }
+        }
+        Ok(())
+    }
 }
 
 fn body(kind: &str, event: &Event) -> String {

@@ -5,8 +5,9 @@ use crate::TABLES;
 use crate::config::WorkConfig;
 use crate::job::mails::Mails;
 use crate::job::notifications::Notifications;
-use crate::job::sweep::sweep_all;
+use crate::job::sweep;
 use crate::mail::{MailMetrics, MailSender, MailSettings, Smtp};
+use crate::schedule::ShardWaker;
 use crate::webhook::{WebhookClient, WebhookMetrics, WebhookRules, WebhookSender};
 use anyhow::anyhow;
 use prometheus::Registry;
@@ -14,13 +15,8 @@ use shop_contract::env;
 use shop_contract::event::{EMAIL_WORK, NOTIFICATION_WORK};
 use shop_kit_events::{Consumer, EventMetrics, relay_all_shards};
 use shop_kit_postgres::ShardedPool;
-use shop_kit_process::run_periodically;
 use std::sync::Arc;
-use std::time::Duration;
-use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
-
-const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
 pub async fn work(
     shards: ShardedPool,
@@ -30,31 +26,31 @@ pub async fn work(
 ) -> anyhow::Result<()> {
     let (events, broker) = (EventMetrics::new(registry)?, config.broker);
     let (metrics, smtp) = (MailMetrics::new(registry)?, smtp(&config.mail)?);
-    let wake = Arc::new(Notify::new());
+    let waker = ShardWaker::default();
     let mails = Mails {
         shards: shards.clone(),
         metrics: metrics.clone(),
         to_be_sent: smtp.is_some(),
-        wake: wake.clone(),
+        waker: waker.clone(),
     };
     let mail_sender = smtp.map(|smtp| MailSender {
         shards: shards.clone(),
         smtp,
         metrics,
-        wake,
+        waker,
     });
     let webhook_sender = WebhookSender {
         shards: shards.clone(),
         endpoint: None,
         client: WebhookClient::new(config.webhooks)?,
         metrics: WebhookMetrics::new(registry)?,
-        wake: Arc::default(),
+        waker: ShardWaker::default(),
     };
     let trusted = WebhookClient::new(WebhookRules { allow_private: true })?;
     let mut senders = Vec::from_iter(config.endpoints.into_iter().map(|endpoint| WebhookSender {
         endpoint: Some(Arc::new(endpoint)),
         client: trusted.clone(),
-        wake: Arc::default(),
+        waker: ShardWaker::default(),
         ..webhook_sender.clone()
     }));
     senders.push(webhook_sender);
@@ -74,7 +70,7 @@ pub async fn work(
             }
         },
         futures::future::join_all(senders.into_iter().map(|it| it.run(stop.clone()))),
-        run_periodically("sweep", SWEEP_INTERVAL, &stop, || sweep_all(&shards)),
+        stop.run_until_cancelled(sweep::run(&shards)),
     );
     Ok(())
 }

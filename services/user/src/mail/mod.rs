@@ -12,7 +12,7 @@ mod text;
 
 pub use metrics::MailMetrics;
 pub use preview::preview;
-pub use sender::{MailSender, send_due};
+pub use sender::{MailSender, SentBatch, send_due};
 pub use settings::{Letterhead, MailServer, MailSettings, Tls};
 pub use smtp::Smtp;
 pub use text::MailData;

@@ -1,18 +1,20 @@
-//! Sends what waits, shard by shard. Woken when this process has written a mail, and polls every few seconds for mails
-//! of other workers (also those without a mail server), for retries and for what a crashed sender has left.
+//! Sends the mails that are due, shard by shard. A shard is read when this process has written a mail there, when the API
+//! announces one and when a retry is due. Routine checks find the mails of crashed workers and of workers without a mail server.
 
 use super::kind;
 use super::metrics::MailMetrics;
 use super::smtp::{Answer, Smtp, TIMEOUT};
+use crate::schedule::{Schedule, ShardWaker};
 use crate::store::link;
-use crate::store::mail::{Mail, Outcome, claim, settle};
+use crate::store::mail::{JOB, Mail, Outcome, claim, settle};
 use crate::store::unsent::{Requeued, requeue};
+use futures::future::join_all;
 use futures::{StreamExt, stream};
+use shop_kit_backoff::Backoff;
 use shop_kit_postgres::{Pool, ShardedPool, StoreError};
-use std::sync::Arc;
+use shop_kit_wake::Intervals;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use tokio::sync::Notify;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -22,9 +24,12 @@ const BATCH: i64 = 32;
 const PARALLEL_MAILS: usize = 4;
 /// Longer than a batch may take: no mail is begun when less than `TIMEOUT` of it is left.
 const LEASE: Duration = Duration::from_secs(60);
-const POLL_INTERVAL: Duration = Duration::from_secs(5);
-/// After the server has deferred a mail: doubled each time, up to an hour.
-const RETRY: (Duration, Duration) = (Duration::from_secs(30), Duration::from_secs(3600));
+const INTERVALS: Intervals = Intervals {
+    poll: Duration::from_secs(5),
+    sweep: Duration::from_secs(60),
+};
+/// After the server has deferred a mail. On average, the delays grow from a minute to an hour.
+const RETRY: Backoff = Backoff::new(Duration::from_secs(80), Duration::from_secs(80 * 60));
 /// Attempts at a mail the server defers, about two days; none is counted while the server cannot be reached.
 const ATTEMPTS: i32 = 50;
 /// After the server could not be reached.
@@ -34,44 +39,65 @@ pub struct MailSender {
     pub shards: ShardedPool,
     pub smtp: Smtp,
     pub metrics: MailMetrics,
-    pub wake: Arc<Notify>,
+    pub waker: ShardWaker,
 }
 
 impl MailSender {
     pub async fn run(self, stop: CancellationToken) {
-        while !stop.is_cancelled() {
-            let shards = self.shards.all();
-            let rounds = shards.iter().map(|shard| self.drain(&shard.pool, &stop));
-            for error in futures::future::join_all(rounds)
-                .await
-                .into_iter()
-                .filter_map(Result::err)
-            {
-                tracing::warn!("mails wait: {error}");
+        let mut schedule = Schedule::new(self.shards.clone(), JOB, INTERVALS, self.waker.clone());
+        while let Some(shards) = stop.run_until_cancelled(schedule.due()).await {
+            let mut rounds = Vec::new();
+            for shard in &shards {
+                rounds.push(self.drain(&shard.pool, &stop));
             }
-            tokio::select! {
-                () = stop.cancelled() => {}
-                () = self.wake.notified() => {}
-                () = tokio::time::sleep(POLL_INTERVAL) => {}
+            let results = join_all(rounds).await;
+            for (shard, result) in shards.iter().zip(results) {
+                match result {
+                    Ok(next_due) => schedule.succeeded(shard.index, next_due),
+                    Err(error) => {
+                        tracing::warn!("mails wait: {error}");
+                        schedule.failed(shard.index);
+                    }
+                }
             }
         }
     }
 
-    /// Until nothing is due, or the server does not answer.
-    async fn drain(&self, pool: &Pool, stop: &CancellationToken) -> Result<(), StoreError> {
+    /// Sends until nothing is due or the server does not answer. Returns the time until the next mail is due.
+    async fn drain(&self, pool: &Pool, stop: &CancellationToken) -> Result<Option<Duration>, StoreError> {
+        loop {
+            let sent = send_due(pool, &self.smtp, &self.metrics).await?;
+            let has_requeued = sent.has_unsent && self.requeue_unsent(pool).await?;
+            if stop.is_cancelled() || !(sent.has_more || has_requeued) {
+                return Ok(sent.next_due);
+            }
+        }
+    }
+
+    /// Returns whether any mail has become due.
+    async fn requeue_unsent(&self, pool: &Pool) -> Result<bool, StoreError> {
         let Requeued { waiting, expired } = requeue(pool).await?;
         if waiting + expired > 0 {
             self.metrics.expired(expired);
             let tier = &**pool.tier();
             tracing::info!(tier, waiting, expired, "mails kept without a mail server are sent now");
         }
-        while !stop.is_cancelled() && send_due(pool, &self.smtp, &self.metrics).await? {}
-        Ok(())
+        Ok(waiting > 0)
     }
 }
 
-/// Sends one batch of a shard. True when there may be more to send at once.
-pub async fn send_due(pool: &Pool, smtp: &Smtp, metrics: &MailMetrics) -> Result<bool, StoreError> {
+/// The state of a shard after one batch.
+#[derive(Clone, Copy, Debug)]
+pub struct SentBatch {
+    /// Whether more mails may be ready to send at once.
+    pub has_more: bool,
+    /// The time until the next retry, or until the lease of another sender ends.
+    pub next_due: Option<Duration>,
+    pub has_unsent: bool,
+}
+
+/// Sends one batch of a shard.
+pub async fn send_due(pool: &Pool, smtp: &Smtp, metrics: &MailMetrics) -> Result<SentBatch, StoreError> {
     let batch = Batch {
         pool,
         smtp,
@@ -79,12 +105,18 @@ pub async fn send_due(pool: &Pool, smtp: &Smtp, metrics: &MailMetrics) -> Result
         claimed: Instant::now(),
         no_server: AtomicBool::new(false),
     };
-    let mails = claim(pool, BATCH, LEASE).await?;
-    let sends: Vec<_> = mails.iter().map(|mail| batch.send(mail)).collect();
-    let sent: Vec<Result<(), StoreError>> = stream::iter(sends).buffer_unordered(PARALLEL_MAILS).collect().await;
+    let claimed = claim(pool, BATCH, LEASE).await?;
+    let other_due_at = claimed.next_due.map(|delay| Instant::now() + delay);
+    let sends: Vec<_> = claimed.mails.iter().map(|mail| batch.send(mail)).collect();
+    let sent: Vec<_> = stream::iter(sends).buffer_unordered(PARALLEL_MAILS).collect().await;
     // What could not be recorded is sent again under the same Message-ID when its lease has ended.
-    sent.into_iter().collect::<Result<(), StoreError>>()?;
-    Ok(mails.len() as i64 == BATCH && !batch.no_server.into_inner())
+    let retries = sent.into_iter().collect::<Result<Vec<_>, StoreError>>()?;
+    let due_at = retries.into_iter().flatten().chain(other_due_at).min();
+    Ok(SentBatch {
+        has_more: claimed.mails.len() as i64 == BATCH && !batch.no_server.into_inner(),
+        next_due: due_at.map(|at| at.saturating_duration_since(Instant::now())),
+        has_unsent: claimed.has_unsent,
+    })
 }
 
 struct Batch<'a> {
@@ -97,7 +129,8 @@ struct Batch<'a> {
 }
 
 impl Batch<'_> {
-    async fn send(&self, mail: &Mail) -> Result<(), StoreError> {
+    /// Returns the time of the next attempt, if there is one.
+    async fn send(&self, mail: &Mail) -> Result<Option<Instant>, StoreError> {
         let pool = &self.pool.of_user(mail.user_id);
         let late = self.claimed.elapsed() + TIMEOUT >= LEASE;
         let outcome = if late || self.no_server.load(Ordering::Relaxed) {
@@ -115,7 +148,11 @@ impl Batch<'_> {
             }
             outcome(answer, mail, self.metrics)
         };
-        settle(pool, mail, &outcome).await
+        settle(pool, mail, &outcome).await?;
+        Ok(match outcome {
+            Outcome::Retry { after, .. } => Some(Instant::now() + after),
+            Outcome::Sent | Outcome::Failed { .. } => None,
+        })
     }
 }
 
@@ -139,10 +176,9 @@ fn outcome(answer: Answer, mail: &Mail, metrics: &MailMetrics) -> Outcome {
         Answer::Deferred(detail) if mail.attempts < ATTEMPTS => {
             metrics.retried();
             tracing::info!(trace_id, order_id, kind, %object, attempts = mail.attempts, "mail deferred: {detail}");
-            let doubled = RETRY.0.saturating_mul(1 << mail.attempts.clamp(0, 10));
             Outcome::Retry {
                 detail,
-                after: doubled.min(RETRY.1),
+                after: RETRY.delay_after(mail.attempts.unsigned_abs()),
                 counted: true,
             }
         }

@@ -3,18 +3,25 @@
 
 use crate::mail::MailData;
 use crate::mail::kind::EMAIL_CONFIRMATION;
+use crate::store::next_due;
 use shop_contract::api::user::Account;
+use shop_contract::event::EMAIL_WORK;
 use shop_kit_postgres::{Pool, StoreError, Transaction, purge, traceparent};
 use shop_kit_telemetry::trace::SpanContext;
+use shop_kit_wake::Job;
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use std::time::Duration;
 use uuid::Uuid;
 
+/// The sending of mails.
+pub const JOB: Job = Job::new("user.mails");
+
 /// A mail about one fact.
 #[derive(Clone, Debug)]
 pub struct NewMail {
+    pub event_id: Uuid,
     /// The order, the customer of a welcome, the event of a refund.
     pub object_id: Uuid,
     pub kind: String,
@@ -41,6 +48,16 @@ pub struct Mail {
     pub claim: Uuid,
 }
 
+/// The result of [`claim`].
+#[derive(Debug, Default)]
+pub struct Claimed {
+    pub mails: Vec<Mail>,
+    /// The time until the next of the other mails is due.
+    pub next_due: Option<Duration>,
+    /// Whether a worker without a mail server has kept mails in this shard.
+    pub has_unsent: bool,
+}
+
 /// What became of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
@@ -57,17 +74,20 @@ pub enum Outcome {
     },
 }
 
-/// Adds mails to customers of this shard: one per fact, none for a customer who is unknown, deleted or a test. Without
-/// a mail server they are `unsent` from the start. Returns how many are new.
-pub async fn add(transaction: &mut Transaction, mails: &[NewMail], to_be_sent: bool) -> Result<u64, StoreError> {
-    let causes = mails.iter().map(|mail| mail.cause.map(|span| span.to_string()));
+/// Records the events in the inbox, and adds the mails of those that are new: one per fact, and none for a customer who is
+/// unknown, deleted or a test. Without a mail server they are `unsent` from the start. Returns how many were added.
+pub async fn add(pool: &Pool, mails: &[NewMail], to_be_sent: bool) -> Result<u64, StoreError> {
+    let causes = Vec::from_iter(mails.iter().map(|mail| mail.cause.map(|span| span.to_string())));
+    // Rows are inserted in a fixed order, so that two workers with the same events cannot deadlock.
     let query = sqlx::query(
-        "insert into user_mails (object_id, kind, user_id, recipient, name, data, traceparent, state, settled_at) \
+        "/* insert user_mails */ with unhandled as (insert into user_inbox (consumer, event_id) \
+         select $7, id from unnest($8::uuid[]) as id order by id on conflict do nothing returning event_id) \
+         insert into user_mails (object_id, kind, user_id, recipient, name, data, traceparent, state, settled_at) \
          select new.object_id, new.kind, new.user_id, users.email, \
          case when users.email_verified_at is null then '' else users.name end, new.data, new.traceparent, \
          case when $5 then 'waiting' else 'unsent' end, case when $5 then null else now() end \
-         from unnest($1::uuid[], $2::text[], $3::uuid[], $4::jsonb[], $6::text[]) \
-         as new (object_id, kind, user_id, data, traceparent) \
+         from unnest($1::uuid[], $2::text[], $3::uuid[], $4::jsonb[], $6::text[], $8::uuid[]) \
+         as new (object_id, kind, user_id, data, traceparent, event_id) join unhandled using (event_id) \
          join users on users.id = new.user_id where users.deleted_at is null and not users.synthetic \
          order by new.object_id, new.kind on conflict do nothing",
     )
@@ -76,8 +96,10 @@ pub async fn add(transaction: &mut Transaction, mails: &[NewMail], to_be_sent: b
     .bind(mails.iter().map(|mail| mail.user_id).collect::<Vec<_>>())
     .bind(mails.iter().map(|mail| Json(&mail.data)).collect::<Vec<_>>())
     .bind(to_be_sent)
-    .bind(causes.collect::<Vec<_>>());
-    transaction.execute(query).await
+    .bind(causes)
+    .bind(EMAIL_WORK.name)
+    .bind(mails.iter().map(|mail| mail.event_id).collect::<Vec<_>>());
+    pool.execute(query).await
 }
 
 /// Adds a mail about an account whose row is locked, unless it has had five of this kind in the last hour: to this address, or
@@ -107,34 +129,58 @@ pub async fn add_limited(
         .bind(to)
         .bind(name)
         .bind(EMAIL_CONFIRMATION);
-    Ok(transaction.execute(query).await? == 1)
+    let is_added = transaction.execute(query).await? == 1;
+    if is_added {
+        let job = JOB.in_shard(transaction.shard());
+        transaction.after_commit(move || shop_kit_wake::workers().announce_to_owner(job));
+    }
+    Ok(is_added)
 }
 
 /// Claims due mails, oldest first. Nobody else gets them before the lease ends.
-pub async fn claim(pool: &Pool, limit: i64, lease: Duration) -> Result<Vec<Mail>, StoreError> {
-    let claim = Uuid::now_v7();
+pub async fn claim(pool: &Pool, limit: i64, lease: Duration) -> Result<Claimed, StoreError> {
+    // The outer join returns one row even if no mail is due.
     let query = sqlx::query(
-        "update user_mails set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
+        "with claimed as (update user_mails set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
          where (object_id, kind) in (select object_id, kind from user_mails \
          where state = 'waiting' and due_at <= now() order by due_at limit $3 for update skip locked) \
-         returning object_id, kind, user_id, recipient, name, data, attempts, traceparent",
+         returning object_id, kind, user_id, recipient, name, data, attempts, traceparent, claim) \
+         select claimed.*, next_due, (select min(created_at) from user_mails where state = 'unsent') is not null as has_unsent \
+         from (select extract(epoch from min(due_at) - now())::float8 as next_due from user_mails \
+         where state = 'waiting' and due_at > now()) as later left join claimed on true",
     );
+    let query = query.bind(Uuid::now_v7()).bind(lease.as_secs_f64()).bind(limit);
     let read = |row: &PgRow| {
-        let Json(data) = row.try_get("data")?;
-        Ok(Mail {
-            object_id: row.try_get("object_id")?,
-            kind: row.try_get("kind")?,
-            user_id: row.try_get("user_id")?,
-            recipient: row.try_get("recipient")?,
-            name: row.try_get("name")?,
-            data,
-            cause: traceparent(row)?,
-            attempts: row.try_get("attempts")?,
-            claim,
-        })
+        Ok((
+            claimed_mail(row)?,
+            next_due(row)?,
+            row.try_get::<bool, _>("has_unsent")?,
+        ))
     };
-    let query = query.bind(claim).bind(lease.as_secs_f64()).bind(limit);
-    pool.fetch_all(query, read).await
+    let mut claimed = Claimed::default();
+    for (mail, due, has_unsent) in pool.fetch_all(query, read).await? {
+        claimed.mails.extend(mail);
+        (claimed.next_due, claimed.has_unsent) = (due, has_unsent);
+    }
+    Ok(claimed)
+}
+
+fn claimed_mail(row: &PgRow) -> sqlx::Result<Option<Mail>> {
+    let Some(claim) = row.try_get::<Option<Uuid>, _>("claim")? else {
+        return Ok(None);
+    };
+    let Json(data) = row.try_get("data")?;
+    Ok(Some(Mail {
+        object_id: row.try_get("object_id")?,
+        kind: row.try_get("kind")?,
+        user_id: row.try_get("user_id")?,
+        recipient: row.try_get("recipient")?,
+        name: row.try_get("name")?,
+        data,
+        cause: traceparent(row)?,
+        attempts: row.try_get("attempts")?,
+        claim,
+    }))
 }
 
 /// Records what became of it, unless somebody else has claimed it since.

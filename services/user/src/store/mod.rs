@@ -17,11 +17,18 @@ use shop_contract::event::AccountEvent;
 use shop_kit_postgres::{StoreError, Time, Transaction};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
+use std::time::Duration;
 use uuid::Uuid;
 
 /// A time as the API shows it, RFC 3339.
 fn time(row: &PgRow, column: &str) -> sqlx::Result<String> {
     Ok(row.try_get::<Time, _>(column)?.to_string())
+}
+
+/// Reads the column `next_due`, which holds the seconds until the next row is due, or null.
+fn next_due(row: &PgRow) -> sqlx::Result<Option<Duration>> {
+    let seconds: Option<f64> = row.try_get("next_due")?;
+    Ok(seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok()))
 }
 
 fn event(user_id: Uuid) -> AccountEvent {

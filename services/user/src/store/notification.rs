@@ -2,32 +2,53 @@
 
 use crate::store::time;
 use shop_contract::api::notification::Notification;
-use shop_kit_postgres::{Pool, ShardedPool, StoreError, Time, Transaction, purge};
+use shop_contract::event::NOTIFICATION_WORK;
+use shop_kit_postgres::{Pool, ShardedPool, StoreError, Time, purge};
+use shop_kit_telemetry::trace::SpanContext;
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use uuid::Uuid;
 
+/// An event for the customer's feed and for webhooks.
 #[derive(Clone, Debug)]
 pub struct NewNotification {
+    pub event_id: Uuid,
     pub user_id: Uuid,
-    pub kind: String,
     pub order_id: Uuid,
+    pub kind: String,
+    /// The body of a webhook call.
+    pub body: String,
+    /// The names of the merchant's endpoints that receive the event.
+    pub endpoints: Vec<String>,
+    /// The span that handled the event.
+    pub cause: Option<SpanContext>,
 }
 
-/// One per order and kind, none for a customer who is unknown, deleted or a test.
-pub async fn add(transaction: &mut Transaction, new: &[NewNotification]) -> Result<(), StoreError> {
-    let query = sqlx::query(
-        "insert into user_notifications (id, user_id, kind, order_id) \
-         select new.id, new.user_id, new.kind, new.order_id \
-         from unnest($1::uuid[], $2::uuid[], $3::text[], $4::uuid[]) as new (id, user_id, kind, order_id) \
-         join users on users.id = new.user_id where users.deleted_at is null and not users.synthetic \
-         order by new.order_id, new.kind on conflict do nothing",
-    )
-    .bind(new.iter().map(|_| Uuid::now_v7()).collect::<Vec<_>>())
-    .bind(new.iter().map(|one| one.user_id).collect::<Vec<_>>())
-    .bind(new.iter().map(|one| one.kind.as_str()).collect::<Vec<_>>())
-    .bind(new.iter().map(|one| one.order_id).collect::<Vec<_>>());
-    transaction.execute(query).await.map(drop)
+/// Records the events in the inbox, and adds the feed entries and webhook deliveries of those that are new. Returns the
+/// endpoint of each new delivery, which is `None` for a customer's webhook.
+pub async fn add(pool: &Pool, new: &[NewNotification]) -> Result<Vec<Option<String>>, StoreError> {
+    let (mut endpoints, mut their_events) = (Vec::new(), Vec::new());
+    for one in new {
+        for endpoint in &one.endpoints {
+            endpoints.push(endpoint.as_str());
+            their_events.push(one.event_id);
+        }
+    }
+    let query = sqlx::query(include_str!("notify.sql"))
+        .bind(NOTIFICATION_WORK.name)
+        .bind(Vec::from_iter(new.iter().map(|one| one.event_id)))
+        .bind(Vec::from_iter(new.iter().map(|_| Uuid::now_v7())))
+        .bind(Vec::from_iter(new.iter().map(|one| one.user_id)))
+        .bind(Vec::from_iter(new.iter().map(|one| one.order_id)))
+        .bind(Vec::from_iter(new.iter().map(|one| one.kind.as_str())))
+        .bind(Vec::from_iter(new.iter().map(|one| one.body.as_str())))
+        .bind(Vec::from_iter(
+            new.iter().map(|one| one.cause.map(|span| span.to_string())),
+        ))
+        .bind(endpoints)
+        .bind(their_events)
+        .bind(Uuid::nil());
+    pool.fetch_all(query, |row| row.try_get(0)).await
 }
 
 /// Newest first, older than `before`.

@@ -2,26 +2,15 @@
 //! is known whatever happens to the worker, and claimed with a lease before it is sent; only the holder of the claim
 //! may record what became of it.
 
-use crate::store::time;
+use crate::store::{next_due, time};
 use crate::webhook::Endpoint;
 use shop_contract::api::notification::Webhook;
-use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction, purge, traceparent};
+use shop_kit_postgres::{Pool, ShardedPool, StoreError, purge, traceparent};
 use shop_kit_telemetry::trace::SpanContext;
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use std::time::Duration;
 use uuid::Uuid;
-
-/// An event that may have to be delivered.
-#[derive(Clone, Debug)]
-pub struct NewDelivery {
-    pub event_id: Uuid,
-    pub user_id: Uuid,
-    pub kind: String,
-    pub body: String,
-    /// The span that handled its event.
-    pub cause: Option<SpanContext>,
-}
 
 /// A claimed delivery, with where it goes now.
 #[derive(Clone, Debug)]
@@ -35,6 +24,14 @@ pub struct Delivery {
     /// This one included.
     pub attempts: i32,
     pub claim: Uuid,
+}
+
+/// The result of [`claim`] and [`claim_for`].
+#[derive(Debug, Default)]
+pub struct Claimed {
+    pub deliveries: Vec<Delivery>,
+    /// The time until the next of the other deliveries is due.
+    pub next_due: Option<Duration>,
 }
 
 /// What became of an attempt.
@@ -78,28 +75,10 @@ pub async fn remove(shards: &ShardedPool, user: Uuid) -> Result<bool, StoreError
     Ok(shards.of_user(user)?.pool.execute(query.bind(user)).await? == 1)
 }
 
-/// Adds deliveries for those who have a webhook, due at once. Returns how many are new.
-pub async fn add(transaction: &mut Transaction, new: &[NewDelivery]) -> Result<u64, StoreError> {
-    let causes = new.iter().map(|one| one.cause.map(|span| span.to_string()));
-    let query = sqlx::query(
-        "insert into user_webhook_deliveries (event_id, user_id, kind, body, traceparent) \
-         select new.event_id, new.user_id, new.kind, new.body, new.traceparent \
-         from unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[], $5::text[]) \
-         as new (event_id, user_id, kind, body, traceparent) \
-         join user_webhooks using (user_id) order by new.event_id on conflict do nothing",
-    )
-    .bind(new.iter().map(|one| one.event_id).collect::<Vec<_>>())
-    .bind(new.iter().map(|one| one.user_id).collect::<Vec<_>>())
-    .bind(new.iter().map(|one| one.kind.as_str()).collect::<Vec<_>>())
-    .bind(new.iter().map(|one| one.body.as_str()).collect::<Vec<_>>())
-    .bind(causes.collect::<Vec<_>>());
-    transaction.execute(query).await
-}
-
 /// Claims the oldest due delivery of each of so many customers, but of none whose last one is under way or has to be
 /// retried later. The webhook's row is locked meanwhile, so that two who claim at the same moment do not take two of
 /// one customer.
-pub async fn claim(pool: &Pool, customers: i64, lease: Duration) -> Result<Vec<Delivery>, StoreError> {
+pub async fn claim(pool: &Pool, customers: i64, lease: Duration) -> Result<Claimed, StoreError> {
     let claim = Uuid::now_v7();
     let query = sqlx::query(
         "with free as (select user_id, url, secret from user_webhooks as webhook \
@@ -109,72 +88,68 @@ pub async fn claim(pool: &Pool, customers: i64, lease: Duration) -> Result<Vec<D
          limit $3 for update of webhook skip locked), \
          oldest as (select distinct on (user_id) event_id, url, secret \
          from free join user_webhook_deliveries using (user_id) \
-         where state = 'waiting' and endpoint is null and due_at <= now() order by user_id, event_id) \
-         update user_webhook_deliveries as delivery \
+         where state = 'waiting' and endpoint is null and due_at <= now() order by user_id, event_id), \
+         claimed as (update user_webhook_deliveries as delivery \
          set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
          from oldest where delivery.event_id = oldest.event_id and state = 'waiting' and due_at <= now() \
-         returning delivery.event_id, body, url, secret, attempts, traceparent, claim",
+         returning delivery.event_id, body, url, secret, attempts, traceparent, claim) \
+         select claimed.*, next_due from (select extract(epoch from min(due_at) - now())::float8 as next_due \
+         from user_webhook_deliveries where state = 'waiting' and endpoint is null and due_at > now()) as later \
+         left join claimed on true",
     );
     let query = query.bind(claim).bind(lease.as_secs_f64()).bind(customers);
-    pool.fetch_all(query, delivery).await
+    pool.fetch_all(query, claimed_row).await.map(claimed)
 }
 
-/// The same event gives the same id.
-pub async fn add_for(
-    transaction: &mut Transaction,
-    endpoint: &Endpoint,
-    new: &[NewDelivery],
-) -> Result<u64, StoreError> {
-    let new = || new.iter().filter(|it| endpoint.takes(&it.kind));
+/// Claims the due deliveries of one of the merchant's endpoints, oldest first.
+pub async fn claim_for(pool: &Pool, endpoint: &Endpoint, limit: i64, lease: Duration) -> Result<Claimed, StoreError> {
     let query = sqlx::query(
-        "insert into user_webhook_deliveries (event_id, user_id, endpoint, kind, body) \
-         select md5($2 || id)::uuid, $1, $2, kind, body from unnest($3::uuid[], $4::text[], $5::text[]) as new (id, kind, body) on conflict do nothing",
-    )
-    .bind(Uuid::nil())
-    .bind(&endpoint.name)
-    .bind(Vec::from_iter(new().map(|it| it.event_id)))
-    .bind(Vec::from_iter(new().map(|it| it.kind.as_str())))
-    .bind(Vec::from_iter(new().map(|it| it.body.as_str())));
-    transaction.execute(query).await
-}
-
-pub async fn claim_for(
-    pool: &Pool,
-    endpoint: &Endpoint,
-    limit: i64,
-    lease: Duration,
-) -> Result<Vec<Delivery>, StoreError> {
-    let query = sqlx::query(
-        "update user_webhook_deliveries set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
-         where event_id = any(array(select event_id from user_webhook_deliveries \
+        "with claimed as (update user_webhook_deliveries \
+             set claim = $1, attempts = attempts + 1, due_at = now() + $2 * interval '1 second' \
+             where event_id = any(array(select event_id from user_webhook_deliveries \
              where endpoint = $4 and state = 'waiting' and due_at <= now() order by due_at limit $3 for update skip locked)) \
-         returning event_id, body, attempts, traceparent, claim, '' as url, '' as secret",
+             returning event_id, body, attempts, traceparent, claim, '' as url, '' as secret) \
+         select claimed.*, next_due from (select extract(epoch from min(due_at) - now())::float8 as next_due \
+         from user_webhook_deliveries where state = 'waiting' and endpoint = $4 and due_at > now()) as later \
+         left join claimed on true",
     );
     let query = query
         .bind(Uuid::now_v7())
         .bind(lease.as_secs_f64())
         .bind(limit)
         .bind(&endpoint.name);
-    pool.fetch_all(query, |row| {
-        Ok(Delivery {
-            url: endpoint.url.clone(),
-            secret: endpoint.secret.clone(),
-            ..delivery(row)?
-        })
-    })
-    .await
+    let mut found = claimed(pool.fetch_all(query, claimed_row).await?);
+    for delivery in &mut found.deliveries {
+        delivery.url.clone_from(&endpoint.url);
+        delivery.secret.clone_from(&endpoint.secret);
+    }
+    Ok(found)
 }
 
-fn delivery(row: &PgRow) -> sqlx::Result<Delivery> {
-    Ok(Delivery {
+/// A claim returns one row without a delivery if none is due.
+type ClaimedRow = (Option<Delivery>, Option<Duration>);
+
+fn claimed_row(row: &PgRow) -> sqlx::Result<ClaimedRow> {
+    let Some(claim) = row.try_get::<Option<Uuid>, _>("claim")? else {
+        return Ok((None, next_due(row)?));
+    };
+    let delivery = Delivery {
         event_id: row.try_get("event_id")?,
         body: row.try_get("body")?,
         cause: traceparent(row)?,
         url: row.try_get("url")?,
         secret: row.try_get("secret")?,
         attempts: row.try_get("attempts")?,
-        claim: row.try_get("claim")?,
-    })
+        claim,
+    };
+    Ok((Some(delivery), next_due(row)?))
+}
+
+fn claimed(rows: Vec<ClaimedRow>) -> Claimed {
+    Claimed {
+        next_due: rows.first().and_then(|row| row.1),
+        deliveries: rows.into_iter().filter_map(|row| row.0).collect(),
+    }
 }
 
 /// Records what became of it, unless somebody else has claimed it since.

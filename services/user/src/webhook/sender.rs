@@ -4,15 +4,16 @@
 //! customer's address. A worker that dies is replaced when its lease ends: then a delivery may come twice, under one
 //! id. Each endpoint of the merchant has a sender of its own, which keeps no order and tries for three days.
 
+use crate::schedule::{Schedule, ShardWaker};
 use crate::store::webhook::{Delivery, Outcome, claim, claim_for, settle};
 use crate::webhook::{Endpoint, WebhookClient};
 use prometheus::{IntCounterVec, Registry};
-use shop_kit_postgres::{Pool, ShardedPool};
+use shop_kit_postgres::{Shard, ShardedPool, StoreError};
 use shop_kit_telemetry::trace::{Span, SpanKind};
 use shop_kit_telemetry::{Scope, counters};
+use shop_kit_wake::{Intervals, Job};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
@@ -30,10 +31,14 @@ const PAUSES: [Duration; 4] = [
 ];
 /// For the merchant those are followed by so many of an hour.
 const HOURS: i32 = 72;
-/// Without a signal, for deliveries that are due again or were left by other workers.
-const POLL_INTERVAL: Duration = Duration::from_secs(5);
-/// Between two polls at least; what comes meanwhile is found by the next one.
-const MIN_POLL_INTERVAL: Duration = Duration::from_millis(100);
+const JOB: Job = Job::new("user.webhooks");
+/// Routine checks find only the deliveries that a stopped worker has left behind.
+const INTERVALS: Intervals = Intervals {
+    poll: Duration::from_secs(5),
+    sweep: Duration::from_secs(120),
+};
+/// The pause between two rounds of claims, during which deliveries gather into batches.
+const ROUND_PAUSE: Duration = Duration::from_millis(100);
 
 #[derive(Clone)]
 pub struct WebhookSender {
@@ -42,8 +47,8 @@ pub struct WebhookSender {
     pub endpoint: Option<Arc<Endpoint>>,
     pub client: WebhookClient,
     pub metrics: WebhookMetrics,
-    /// Notified when this process has written a delivery.
-    pub wake: Arc<Notify>,
+    /// Woken when this process has written a delivery.
+    pub waker: ShardWaker,
 }
 
 #[derive(Clone)]
@@ -69,43 +74,50 @@ impl WebhookMetrics {
 impl WebhookSender {
     /// Until told to stop; what is under way is finished.
     pub async fn run(self, stop: CancellationToken) {
+        let mut schedule = Schedule::new(self.shards.clone(), JOB, INTERVALS, self.waker.clone());
         let mut calls = JoinSet::new();
-        while !stop.is_cancelled() {
-            self.deliver_due(&mut calls).await;
-            tokio::select! {
-                () = stop.cancelled() => {}
-                () = self.wake.notified() => {}
-                // The customer of a finished call may have more.
-                Some(_) = calls.join_next() => {}
-                () = tokio::time::sleep(POLL_INTERVAL) => {}
+        while let Some(shards) = stop.run_until_cancelled(schedule.due()).await {
+            for shard in shards {
+                if stop.is_cancelled() {
+                    break;
+                }
+                match self.deliver_due(&shard, &mut calls).await {
+                    Ok(next_due) => schedule.succeeded(shard.index, next_due),
+                    Err(error) => {
+                        tracing::warn!("webhook deliveries wait: {error}");
+                        schedule.failed(shard.index);
+                    }
+                }
             }
-            tokio::time::sleep(MIN_POLL_INTERVAL).await;
+            tokio::time::sleep(ROUND_PAUSE).await;
         }
         while calls.join_next().await.is_some() {}
     }
 
-    /// Starts as many calls as are due and have room.
-    pub async fn deliver_due(&self, calls: &mut JoinSet<()>) {
-        while calls.try_join_next().is_some() {}
-        for shard in self.shards.all() {
-            let room = PARALLEL_CALLS.saturating_sub(calls.len());
-            if room == 0 {
-                return;
-            }
-            let claimed = match &self.endpoint {
-                Some(endpoint) => claim_for(&shard.pool, endpoint, room as i64, LEASE).await,
-                None => claim(&shard.pool, room as i64, LEASE).await,
-            };
-            match claimed {
-                Ok(due) => due.into_iter().for_each(|delivery| {
-                    calls.spawn(Scope::current().run(self.clone().deliver(shard.pool.clone(), delivery)));
-                }),
-                Err(error) => tracing::warn!("webhook deliveries wait: {error}"),
-            }
+    /// Waits until there is room for a call, and starts as many of a shard's due calls as fit. Returns the time until the
+    /// shard's next delivery is due.
+    pub async fn deliver_due(&self, shard: &Shard, calls: &mut JoinSet<()>) -> Result<Option<Duration>, StoreError> {
+        while calls.len() >= PARALLEL_CALLS {
+            calls.join_next().await;
         }
+        while calls.try_join_next().is_some() {}
+        let room = PARALLEL_CALLS - calls.len();
+        let claimed = match &self.endpoint {
+            Some(endpoint) => claim_for(&shard.pool, endpoint, room as i64, LEASE).await?,
+            None => claim(&shard.pool, room as i64, LEASE).await?,
+        };
+        let is_full = claimed.deliveries.len() >= room;
+        for delivery in claimed.deliveries {
+            calls.spawn(Scope::current().run(self.clone().deliver(shard.clone(), delivery)));
+        }
+        Ok(if is_full {
+            Some(Duration::ZERO)
+        } else {
+            claimed.next_due
+        })
     }
 
-    async fn deliver(self, pool: Pool, delivery: Delivery) {
+    async fn deliver(self, shard: Shard, delivery: Delivery) {
         // Without the URL, which often holds a token.
         let mut span = Span::start(SpanKind::Client, delivery.cause, "POST webhook").order(order_of(&delivery));
         let called = self.client.deliver(&delivery).await;
@@ -122,7 +134,11 @@ impl WebhookSender {
             called => outcome(called, delivery.attempts),
         };
         self.metrics.count(&outcome);
-        let mut settled = settle(&pool, &delivery, &outcome).await;
+        let mut settled = settle(&shard.pool, &delivery, &outcome).await;
+        // The next claim learns when a retry is due, and starts the next delivery to the same customer.
+        if self.endpoint.is_none() || matches!(outcome, Outcome::Retry(_)) || settled.is_err() {
+            self.waker.wake(shard.index);
+        }
         // It may have moved meanwhile, and does not tell whereto.
         if settled.is_err() {
             let shards = self.shards.all();

@@ -4,7 +4,7 @@ use crate::shop::{PASSWORD, Shop, call, text};
 use serde_json::{Value, json};
 use shop_contract::api::Role;
 use shop_user::commands::recover;
-use shop_user::job::sweep::sweep_all;
+use shop_user::job::sweep::sweep;
 use shop_user::link::Purpose::{self, ConfirmEmail, ResetPassword};
 use shop_user::store::{directory, link};
 use uuid::Uuid;
@@ -99,7 +99,9 @@ async fn an_address_changes_to_another_shard_and_back() {
     assert!(directory::claim_another(&shop.pools, &abandoned, user).await.unwrap());
     shop.execute(user, "update user_emails_to_release set created_at = now()")
         .await;
-    sweep_all(&shop.pools).await.unwrap();
+    for shard in shop.pools.all() {
+        sweep(&shop.pools, &shard.pool).await.unwrap();
+    }
     for (email, status) in [(old, 409), (taken, 409), (new, 201), (abandoned, 201)] {
         assert_eq!(shop.register(&email).await.status, status, "{email}");
     }
@@ -198,7 +200,9 @@ async fn a_guest_is_deleted_after_a_year_and_an_account_is_not() {
     for deleted in [0, 1] {
         shop.execute(user, "update users set created_at = created_at - interval '7 months'")
             .await;
-        sweep_all(&shop.pools).await.unwrap();
+        for shard in shop.pools.all() {
+            sweep(&shop.pools, &shard.pool).await.unwrap();
+        }
         assert_eq!(
             shop.count(user, "select count(*) from users where id <> $1 and name = 'deleted'")
                 .await,

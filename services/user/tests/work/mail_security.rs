@@ -62,7 +62,11 @@ async fn with_a_wrong_password_no_mail_is_lost_or_gives_up() {
         let reported =
             "select count(*) from user_mails where detail like '%does not let the shop in, look at the Secret%'";
         assert!(setup.count(0, reported).await > 0, "{tls:?}");
-        while send_due(&setup.pool(0), &mail.smtp(), &metrics()).await.unwrap() {}
+        while send_due(&setup.pool(0), &mail.smtp(), &metrics())
+            .await
+            .unwrap()
+            .has_more
+        {}
         assert_eq!((setup.count(0, SENT).await, mail.mails().len()), (40, 40), "{tls:?}");
     }
 }

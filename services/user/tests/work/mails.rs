@@ -34,16 +34,14 @@ async fn keep_as(setup: &Setup, address: &str, count: usize, to_be_sent: bool) {
     let user = setup.customer(0, address).await;
     let mails = (0..count).map(|_| NewMail {
         cause: None,
+        event_id: Uuid::now_v7(),
         object_id: Uuid::now_v7(),
         kind: ORDER_SHIPPED.to_owned(),
         user_id: user,
         data: MailData::default(),
     });
-    let mut transaction = setup.pool(0).begin().await.unwrap();
-    let kept = add(&mut transaction, &mails.collect::<Vec<_>>(), to_be_sent)
-        .await
-        .unwrap();
-    transaction.commit().await.unwrap();
+    let (pool, mails) = (setup.pool(0), mails.collect::<Vec<_>>());
+    let kept = add(&pool, &mails, to_be_sent).await.unwrap();
     assert_eq!(kept, count as u64);
 }
 
@@ -255,7 +253,7 @@ async fn two_senders_never_send_the_same_mail() {
     let mail = TestMail::start();
     keep(&setup, "ada@example.com", 100).await;
     let (pool, smtp) = (setup.pool(0), mail.smtp());
-    let sender = async || while send_due(&pool, &smtp, &metrics()).await.unwrap() {};
+    let sender = async || while send_due(&pool, &smtp, &metrics()).await.unwrap().has_more {};
     tokio::join!(sender(), sender(), sender());
     setup.until(0, SENT, 100).await;
     let ids: HashSet<String> = mail.mails().iter().map(|mail| header(mail, "Message-ID")).collect();
@@ -275,7 +273,8 @@ async fn a_sender_killed_between_sending_and_recording_repeats_under_the_same_me
     let _ = killed.await;
     // Until the lease ends nobody else may send it.
     let (pool, smtp) = (setup.pool(0), mail.smtp());
-    assert!(!send_due(&pool, &smtp, &metrics()).await.unwrap());
+    let sent = send_due(&pool, &smtp, &metrics()).await.unwrap();
+    assert!(!sent.has_more && sent.next_due.is_some(), "{sent:?}");
     assert_eq!((setup.count(0, WAITING).await, mail.mails().len()), (1, 1));
     let ended = "update user_mails set due_at = now(), recipient = 'ada@example.com'";
     setup.execute(0, ended).await;
@@ -302,7 +301,7 @@ async fn while_the_server_is_unreachable_mails_wait_and_lose_no_attempt() {
     assert!(setup.count(0, with_detail).await > 0);
     mail.restart();
     setup.execute(0, "update user_mails set due_at = now()").await;
-    while send_due(&pool, &smtp, &metrics()).await.unwrap() {}
+    while send_due(&pool, &smtp, &metrics()).await.unwrap().has_more {}
     setup.until(0, SENT, 40).await;
     assert_eq!(mail.mails().len(), 40);
 }
@@ -320,7 +319,8 @@ async fn a_refused_mail_is_given_up_and_a_deferred_one_is_retried() {
     ] {
         keep(&setup, address, 1).await;
     }
-    send_due(&setup.pool(0), &mail.smtp(), &metrics()).await.unwrap();
+    let sent = send_due(&setup.pool(0), &mail.smtp(), &metrics()).await.unwrap();
+    assert!(sent.next_due.is_some(), "the sender must wake for the retry");
     let failed = "select count(*) from user_mails where state = 'failed' and \
                   (detail like '%no such mailbox%' or detail like 'the address%')";
     let later = "select count(*) from user_mails where state = 'waiting' and attempts = 1 and due_at > now() \

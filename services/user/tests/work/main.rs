@@ -6,5 +6,6 @@ mod mails;
 mod mailserver;
 mod notifications;
 mod receiver;
+mod schedule;
 mod setup;
 mod webhooks;

@@ -5,8 +5,10 @@ use crate::receiver::Receiver;
 use crate::setup::Setup;
 use prometheus::Registry;
 use shop_contract::event::ORDER_SHIPPED;
-use shop_user::store::webhook::{self, NewDelivery};
-use shop_user::webhook::{WebhookClient, WebhookMetrics, WebhookRules, WebhookSender};
+use shop_user::schedule::ShardWaker;
+use shop_user::store::notification::{self, NewNotification};
+use shop_user::store::webhook;
+use shop_user::webhook::{Endpoint, WebhookClient, WebhookMetrics, WebhookRules, WebhookSender};
 use std::collections::HashSet;
 use std::sync::Arc;
 use tokio::task::JoinSet;
@@ -22,7 +24,7 @@ impl Setup {
             client: WebhookClient::new(WebhookRules { allow_private: true }).unwrap(),
             metrics: WebhookMetrics::new(&Registry::new()).unwrap(),
             endpoint: None,
-            wake: Arc::default(),
+            waker: ShardWaker::default(),
         }
     }
 
@@ -30,26 +32,62 @@ impl Setup {
     async fn customer_with(&self, email: &str, url: &str, deliveries: usize) -> Uuid {
         let user = self.customer(0, email).await;
         assert!(webhook::set(&self.pools, user, url, SECRET).await.unwrap());
-        let new = (0..deliveries).map(|_| NewDelivery {
-            cause: None,
-            event_id: Uuid::now_v7(),
-            user_id: user,
-            kind: ORDER_SHIPPED.to_owned(),
-            body: "{}".to_owned(),
-        });
-        let mut transaction = self.pool(0).begin().await.unwrap();
-        let added = webhook::add(&mut transaction, &new.collect::<Vec<_>>()).await.unwrap();
-        transaction.commit().await.unwrap();
-        assert_eq!(added, deliveries as u64);
+        let new = Vec::from_iter((0..deliveries).map(|_| shipped(user)));
+        let added = notification::add(&self.pool(0), &new).await.unwrap();
+        assert_eq!(added, vec![None; deliveries]);
         user
     }
 }
 
-/// Delivers what is due, once.
-async fn deliver(sender: &WebhookSender) {
-    let mut calls = JoinSet::new();
-    sender.deliver_due(&mut calls).await;
+fn shipped(user_id: Uuid) -> NewNotification {
+    NewNotification {
+        event_id: Uuid::now_v7(),
+        user_id,
+        order_id: Uuid::now_v7(),
+        kind: ORDER_SHIPPED.to_owned(),
+        body: "{}".to_owned(),
+        endpoints: Vec::new(),
+        cause: None,
+    }
+}
+
+/// Delivers what is due in the first shard, once. Returns whether the sender knows of a later delivery.
+async fn deliver(sender: &WebhookSender) -> bool {
+    let (shard, mut calls) = (sender.shards.get(0).unwrap(), JoinSet::new());
+    let next_due = sender.deliver_due(&shard, &mut calls).await.unwrap();
     calls.join_all().await;
+    next_due.is_some()
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn an_event_is_delivered_once_to_each_endpoint_and_a_retry_is_scheduled() {
+    let (setup, receiver) = (Setup::start().await, Receiver::start(1).await);
+    let event = NewNotification {
+        endpoints: vec!["erp".to_owned(), "other".to_owned()],
+        ..shipped(setup.customer(0, "ada@example.com").await)
+    };
+    let twice = [event.clone(), event];
+    for added in [2, 0] {
+        assert_eq!(notification::add(&setup.pool(0), &twice).await.unwrap().len(), added);
+    }
+    let endpoint = Endpoint {
+        name: "erp".to_owned(),
+        url: receiver.url.clone(),
+        events: Vec::new(),
+        secret: SECRET.to_owned(),
+    };
+    let sender = WebhookSender {
+        endpoint: Some(Arc::new(endpoint)),
+        ..setup.sender()
+    };
+    assert!(!deliver(&sender).await);
+    let postpone = "update user_webhook_deliveries set due_at = now() + interval '1 hour' where attempts = 1";
+    setup.execute(0, postpone).await;
+    assert!(deliver(&sender).await);
+    setup.execute(0, DUE).await;
+    assert!(!deliver(&sender).await);
+    assert_eq!((setup.count(0, DELIVERED).await, receiver.calls().len()), (1, 2));
 }
 
 #[tokio::test]
@@ -114,10 +152,11 @@ async fn a_worker_that_dies_is_replaced_when_its_lease_ends() {
     let (setup, receiver) = (Setup::start().await, Receiver::start(0).await);
     let ada = setup.customer_with("ada@example.com", &receiver.stuck_url(), 2).await;
     let mut calls = JoinSet::new();
-    setup.sender().deliver_due(&mut calls).await;
+    let shard = setup.pools.get(0).unwrap();
+    setup.sender().deliver_due(&shard, &mut calls).await.unwrap();
     calls.shutdown().await;
     assert!(webhook::set(&setup.pools, ada, &receiver.url, SECRET).await.unwrap());
-    deliver(&setup.sender()).await;
+    assert!(deliver(&setup.sender()).await, "it must wake when the lease ends");
     assert!(receiver.calls().is_empty(), "the lease is not over");
     setup
         .execute(0, "update user_webhook_deliveries set due_at = now()")
