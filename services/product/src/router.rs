@@ -27,6 +27,7 @@ pub struct AppState {
     /// For what may lag. Prices that are charged never come from there.
     pub reads: Reads,
     pub cache: Cache,
+    pub changes: changes::ChangeFeed,
     /// Turns to read a product while Redis is down.
     pub uncached: Arc<Semaphore>,
     pub search: Arc<dyn Search>,

@@ -2,6 +2,7 @@
 
 use crate::cache::{Cache, CacheMetrics, RedisCache};
 use crate::config::{ApiConfig, RedisSettings, WorkConfig};
+use crate::http::changes::ChangeFeed;
 use crate::router::{AppState, router};
 use crate::search::PostgresSearch;
 use crate::search::engine::Engine;
@@ -31,6 +32,7 @@ pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> B
             catalog,
             reads,
             cache: cache(config.redis, registry, stop.clone())?,
+            changes: ChangeFeed::default(),
             uncached: Arc::new(Semaphore::new(
                 config.catalog.timeouts.connections.div_ceil(parts) as usize
             )),

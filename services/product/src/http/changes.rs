@@ -12,10 +12,15 @@ use shop_contract::event::ProductChanged;
 use shop_kit_postgres::Time;
 use std::collections::{BTreeSet, HashSet};
 use std::convert::Infallible;
+use std::sync::Arc;
 use std::time::Duration;
+use tokio::sync::Mutex;
+use tokio::time::Instant;
 use uuid::Uuid;
 
-const INTERVAL: Duration = Duration::from_millis(500);
+/// Together these two stay below the second within which a change is purged.
+const INTERVAL: Duration = Duration::from_millis(700);
+const REFRESH_WAIT: Duration = Duration::from_millis(250);
 /// Longer than a reader's gap, a slow commit and the difference of two clocks together.
 const WINDOW: Duration = LONGEST_GAP.saturating_mul(3);
 /// In the window. Of more, as in an import, none is named, and readers take that for a gap.
@@ -29,23 +34,57 @@ const MOST_KEYS: usize = 200;
 /// Events, each with how often it has been named before.
 type Named = HashSet<(Uuid, usize)>;
 
+/// Reads the outbox for all streams of this process, and only while one of them is waiting.
+#[derive(Clone, Default)]
+pub struct ChangeFeed(Arc<Mutex<Reader>>);
+
+#[derive(Default)]
+struct Reader {
+    last: Option<Arc<Reading>>,
+    /// The changes that were written to Redis.
+    refreshed: Named,
+}
+
+struct Reading {
+    begun: Instant,
+    now: Time,
+    /// `None` if the events could not be read, or if there were too many.
+    events: Option<Vec<ProductChanged>>,
+}
+
+/// Returns a reading that began at `asked` or later.
+async fn read_after(state: AppState, asked: Instant) -> Arc<Reading> {
+    let mut reader = state.changes.0.lock().await;
+    if let Some(last) = &reader.last {
+        if last.begun >= asked {
+            return last.clone();
+        }
+        tokio::time::sleep_until(last.begun + INTERVAL).await;
+    }
+    let (begun, now) = (Instant::now(), Time::now());
+    let events = changed_since(&state.catalog, Time(now.0 - WINDOW), MOST_EVENTS + 1).await;
+    let events = events.ok().filter(|events| events.len() <= MOST_EVENTS);
+    let stale = match &events {
+        Some(events) => due(events, &mut reader.refreshed, now),
+        None => Vec::new(),
+    };
+    if !stale.is_empty() {
+        // The cache is filled from Redis next, which may have missed the change.
+        let (catalog, cache) = (state.catalog.clone(), state.cache.clone());
+        let refreshed = tokio::spawn(async move { refresh(&catalog, &cache, &stale).await });
+        let _ = tokio::time::timeout(REFRESH_WAIT, refreshed).await;
+    }
+    let reading = Arc::new(Reading { begun, now, events });
+    reader.last = Some(reading.clone());
+    reading
+}
+
 pub async fn follow(State(state): State<AppState>) -> Body {
     let stop = state.stop.clone().cancelled_owned();
     let lines = stream::unfold((state, Named::new()), async |(state, mut named)| {
-        tokio::time::sleep(INTERVAL).await;
-        let now = Time::now();
-        let events = changed_since(&state.catalog, Time(now.0 - WINDOW), MOST_EVENTS + 1).await;
-        let due = due(
-            &events.ok().filter(|events| events.len() <= MOST_EVENTS)?,
-            &mut named,
-            now,
-        );
-        if !due.is_empty() {
-            // The cache is filled from Redis next, which may have missed the change.
-            let (state, due) = (state.clone(), due.clone());
-            let refreshed = tokio::spawn(async move { refresh(&state.catalog, &state.cache, &due).await });
-            let _ = tokio::time::timeout(INTERVAL / 2, refreshed).await;
-        }
+        // In a task of its own, so that a stream whose client does not read cannot hold up the others.
+        let reading = tokio::spawn(read_after(state.clone(), Instant::now())).await.ok()?;
+        let due = due(reading.events.as_deref()?, &mut named, reading.now);
         let line = |ids: &[Uuid]| Vec::from_iter(ids.iter().map(Uuid::to_string)).join(" ") + "\n";
         let lines = String::from_iter(due.chunks(MOST_KEYS).map(line)) + "\n";
         Some((Ok::<_, Infallible>(lines), (state, named)))

@@ -2,6 +2,7 @@
 //! bring them to the cache.
 
 use crate::file::Merge;
+use crate::job::when_due::run_when_due;
 use crate::save::save;
 use crate::store::import::{self, Next, Outcome};
 use crate::store::{category, product};
@@ -11,7 +12,29 @@ use shop_contract::api::product::NewCategory;
 use shop_contract::problem::FieldError;
 use shop_kit_http::ApiError;
 use shop_kit_postgres::{Pool, Transaction};
+use shop_kit_wake::Intervals;
+use std::time::Duration;
 use tokio_util::sync::CancellationToken;
+
+/// While an import is unfinished, every worker checks this often whether it has to take over.
+const TAKEOVER_INTERVAL: Duration = Duration::from_secs(2);
+const INTERVALS: Intervals = Intervals {
+    poll: TAKEOVER_INTERVAL,
+    sweep: Duration::from_secs(60),
+};
+
+/// Returns after `stop`.
+pub async fn work(pool: &Pool, stop: &CancellationToken) {
+    run_when_due(import::JOB, INTERVALS, stop, || run_if_needed(pool, stop)).await;
+}
+
+async fn run_if_needed(pool: &Pool, stop: &CancellationToken) -> Result<Option<Duration>, String> {
+    if !import::any_unfinished(pool).await.map_err(|error| error.to_string())? {
+        return Ok(None);
+    }
+    run(pool, stop).await?;
+    Ok(Some(TAKEOVER_INTERVAL))
+}
 
 /// Until nothing is left for this worker.
 pub async fn run(pool: &Pool, stop: &CancellationToken) -> Result<(), String> {

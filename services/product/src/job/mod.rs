@@ -5,4 +5,5 @@ pub mod index;
 pub mod picture;
 pub mod refresh;
 pub mod seed;
+mod when_due;
 pub mod work;

@@ -10,8 +10,7 @@ use shop_kit_process::run_periodically;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
-const IMPORT_INTERVAL: Duration = Duration::from_secs(2);
+const SWEEP_INTERVAL: Duration = Duration::from_secs(600);
 
 pub async fn work(pool: Pool, cache: Cache, broker: Broker, metrics: EventMetrics, stop: CancellationToken) {
     let refresher = CacheRefresher {
@@ -23,11 +22,10 @@ pub async fn work(pool: Pool, cache: Cache, broker: Broker, metrics: EventMetric
         shop_kit_idempotency::purge(&pool, IDEMPOTENCY).await?;
         store::import::remove_old(&pool).await
     };
-    let import = || job::import::run(&pool, &stop);
     tokio::join!(
         relay_one(pool.clone(), TABLES, broker, metrics.clone(), stop.clone()),
         consumer.metrics(metrics).run(),
         run_periodically("sweep", SWEEP_INTERVAL, &stop, sweep),
-        run_periodically("import", IMPORT_INTERVAL, &stop, import),
+        job::import::work(&pool, &stop),
     );
 }

@@ -5,10 +5,13 @@ use serde::Deserialize;
 use shop_contract::api::import::ProductImport;
 use shop_contract::problem::FieldError;
 use shop_kit_postgres::{Pool, StoreError, Transaction, purge};
+use shop_kit_wake::Job;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
+
+pub const JOB: Job = Job::new("product.imports");
 
 /// Entries in one statement.
 const BATCH: usize = 500;
@@ -69,7 +72,13 @@ pub async fn insert(pool: &Pool, by: Uuid, options: &ImportOptions, file: &File)
             .execute(insert.bind(import.id).bind(first).bind(Json(entries)))
             .await?;
     }
+    transaction.after_commit(|| shop_kit_wake::announce(JOB));
     transaction.commit().await.map(|()| import)
+}
+
+pub async fn any_unfinished(pool: &Pool) -> Result<bool, StoreError> {
+    let select = sqlx::query("select exists (select from product_imports where remaining > 0)");
+    pool.fetch_one(select, |row| row.try_get(0)).await
 }
 
 pub async fn find(pool: &Pool, id: Uuid) -> Result<Option<ProductImport>, StoreError> {

@@ -2,9 +2,13 @@
 
 use shop_contract::api::picture::{NewPicture, Picture};
 use shop_kit_postgres::{Pool, StoreError, Transaction, parsed};
+use shop_kit_wake::Job;
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
+use std::time::Duration;
 use uuid::Uuid;
+
+pub const JOB: Job = Job::new("product.pictures");
 
 const IS_USED: &str = "exists (select from product_picture_uses as uses where uses.name = product_pictures.name)";
 /// For so long the files of a picture that nobody needs are kept: a catalogue may be restored from a backup of 90 days ago.
@@ -28,7 +32,17 @@ pub async fn begin_upload(pool: &Pool, id: Uuid, file: &NewPicture) -> Result<()
 pub async fn complete_upload(pool: &Pool, id: Uuid) -> Result<(), StoreError> {
     let update =
         "update product_uploads set status = 'processing', due_at = now() where id = $1 and status = 'uploading'";
-    pool.execute(sqlx::query(update).bind(id)).await.map(drop)
+    let updated = pool.execute(sqlx::query(update).bind(id)).await;
+    // Also after an error, because the update may have been committed.
+    shop_kit_wake::announce(JOB);
+    updated.map(drop)
+}
+
+/// The time until the next upload can be taken, if any is waiting or being processed.
+pub async fn next_upload_due(pool: &Pool) -> Result<Option<Duration>, StoreError> {
+    let select = "select extract(epoch from min(due_at) - now())::float8 as next_due \
+         from product_uploads where status = 'processing'";
+    pool.fetch_one(sqlx::query(select), super::next_due).await
 }
 
 pub async fn find_upload(pool: &Pool, id: Uuid) -> Result<Option<Picture>, StoreError> {

@@ -46,15 +46,6 @@ pub async fn find_published(pool: Pool, ids: Vec<Uuid>) -> Result<Vec<CatalogPro
     pool.fetch_all(sqlx::query(AssertSqlSafe(select)).bind(ids), read).await
 }
 
-/// Those that have one of these ids, or a variant with one; no drafts.
-pub async fn find_offered(pool: &Pool, ids: &[Uuid]) -> Result<Vec<CatalogProduct>, StoreError> {
-    let select = format!(
-        "select {COLUMNS} from products where deleted_at is null and status <> 'draft' \
-         and id = any($1::uuid[] || array(select product_id from product_items where id = any($1)))"
-    );
-    pool.fetch_all(sqlx::query(AssertSqlSafe(select)).bind(ids), read).await
-}
-
 /// Newest first.
 pub async fn list(
     pool: &Pool,
@@ -155,6 +146,8 @@ async fn append_changed(transaction: &mut Transaction, product_id: Uuid) -> Resu
         event_id: Uuid::now_v7(),
         product_id,
     };
+    // A trigger has marked the product for the search index, which must not depend on the event.
+    transaction.after_commit(|| shop_kit_wake::announce(super::search::JOB));
     append(transaction, &TABLES, event.event_id, PRODUCT_CHANGED, &event).await
 }
 

@@ -1,15 +1,20 @@
 //! Synonyms, and what the database knows of the search engine's index: who writes it, how far that is, and what it lacks.
 
 use crate::search::engine::layout::{DOCUMENTS, SOURCES, document};
+use crate::store::next_due;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use shop_contract::api::product::{SearchIndex, Synonyms};
 use shop_kit_postgres::{Pool, StoreError, Transaction};
+use shop_kit_wake::Job;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use sqlx::{AssertSqlSafe, Row};
 use std::time::Duration;
 use uuid::Uuid;
+
+/// The writing of pending products.
+pub const JOB: Job = Job::new("product.index");
 
 /// What the next holder of the lease goes on with.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -30,6 +35,17 @@ pub struct Index {
     pub mapping: String,
     /// When it was begun.
     pub rebuilds_asked: i64,
+}
+
+/// What the holder of the lease has to do.
+pub struct Tasks {
+    pub rebuilds_asked: i64,
+    /// A digest of which category is below which.
+    pub categories: String,
+    /// The ID of the newest stock movement that no order has caused, or zero.
+    pub last_stock_movement: i64,
+    /// The time until the next pending product is due.
+    pub next_due: Option<Duration>,
 }
 
 pub struct Document {
@@ -87,12 +103,32 @@ pub async fn ask_for_rebuild(pool: &Pool) -> Result<(), StoreError> {
     pool.execute(sqlx::query(update)).await.map(drop)
 }
 
-/// How many rebuilds were asked for, and a digest of which category is below which.
-pub async fn wishes(pool: &Pool) -> Result<(i64, String), StoreError> {
-    let select = "select rebuilds_asked, md5(array( \
-         select (slug, parent) from product_categories where parent is not null order by slug)::text) from product_search_index";
-    pool.fetch_one(sqlx::query(select), |row| Ok((row.try_get(0)?, row.try_get(1)?)))
-        .await
+/// Extends the lease and reads the holder's tasks. Returns `None` if another worker has the lease.
+pub async fn renew_lease(pool: &Pool, holder: Uuid, time: Duration) -> Result<Option<Tasks>, StoreError> {
+    let update = sqlx::query(
+        "update product_search_index set held_until = now() + $2 where holder = $1 returning rebuilds_asked, \
+         md5(array(select (slug, parent) from product_categories where parent is not null order by slug)::text) as categories, \
+         (select coalesce(max(id), 0) from stock_movements_of_merchants) as last_stock_movement, \
+         (select extract(epoch from min(due_at) - now())::float8 from product_search_pending) as next_due",
+    );
+    let read = |row: &PgRow| {
+        Ok(Tasks {
+            rebuilds_asked: row.try_get("rebuilds_asked")?,
+            categories: row.try_get("categories")?,
+            last_stock_movement: row.try_get("last_stock_movement")?,
+            next_due: next_due(row)?,
+        })
+    };
+    pool.fetch_optional(update.bind(holder).bind(time), read).await
+}
+
+/// The time until the lease of another worker ends, which is zero if `holder` can take the lease now.
+pub async fn lease_wait(pool: &Pool, holder: Uuid) -> Result<Duration, StoreError> {
+    let select = sqlx::query(
+        "select extract(epoch from max(held_until) - now())::float8 as next_due \
+         from product_search_index where holder is distinct from $1",
+    );
+    Ok(pool.fetch_one(select.bind(holder), next_due).await?.unwrap_or_default())
 }
 
 /// `None` while another has it.
@@ -123,6 +159,10 @@ pub async fn save(pool: &Pool, holder: Uuid, progress: &Progress) -> Result<bool
 /// Products or variants, each with the seconds after which it is due. In one order, so that two writers cannot deadlock.
 pub async fn add_pending(transaction: &mut Transaction, items: &[(Uuid, i32)]) -> Result<(), StoreError> {
     let (ids, seconds): (Vec<Uuid>, Vec<i32>) = items.iter().copied().unzip();
+    // The holder of the lease learns of later items when it renews the lease.
+    if seconds.contains(&0) {
+        transaction.after_commit(|| shop_kit_wake::announce(JOB));
+    }
     let upsert = sqlx::query(
         "insert into product_search_pending as known \
          select coalesce((select product_id from product_items where id = item), item), false, \
@@ -133,16 +173,18 @@ pub async fn add_pending(transaction: &mut Transaction, items: &[(Uuid, i32)]) -
     transaction.execute(upsert.bind(ids).bind(seconds)).await.map(drop)
 }
 
-/// Products that are due, with the tokens of all their rows. Edits do not wait behind the others.
-pub async fn due(pool: &Pool, limit: usize) -> Result<(Vec<Uuid>, Vec<Uuid>), StoreError> {
+/// The products that are due, the tokens of all their rows, and the time until the next other row is due. Edits do not wait
+/// behind the others.
+pub async fn due(pool: &Pool, limit: usize) -> Result<(Vec<Uuid>, Vec<Uuid>, Option<Duration>), StoreError> {
     let select = sqlx::query(
-        "select coalesce(array_agg(distinct product_id), '{}'), coalesce(array_agg(token), '{}') \
+        "select coalesce(array_agg(distinct product_id), '{}'), coalesce(array_agg(token), '{}'), \
+             (select extract(epoch from min(due_at) - now())::float8 from product_search_pending where due_at > now()) as next_due \
          from product_search_pending where product_id = any( \
              array(select product_id from product_search_pending where due_at <= now() and is_edit order by due_at limit $1) \
              || array(select product_id from product_search_pending where due_at <= now() order by due_at limit $1))",
     );
-    pool.fetch_one(select.bind(limit as i64), |row| Ok((row.try_get(0)?, row.try_get(1)?)))
-        .await
+    let read = |row: &PgRow| Ok((row.try_get(0)?, row.try_get(1)?, next_due(row)?));
+    pool.fetch_one(select.bind(limit as i64), read).await
 }
 
 /// What has changed again since [`due`] goes to the end of the queue. It waits for no lock.

@@ -92,6 +92,7 @@ impl Catalogue {
             cache: Cache::new(Some(redis.clone()), CacheMetrics::new(&registry).unwrap()),
             engine: engine.map(|client| Arc::new(Engine::new(client, search.clone(), &registry).unwrap())),
             search,
+            changes: Default::default(),
             pictures: None,
             verifier: signer.verifier(),
             uncached: Arc::new(tokio::sync::Semaphore::new(2)),

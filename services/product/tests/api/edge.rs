@@ -66,6 +66,22 @@ async fn the_edge_cache_hears_of_a_change_and_then_gets_the_new_page() {
 
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
+async fn every_gateway_hears_of_a_change_also_one_that_connects_later() {
+    let shop = Catalogue::uncached().await;
+    let named = format!("{}\n\n", shop.create(json!({})).await);
+    let first_lines = async || {
+        let request = Request::get(PRODUCT_CHANGES).body(Body::empty()).unwrap();
+        let answer = shop.app.clone().oneshot(request).await.unwrap();
+        let mut lines = answer.into_body().into_data_stream();
+        let first = tokio::time::timeout(TIMEOUT, lines.next()).await;
+        assert_eq!(first.unwrap().unwrap().unwrap(), named);
+    };
+    tokio::join!(first_lines(), first_lines());
+    first_lines().await;
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_search_that_fails_lists_the_category_that_it_names() {
     let shop = Catalogue::uncached().await;
     for (slug, name) in [("desk", "Desk lamps"), ("floor", "Floor lamps")] {

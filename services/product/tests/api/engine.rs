@@ -124,6 +124,27 @@ async fn a_change_is_pending_until_the_holder_of_the_lease_has_written_it() {
 
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
+async fn the_holder_of_the_lease_learns_its_tasks_and_another_worker_how_long_to_wait() {
+    let shop = Catalogue::with_engine(DEAD).await;
+    let (pool, other) = (&shop.pool, Uuid::now_v7());
+    let of_inventory = "create table if not exists stock_movements_of_merchants (id bigint)";
+    pool.execute(of_inventory).await.unwrap();
+    assert!(search::lease_wait(pool, other).await.unwrap().is_zero());
+    let holder = note_index(&shop).await;
+    assert!(search::lease_wait(pool, holder).await.unwrap().is_zero());
+    assert!(!search::lease_wait(pool, other).await.unwrap().is_zero());
+    assert!(search::renew_lease(pool, other, LEASE).await.unwrap().is_none());
+    for has_pending in [false, true] {
+        let tasks = search::renew_lease(pool, holder, LEASE).await.unwrap().unwrap();
+        assert_eq!((tasks.next_due.is_some(), tasks.last_stock_movement), (has_pending, 0));
+        shop.insert(Uuid::now_v7(), "Kettle").await;
+    }
+    assert!(search::keep_lease(pool, holder, Duration::ZERO).await.unwrap());
+    assert!(search::lease_wait(pool, other).await.unwrap().is_zero());
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn synonyms_are_replaced_whole_or_not_at_all() {
     let shop = Catalogue::uncached().await;
     let good = json!({"groups": [["Sofa", "couch"], ["TV", "télé", "television set"]]});

@@ -3,7 +3,9 @@
 use crate::catalogue::Catalogue;
 use serde_json::json;
 use shop_product::picture::url;
-use shop_product::store::picture::{announce, is_shown, take_released};
+use shop_product::store::picture::{announce, complete_upload, is_shown, next_upload_due, take_released, take_upload};
+use std::time::Duration;
+use uuid::Uuid;
 
 const NAME: &str = "0123456789abcdef0123456789abcdef";
 
@@ -44,4 +46,17 @@ async fn a_shop_without_a_bucket_says_so() {
         .send("POST", "/api/v1/products/pictures", file)
         .await;
     assert_eq!(refused.body["type"], "urn:shop:problem:no-picture-bucket");
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn an_upload_is_due_when_it_is_complete_and_again_when_its_lease_ends() {
+    let (shop, id) = (Catalogue::uncached().await, Uuid::now_v7());
+    let begin = sqlx::query("insert into product_uploads (id, content_type, sha256) values ($1, 'image/png', '')");
+    shop.pool.execute(begin.bind(id)).await.unwrap();
+    assert_eq!(next_upload_due(&shop.pool).await.unwrap(), None);
+    complete_upload(&shop.pool, id).await.unwrap();
+    assert_eq!(next_upload_due(&shop.pool).await.unwrap(), Some(Duration::ZERO));
+    assert!(take_upload(&shop.pool).await.unwrap().is_some());
+    assert!(next_upload_due(&shop.pool).await.unwrap() > Some(Duration::ZERO));
 }

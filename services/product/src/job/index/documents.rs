@@ -19,7 +19,16 @@ const COMPARISON_PAUSE: Duration = Duration::from_secs(600);
 impl Indexer<'_> {
     /// Whether more are due.
     pub(super) async fn write_pending(&mut self) -> Result<bool> {
-        let (ids, tokens) = search::due(self.pool, BATCH).await?;
+        if self.pending_at.is_none_or(|at| at > Instant::now()) {
+            return Ok(false);
+        }
+        let (ids, tokens, next_due) = search::due(self.pool, BATCH).await?;
+        let next_due = if ids.len() >= BATCH {
+            Some(Duration::ZERO)
+        } else {
+            next_due
+        };
+        self.pending_at = next_due.map(|delay| Instant::now() + delay);
         if ids.is_empty() {
             return Ok(false);
         }

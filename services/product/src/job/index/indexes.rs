@@ -47,16 +47,17 @@ impl Indexer<'_> {
             self.rebuilds.with_label_values(&["failed"]).inc_by(u64::from(!is_live));
             *place = None;
         }
-        // This also shows that no later holder of the lease has made one of those that were found.
-        self.save().await?;
         let mut needed = in_use;
         needed.extend(self.progress.building.as_ref().map(|index| &index.name));
         needed.extend(&self.progress.set_aside);
-        for name in found.keys() {
-            if layout::is_of_any_release(name)
-                && !needed.contains(&name)
-                && let Err(error) = self.client.delete(name).await
-            {
+        let is_left_over = |name: &&String| layout::is_of_any_release(name) && !needed.contains(name);
+        let left_over = Vec::from_iter(found.keys().filter(is_left_over).cloned());
+        if self.progress != self.saved || !left_over.is_empty() {
+            // This also shows that no later holder of the lease has made one of those that were found.
+            self.save().await?;
+        }
+        for name in &left_over {
+            if let Err(error) = self.client.delete(name).await {
                 tracing::warn!("search index: {name} is left over: {error}");
             }
         }

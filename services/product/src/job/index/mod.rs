@@ -5,24 +5,34 @@ mod documents;
 mod indexes;
 
 use crate::search::engine::Client;
-use crate::store::search::{self, Progress};
+use crate::store::search::{self, Progress, Tasks};
 use anyhow::{Result, ensure};
 use prometheus::{IntCounterVec, Registry};
 use shop_contract::event::{self, OrderEvent, ProductChanged, StockChanged};
 use shop_contract::stream::{ORDERS, PRODUCTS, STOCK};
 use shop_kit_events::stream::{Projection, Stream};
 use shop_kit_events::{EventMetrics, HandleError, Message};
-use shop_kit_postgres::{Pool, Transaction};
+use shop_kit_postgres::{Pool, StoreError, Transaction};
 use shop_kit_telemetry::counters;
+use shop_kit_wake::{Alarm, Intervals, Job, Woken};
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 const LEASE: Duration = Duration::from_secs(15);
-/// Of renewing the lease, of trying to get it, and of looking at the engine's indexes.
+/// Each round renews the lease, reads the holder's tasks and checks the engine's indexes.
+const ROUND: Duration = Duration::from_secs(5);
+/// The pause after a failure, and between the renewals of the lease during a round that takes too long.
 const CHECK_INTERVAL: Duration = Duration::from_secs(3);
-const IDLE_PAUSE: Duration = Duration::from_millis(250);
+/// Announced when the holder gives the lease up.
+const LEASE_JOB: Job = Job::new("product.index-lease");
+const LEASE_INTERVALS: Intervals = Intervals {
+    poll: CHECK_INTERVAL,
+    sweep: LEASE,
+};
+/// The pause after a write, during which changes gather into a batch.
+const BATCH_PAUSE: Duration = Duration::from_millis(250);
 /// After an order: by then other consumers have counted it, and the orders of a popular product make one write.
 const ORDER_SECONDS: i32 = 10;
 
@@ -70,40 +80,62 @@ impl Projection for Changes {
 
 /// Returns after `stop`. It may be cut off anywhere.
 pub async fn write(client: &Client, pool: &Pool, rebuilds: &IntCounterVec, stop: &CancellationToken) {
-    let holder = Uuid::now_v7();
+    let (holder, mut alarm) = (Uuid::now_v7(), Alarm::new(LEASE_JOB));
     let work = async {
         loop {
-            match search::take_lease(pool, holder, LEASE).await {
-                Ok(Some(progress)) => {
-                    let mut indexer = Indexer {
-                        client,
-                        pool,
-                        rebuilds,
-                        holder,
-                        progress,
-                        red_since: None,
-                        failed_at: None,
-                        categories: String::new(),
-                        comparison: (Instant::now(), Uuid::nil()),
-                    };
-                    tokio::select! {
-                        () = indexer.run() => {}
-                        () = keep_lease(pool, holder) => tracing::warn!("search index: another worker has taken over"),
-                    }
+            let wait = match write_if_free(client, pool, rebuilds, holder).await {
+                Ok(wait) => wait,
+                Err(error) => {
+                    tracing::warn!("search index: {error}");
+                    CHECK_INTERVAL
                 }
-                Ok(None) => {}
-                Err(error) => tracing::warn!("search index: {error}"),
-            }
-            sleep(CHECK_INTERVAL).await;
+            };
+            alarm.sleep(LEASE_INTERVALS, Some(wait)).await;
         }
     };
     stop.run_until_cancelled(work).await;
-    // Else it expires.
-    let _ = tokio::time::timeout(CHECK_INTERVAL, search::keep_lease(pool, holder, Duration::ZERO)).await;
+    // If this fails, the lease expires.
+    let released = tokio::time::timeout(CHECK_INTERVAL, search::keep_lease(pool, holder, Duration::ZERO)).await;
+    if matches!(released, Ok(Ok(true))) {
+        shop_kit_wake::announce(LEASE_JOB);
+    }
 }
 
-/// Returns when another has it.
+/// Takes the lease if it is free, and writes the index until the lease is lost. Returns the time until the next attempt.
+async fn write_if_free(
+    client: &Client,
+    pool: &Pool,
+    rebuilds: &IntCounterVec,
+    holder: Uuid,
+) -> Result<Duration, StoreError> {
+    let wait = search::lease_wait(pool, holder).await?;
+    if !wait.is_zero() {
+        return Ok(wait);
+    }
+    if let Some(progress) = search::take_lease(pool, holder, LEASE).await? {
+        let mut indexer = Indexer {
+            client,
+            pool,
+            rebuilds,
+            holder,
+            alarm: Alarm::new(search::JOB),
+            saved: progress.clone(),
+            progress,
+            pending_at: None,
+            red_since: None,
+            failed_at: None,
+            categories: String::new(),
+            comparison: (Instant::now(), Uuid::nil()),
+        };
+        indexer.run().await;
+        tracing::warn!("search index: another worker has taken over");
+    }
+    Ok(CHECK_INTERVAL)
+}
+
+/// Renews the lease once a round has taken longer than usual. Returns when another worker has the lease.
 async fn keep_lease(pool: &Pool, holder: Uuid) {
+    sleep(ROUND + Duration::from_secs(1)).await;
     while search::keep_lease(pool, holder, LEASE).await.unwrap_or(true) {
         sleep(CHECK_INTERVAL).await;
     }
@@ -114,7 +146,12 @@ struct Indexer<'a> {
     pool: &'a Pool,
     rebuilds: &'a IntCounterVec,
     holder: Uuid,
+    alarm: Alarm,
     progress: Progress,
+    /// The progress that the database has.
+    saved: Progress,
+    /// When the next pending product is due, as far as this worker knows.
+    pending_at: Option<Instant>,
     red_since: Option<Instant>,
     /// Of a rebuild.
     failed_at: Option<Instant>,
@@ -125,10 +162,19 @@ struct Indexer<'a> {
 }
 
 impl Indexer<'_> {
+    /// Returns when another worker has the lease.
     async fn run(&mut self) {
-        let mut last_problem = None;
+        let (pool, holder, mut last_problem) = (self.pool, self.holder, None);
         loop {
-            let problem = self.round().await.err().map(|error| format!("{error:#}"));
+            let outcome = match search::renew_lease(pool, holder, LEASE).await {
+                Ok(Some(tasks)) => tokio::select! {
+                    outcome = self.round(tasks) => outcome,
+                    () = keep_lease(pool, holder) => return,
+                },
+                Ok(None) => return,
+                Err(error) => Err(anyhow::Error::from(error)),
+            };
+            let problem = outcome.err().map(|error| format!("{error:#}"));
             if let Some(text) = &problem {
                 if problem != last_problem {
                     tracing::warn!("search index: {text}");
@@ -140,25 +186,30 @@ impl Indexer<'_> {
     }
 
     /// A rebuild that fails does not stop the index in use, nor the other way round.
-    async fn round(&mut self) -> Result<()> {
-        let (rebuilds_asked, categories) = search::wishes(self.pool).await?;
-        if categories != self.categories {
-            (self.categories, self.comparison) = (categories, (Instant::now(), Uuid::nil()));
+    async fn round(&mut self, tasks: Tasks) -> Result<()> {
+        self.pending_at = tasks.next_due.map(|delay| Instant::now() + delay);
+        if tasks.categories != self.categories {
+            (self.categories, self.comparison) = (tasks.categories, (Instant::now(), Uuid::nil()));
         }
         self.check_indexes().await?;
-        self.note_seeded_stock().await?;
+        if self.progress.stock_through != Some(tasks.last_stock_movement) {
+            self.note_seeded_stock().await?;
+        }
         let (mut written, mut built) = (Ok(true), Ok(true));
-        let begun = Instant::now();
-        while begun.elapsed() < CHECK_INTERVAL {
+        let end = Instant::now() + ROUND;
+        while Instant::now() < end {
             if built.is_ok() {
-                built = self.build(rebuilds_asked).await;
+                built = self.build(tasks.rebuilds_asked).await;
+            }
+            if self.alarm.clear() {
+                self.pending_at = Some(Instant::now());
             }
             if written.is_ok() {
                 written = self.write_pending().await;
             }
             if !matches!((&written, &built), (Ok(true), _) | (_, Ok(true))) {
                 self.compare().await?;
-                sleep(IDLE_PAUSE).await;
+                self.sleep_until_needed(end).await;
             }
         }
         if built.is_err() {
@@ -168,9 +219,23 @@ impl Indexer<'_> {
         built.and(written).map(drop)
     }
 
-    async fn save(&self) -> Result<()> {
+    /// Sleeps until products are announced or due, until the comparison continues, or until `end`.
+    async fn sleep_until_needed(&mut self, end: Instant) {
+        sleep(BATCH_PAUSE).await;
+        let comparison_at = self.progress.live.is_some().then_some(self.comparison.0);
+        let until = end
+            .min(self.pending_at.unwrap_or(end))
+            .min(comparison_at.unwrap_or(end));
+        let limit = until.saturating_duration_since(Instant::now());
+        if self.alarm.sleep_at_most(limit).await == Woken::Announced {
+            self.pending_at = Some(Instant::now());
+        }
+    }
+
+    async fn save(&mut self) -> Result<()> {
         let is_held = search::save(self.pool, self.holder, &self.progress).await?;
         ensure!(is_held, "another worker has taken over");
+        self.saved = self.progress.clone();
         Ok(())
     }
 }
