@@ -1,5 +1,4 @@
-//! What confirmed orders add to the counts that recommendations are computed from. In: orders. Out: sums, in the order of
-//! their keys, so that two workers lock rows in one order. Pure.
+//! What confirmed orders add to the counts that recommendations are computed from. In: orders. Out: sums. Pure.
 
 use jiff::Timestamp;
 use shop_contract::event::OrderEvent;

@@ -3,7 +3,7 @@
 use crate::best_sellers::BestSellers;
 use crate::config::{ApiConfig, WorkConfig};
 use crate::http::click::Clicks;
-use crate::job::gauges::{self, Gauges};
+use crate::job::gauges::Gauges;
 use crate::router::{AppState, router};
 use crate::{MIGRATIONS_TABLE, job, migrator};
 use axum::Router;
@@ -13,7 +13,6 @@ use prometheus::Registry;
 use shop_contract::stream::CLICKS;
 use shop_kit_events::EventMetrics;
 use shop_kit_postgres::DatabaseSettings;
-use shop_kit_process::run_periodically;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -40,10 +39,9 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
             config.catalog.pool(),
             Gauges::new(registry, config.broker.stream.is_some())?,
         );
-        let measure = run_periodically("gauges", gauges::EVERY, &stop, || gauges.refresh(&pool));
         tokio::join!(
             job::work::work(pool.clone(), config.broker, metrics, stop.clone()),
-            stop.run_until_cancelled(measure),
+            stop.run_until_cancelled(gauges.run(&pool)),
         );
         Ok(())
     }

@@ -80,24 +80,27 @@ impl Tally {
 
     /// Under `analytics::lock`.
     pub async fn count(&self, transaction: &mut Transaction) -> Result<(), StoreError> {
-        let (mut sums, mut confirmed, mut customers) = (HourlySums::default(), Vec::new(), Vec::new());
+        let (mut by_consumer, mut keys) = (BTreeMap::new(), Vec::new());
         for (step, reached) in &self.steps {
-            let ids: Vec<Uuid> = reached.keys().copied().collect();
-            for id in record_new_events(transaction, &TABLES, &consumer(*step), &ids).await? {
-                let Reached { at, order } = &reached[&id];
-                let reason = order.as_ref().and_then(|order| order.cancel_reason);
-                sums.add_step(*at, *step, reason.filter(|_| *step == FunnelStep::Cancelled));
-                if let (FunnelStep::Confirmed, Some(order)) = (step, order) {
-                    sums.add_sale(*at, order);
-                    confirmed.push(id);
-                    customers.push((order.user_id, cohorts::month_of(*at)));
-                }
+            let name = consumer(*step);
+            keys.extend(reached.keys().map(|id| (name.clone(), *id)));
+            by_consumer.insert(name, *step);
+        }
+        let (mut sums, mut refunded, mut customers) = (HourlySums::default(), Vec::new(), Vec::new());
+        for new in analytics::record_steps(transaction, keys).await? {
+            let step = by_consumer[&new.consumer];
+            let Reached { at, order } = &self.steps[&step][&new.id];
+            let reason = order.as_ref().and_then(|order| order.cancel_reason);
+            sums.add_step(*at, step, reason.filter(|_| step == FunnelStep::Cancelled));
+            if let (FunnelStep::Confirmed, Some(order)) = (step, order) {
+                sums.add_sale(*at, order);
+                refunded.extend(new.has_refunds.then_some(new.id));
+                customers.push((order.user_id, cohorts::month_of(*at)));
             }
         }
-        self.count_refunds(transaction, confirmed, &mut sums).await?;
-        cohorts::add(transaction, customers).await?;
+        self.count_refunds(transaction, refunded, &mut sums).await?;
         if sums != HourlySums::default() {
-            analytics::add(transaction, &sums).await?;
+            analytics::add(transaction, &sums, customers).await?;
         }
         Ok(())
     }

@@ -6,10 +6,16 @@ use crate::store::{analytics, cohorts, model};
 use jiff::Timestamp;
 use prometheus::{GaugeVec, Opts, Registry};
 use shop_kit_postgres::{Pool, StoreError};
+use shop_kit_wake::{Alarm, Intervals};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-pub const EVERY: Duration = Duration::from_secs(15);
+/// The shortest time between two refreshes.
+const PAUSE: Duration = Duration::from_secs(15);
+const INTERVALS: Intervals = Intervals {
+    poll: PAUSE,
+    sweep: Duration::from_secs(120),
+};
 const DAY: i64 = 86_400;
 const NO_LABELS: &[&str] = &[];
 
@@ -62,6 +68,20 @@ impl Gauges {
                 &["age"],
             )?,
         })
+    }
+
+    /// Refreshes the gauges after each change. Never returns, and can be cancelled at any point.
+    pub async fn run(&self, pool: &Pool) {
+        let mut alarm = Alarm::new(analytics::GAUGES);
+        loop {
+            alarm.clear();
+            let mut due = None;
+            if let Err(error) = self.refresh(pool).await {
+                tracing::warn!("gauges: {error}");
+                due = Some(PAUSE);
+            }
+            tokio::join!(tokio::time::sleep(PAUSE), alarm.sleep(INTERVALS, due));
+        }
     }
 
     pub async fn refresh(&self, pool: &Pool) -> Result<(), StoreError> {

@@ -20,6 +20,9 @@ pub struct AnalyticsProjection;
 
 impl Projection for AnalyticsProjection {
     async fn apply(&self, transaction: &mut Transaction, batch: &[Message]) -> Result<(), HandleError> {
+        if !batch.iter().any(|message| is_used(&message.kind)) {
+            return Ok(());
+        }
         let mut tally = Tally::since(Timestamp::now() - REMEMBERED);
         let (mut counted, mut views, mut seen) = (Vec::new(), Vec::new(), HashSet::new());
         analytics::lock(transaction).await?;
@@ -47,4 +50,11 @@ impl Projection for AnalyticsProjection {
         clicks::add(transaction, counted).await?;
         Ok(viewed::add(transaction, views).await?)
     }
+}
+
+/// A batch without such events needs no lock.
+fn is_used(kind: &str) -> bool {
+    ANALYTICS_WORK.routing_keys.contains(&kind)
+        || CLICK_KINDS.contains(&kind)
+        || [USER_MERGED, USER_DELETED].contains(&kind)
 }

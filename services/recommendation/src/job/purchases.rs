@@ -1,14 +1,13 @@
-//! Counts confirmed orders for recommendations, a batch in one transaction. The inbox holds the order's id, not the event's:
+//! Counts confirmed orders for recommendations, a batch in one statement. The inbox holds the order's id, not the event's:
 //! each order counts once, also when its confirmation is sent again as another event.
 
 use super::time;
-use crate::TABLES;
 use crate::purchases::PurchaseCounts;
-use crate::store::{analytics, pairs, recent, sales, viewed};
-use shop_contract::event::{AccountEvent, OrderEvent, RECOMMENDATION_WORK, USER_DELETED};
-use shop_kit_events::{HandleError, Handler, Message, record_new_events};
+use crate::store::{analytics, purchases, recent, viewed};
+use shop_contract::event::{AccountEvent, OrderEvent, USER_DELETED};
+use shop_kit_events::{HandleError, Handler, Message};
 use shop_kit_postgres::Pool;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use uuid::Uuid;
 
@@ -51,34 +50,21 @@ impl Handler for PurchaseHandler {
 
 impl PurchaseHandler {
     async fn count(&self, batch: Vec<&Message>) -> Result<(), HandleError> {
-        let mut orders = Vec::with_capacity(batch.len());
+        let mut orders = BTreeMap::new();
         for message in batch {
             let order: OrderEvent = message.read()?;
             let placed_at = time(&order.placed_at)?;
             if !order.synthetic {
-                orders.push((order, placed_at));
+                let mut counts = PurchaseCounts::default();
+                counts.add(&order, placed_at);
+                // An order may be in the batch twice.
+                orders.entry(order.order_id).or_insert(counts);
             }
         }
-        if orders.is_empty() {
-            return Ok(());
+        if !orders.is_empty() {
+            let products = purchases::add(&self.pool, &orders).await?;
+            self.unpruned.add(products);
         }
-        let ids: Vec<Uuid> = orders.iter().map(|(order, _)| order.order_id).collect();
-        let mut transaction = self.pool.begin().await?;
-        let mut new = record_new_events(&mut transaction, &TABLES, RECOMMENDATION_WORK.name, &ids).await?;
-        let mut counts = PurchaseCounts::default();
-        for (order, placed_at) in &orders {
-            // Removed, because an order may be in the batch twice.
-            if new.remove(&order.order_id) {
-                counts.add(order, *placed_at);
-            }
-        }
-        if !counts.products.is_empty() {
-            pairs::add(&mut transaction, &counts).await?;
-            sales::add(&mut transaction, &counts).await?;
-            recent::add(&mut transaction, &counts).await?;
-        }
-        transaction.commit().await?;
-        self.unpruned.add(counts.products.into_keys());
         Ok(())
     }
 }

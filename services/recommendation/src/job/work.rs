@@ -3,8 +3,8 @@
 use crate::job::analytics::AnalyticsHandler;
 use crate::job::projection::{AnalyticsProjection, TOPICS};
 use crate::job::purchases::{PurchaseHandler, Unpruned};
-use crate::job::sweep::{EVERY, sweep};
-use crate::job::training::{LOOK_EVERY, learn, train_if_due};
+use crate::job::sweep::{PRUNE_EVERY, SWEEP_EVERY, prune, sweep};
+use crate::job::training;
 use shop_contract::event::{ANALYTICS_WORK, RECOMMENDATION_WORK};
 use shop_kit_events::{Broker, Consumer, EventMetrics};
 use shop_kit_postgres::Pool;
@@ -20,15 +20,15 @@ pub async fn work(pool: Pool, broker: Broker, metrics: EventMetrics, stop: Cance
     let analytics = AnalyticsHandler { pool: pool.clone() };
     let purchases = Consumer::new(RECOMMENDATION_WORK, broker.clone(), purchases, stop.clone());
     let analytics = Consumer::new(ANALYTICS_WORK, broker.clone(), analytics, stop.clone());
-    // After midnight it has a whole day to remove.
-    let sweep = || async {
-        stop.run_until_cancelled(sweep(&pool, unpruned.take()))
+    let prune = || async {
+        stop.run_until_cancelled(prune(&pool, unpruned.take()))
             .await
             .unwrap_or(Ok(()))
     };
+    // After midnight it has a whole day to remove.
+    let sweep = || async { stop.run_until_cancelled(sweep(&pool)).await.unwrap_or(Ok(())) };
     let streamed = async {
         let Some(stream) = &broker.stream else { return };
-        let train = || train_if_due(&pool, learn(stream), &stop);
         tokio::join!(
             stream.follow(
                 "analytics",
@@ -39,13 +39,14 @@ pub async fn work(pool: Pool, broker: Broker, metrics: EventMetrics, stop: Cance
                 &metrics,
                 &stop
             ),
-            run_periodically("training", LOOK_EVERY, &stop, train),
+            training::work(&pool, stream, &stop),
         );
     };
     tokio::join!(
         Box::pin(streamed),
         purchases.metrics(metrics.clone()).linger().run(),
         analytics.metrics(metrics.clone()).linger().run(),
-        run_periodically("sweep", EVERY, &stop, sweep),
+        run_periodically("pruning", PRUNE_EVERY, &stop, prune),
+        run_periodically("sweep", SWEEP_EVERY, &stop, sweep),
     );
 }

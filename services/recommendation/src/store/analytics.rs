@@ -1,51 +1,89 @@
 //! Sales and the funnel by hour.
 
+use super::cohorts;
 use crate::analytics::{FunnelStep, HourlySums};
 use shop_contract::api::recommendation::{CLICK_ADDED_TO_CART, CLICK_VIEWED, FunnelCounts, HourlyFunnel, HourlySales};
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction, parsed};
-use sqlx::Row;
+use shop_kit_wake::Job;
 use sqlx::postgres::PgRow;
+use sqlx::{AssertSqlSafe, Row};
+use uuid::Uuid;
+
+/// Announced when the figures behind the gauges may have changed.
+pub const GAUGES: Job = Job::new("recommendation.gauges");
 
 /// One writer at a time: refunds and cohorts are read before they are changed. All would wait for this hour's row anyway.
+/// The commit wakes the gauges.
 pub async fn lock(transaction: &mut Transaction) -> Result<(), StoreError> {
+    transaction.after_commit(|| shop_kit_wake::announce(GAUGES));
     let lock = "select pg_advisory_xact_lock(hashtextextended('analytics', 0))";
     transaction.execute(lock).await.map(drop)
 }
 
-pub async fn add(transaction: &mut Transaction, sums: &HourlySums) -> Result<(), StoreError> {
-    let hours: Vec<i64> = sums.sales.keys().map(|(hour, _)| *hour).collect();
-    let currencies: Vec<&str> = sums.sales.keys().map(|(_, currency)| currency.as_str()).collect();
-    let orders: Vec<i64> = sums.sales.values().map(|sum| sum.orders).collect();
-    let items: Vec<i64> = sums.sales.values().map(|sum| sum.items).collect();
-    let revenue_minor: Vec<i64> = sums.sales.values().map(|sum| sum.revenue_minor).collect();
-    let refunded_minor: Vec<i64> = sums.sales.values().map(|sum| sum.refunded_minor).collect();
-    let insert = sqlx::query(
-        "insert into analytics_sales as known (hour, currency, orders, items, revenue_minor, refunded_minor) \
-         select to_timestamp(hour), currency, orders, items, revenue_minor, refunded_minor \
-         from unnest($1::bigint[], $2::text[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[]) \
-         as new (hour, currency, orders, items, revenue_minor, refunded_minor) on conflict (hour, currency) do update set \
-         orders = known.orders + excluded.orders, items = known.items + excluded.items, \
-         revenue_minor = known.revenue_minor + excluded.revenue_minor, refunded_minor = known.refunded_minor + excluded.refunded_minor",
-    );
-    let insert = insert.bind(hours).bind(currencies).bind(orders);
-    transaction
-        .execute(insert.bind(items).bind(revenue_minor).bind(refunded_minor))
-        .await?;
-    add_steps(transaction, sums).await
+/// An order or a customer that the inbox did not have for a consumer.
+pub struct NewStep {
+    pub consumer: String,
+    pub id: Uuid,
+    pub has_refunds: bool,
 }
 
-async fn add_steps(transaction: &mut Transaction, sums: &HourlySums) -> Result<(), StoreError> {
-    let hours: Vec<i64> = sums.funnel.keys().map(|(hour, ..)| *hour).collect();
-    let steps: Vec<String> = sums.funnel.keys().map(|(_, step, _)| step.to_string()).collect();
-    let reasons: Vec<&str> = sums.funnel.keys().map(|(.., reason)| reason.as_str()).collect();
-    let counts: Vec<i64> = sums.funnel.values().copied().collect();
+/// Records orders and customers in the inbox, each for its consumer, and returns those that are new. Only under [`lock`].
+pub async fn record_steps(
+    transaction: &mut Transaction,
+    steps: Vec<(String, Uuid)>,
+) -> Result<Vec<NewStep>, StoreError> {
+    if steps.is_empty() {
+        return Ok(Vec::new());
+    }
+    let (consumers, ids): (Vec<String>, Vec<Uuid>) = steps.into_iter().unzip();
     let insert = sqlx::query(
-        "insert into analytics_funnel as known (hour, step, reason, count) \
-         select to_timestamp(hour), step, reason, count from unnest($1::bigint[], $2::text[], $3::text[], $4::bigint[]) \
-         as new (hour, step, reason, count) \
-         on conflict (hour, step, reason) do update set count = known.count + excluded.count",
+        "insert into recommendation_inbox (consumer, event_id) select * from unnest($1::text[], $2::uuid[]) \
+         on conflict do nothing returning consumer, event_id, \
+         (select true from analytics_refunds where order_id = event_id) is not null as has_refunds",
     );
-    let insert = insert.bind(hours).bind(steps).bind(reasons).bind(counts);
+    let read = |row: &PgRow| {
+        Ok(NewStep {
+            consumer: row.try_get("consumer")?,
+            id: row.try_get("event_id")?,
+            has_refunds: row.try_get("has_refunds")?,
+        })
+    };
+    transaction.fetch_all(insert.bind(consumers).bind(ids), read).await
+}
+
+/// Adds to the sales, the funnel and the cohorts. `customers` holds each buyer with the month of the order.
+pub async fn add(
+    transaction: &mut Transaction,
+    sums: &HourlySums,
+    customers: Vec<(Uuid, i32)>,
+) -> Result<(), StoreError> {
+    let (users, months): (Vec<Uuid>, Vec<i32>) = customers.into_iter().unzip();
+    let statement = format!(
+        "with sales as (insert into analytics_sales as known (hour, currency, orders, items, revenue_minor, refunded_minor) \
+             select to_timestamp(hour), currency, orders, items, revenue_minor, refunded_minor \
+             from unnest($3::bigint[], $4::text[], $5::bigint[], $6::bigint[], $7::bigint[], $8::bigint[]) \
+             as new (hour, currency, orders, items, revenue_minor, refunded_minor) on conflict (hour, currency) do update set \
+             orders = known.orders + excluded.orders, items = known.items + excluded.items, \
+             revenue_minor = known.revenue_minor + excluded.revenue_minor, refunded_minor = known.refunded_minor + excluded.refunded_minor), \
+         funnel as (insert into analytics_funnel as known (hour, step, reason, count) \
+             select to_timestamp(hour), step, reason, count from unnest($9::bigint[], $10::text[], $11::text[], $12::bigint[]) \
+             as new (hour, step, reason, count) \
+             on conflict (hour, step, reason) do update set count = known.count + excluded.count), {}",
+        cohorts::ADD
+    );
+    let insert = sqlx::query(AssertSqlSafe(statement))
+        .bind(users)
+        .bind(months)
+        .bind(Vec::from_iter(sums.sales.keys().map(|(hour, _)| *hour)))
+        .bind(Vec::from_iter(sums.sales.keys().map(|(_, currency)| currency.as_str())))
+        .bind(Vec::from_iter(sums.sales.values().map(|sum| sum.orders)))
+        .bind(Vec::from_iter(sums.sales.values().map(|sum| sum.items)))
+        .bind(Vec::from_iter(sums.sales.values().map(|sum| sum.revenue_minor)))
+        .bind(Vec::from_iter(sums.sales.values().map(|sum| sum.refunded_minor)))
+        .bind(Vec::from_iter(sums.funnel.keys().map(|(hour, ..)| *hour)))
+        .bind(Vec::from_iter(sums.funnel.keys().map(|(_, step, _)| step.to_string())))
+        .bind(Vec::from_iter(sums.funnel.keys().map(|(.., reason)| reason.as_str())))
+        .bind(Vec::from_iter(sums.funnel.values().copied()));
     transaction.execute(insert).await.map(drop)
 }
 

@@ -5,8 +5,8 @@ use jiff::Timestamp;
 use jiff::tz::Offset;
 use shop_contract::api::recommendation::Cohort;
 use shop_kit_postgres::{Pool, StoreError, Transaction};
-use sqlx::Row;
 use sqlx::postgres::PgRow;
+use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
 
 /// Cohorts that are listed, this month's included.
@@ -17,25 +17,25 @@ pub fn month_of(at: Timestamp) -> i32 {
     12 * i32::from(date.year()) + i32::from(date.month()) - 1
 }
 
-/// Customers, each with a month in which they ordered.
-pub async fn add(transaction: &mut Transaction, orders: Vec<(Uuid, i32)>) -> Result<(), StoreError> {
+/// Adds the customers in `$1`, each with the month in `$2` in which they ordered. The text continues a `with` clause.
+pub(super) const ADD: &str = "given as (select coalesce(merged_into, user_id) as user_id, array_agg(month) as months \
+         from unnest($1::uuid[], $2::integer[]) as one (user_id, month) \
+         left join recommendation_former_users using (user_id) group by 1), \
+     changed as (select user_id, known.months as was, array(select distinct unnest(known.months || given.months) order by 1) as months \
+         from given left join analytics_customers as known using (user_id) where (known.months @> given.months) is not true), \
+     saved as (insert into analytics_customers select user_id, months from changed \
+         on conflict (user_id) do update set months = excluded.months) \
+     insert into analytics_cohorts as known select first_month, month, sum(sign) from ( \
+         select months[1], unnest(months), 1 from changed union all select was[1], unnest(was), -1 from changed \
+     ) as change (first_month, month, sign) group by 1, 2 \
+     on conflict (first_month, month) do update set customers = known.customers + excluded.customers";
+
+async fn add(transaction: &mut Transaction, orders: Vec<(Uuid, i32)>) -> Result<(), StoreError> {
     if orders.is_empty() {
         return Ok(());
     }
     let (users, months): (Vec<Uuid>, Vec<i32>) = orders.into_iter().unzip();
-    let upsert = sqlx::query(
-        "with given as (select coalesce(merged_into, user_id) as user_id, array_agg(month) as months \
-             from unnest($1::uuid[], $2::integer[]) as one (user_id, month) \
-             left join recommendation_former_users using (user_id) group by 1), \
-         changed as (select user_id, known.months as was, array(select distinct unnest(known.months || given.months) order by 1) as months \
-             from given left join analytics_customers as known using (user_id) where (known.months @> given.months) is not true), \
-         saved as (insert into analytics_customers select user_id, months from changed \
-             on conflict (user_id) do update set months = excluded.months) \
-         insert into analytics_cohorts as known select first_month, month, sum(sign) from ( \
-             select months[1], unnest(months), 1 from changed union all select was[1], unnest(was), -1 from changed \
-         ) as change (first_month, month, sign) group by 1, 2 \
-         on conflict (first_month, month) do update set customers = known.customers + excluded.customers",
-    );
+    let upsert = sqlx::query(AssertSqlSafe(format!("with {ADD}")));
     transaction.execute(upsert.bind(users).bind(months)).await.map(drop)
 }
 

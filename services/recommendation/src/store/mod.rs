@@ -6,6 +6,7 @@ pub mod clicks;
 pub mod cohorts;
 pub mod model;
 pub mod pairs;
+pub mod purchases;
 pub mod recent;
 pub mod refunds;
 pub mod sales;

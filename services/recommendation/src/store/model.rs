@@ -6,11 +6,14 @@ use crate::model::Model;
 use serde_json::json;
 use shop_contract::api::recommendation::{TrainedModel, Training};
 use shop_kit_postgres::{Pool, StoreError, Time, purge};
+use shop_kit_wake::Job;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use sqlx::{AssertSqlSafe, Row};
 use std::time::Duration;
 use uuid::Uuid;
+
+pub const TRAINING: Job = Job::new("recommendation.training");
 
 /// Products written by one statement.
 const BATCH: usize = 200;
@@ -34,8 +37,17 @@ pub async fn state(pool: &Pool) -> Result<(Training, Option<Time>), StoreError> 
 
 pub async fn request(pool: &Pool) -> Result<(), StoreError> {
     pool.execute("update recommendation_training set due_at = now()")
-        .await
-        .map(drop)
+        .await?;
+    shop_kit_wake::announce(TRAINING);
+    Ok(())
+}
+
+/// The time until a run is due and nobody has the lease, which is zero if one can begin now.
+pub async fn next_run(pool: &Pool) -> Result<Duration, StoreError> {
+    let select =
+        "select extract(epoch from greatest(due_at, leased_until) - now())::float8 from recommendation_training";
+    let seconds: f64 = pool.fetch_one(sqlx::query(select), |row| row.try_get(0)).await?;
+    Ok(Duration::try_from_secs_f64(seconds).unwrap_or_default())
 }
 
 /// The number of a new run, if one is due and nobody has the lease.

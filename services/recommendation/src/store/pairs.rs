@@ -1,8 +1,7 @@
 //! Products bought together: counts that only grow, and the score computed from them when they are read.
 
 use super::FOR_SALE;
-use crate::purchases::PurchaseCounts;
-use shop_kit_postgres::{Pool, StoreError, Transaction};
+use shop_kit_postgres::{Pool, StoreError};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
@@ -13,27 +12,6 @@ const SCORED_PAIRS: i64 = 100;
 /// the two lets a new pair grow.
 const KEPT_PAIRS: i64 = 200;
 const PRUNED_ABOVE: i64 = 400;
-
-pub async fn add(transaction: &mut Transaction, counts: &PurchaseCounts) -> Result<(), StoreError> {
-    let (products, orders): (Vec<Uuid>, Vec<i64>) = counts.products.iter().unzip();
-    let insert = sqlx::query(
-        "insert into recommendation_items as known (product_id, orders) select * from unnest($1::uuid[], $2::bigint[]) \
-         on conflict (product_id) do update set orders = known.orders + excluded.orders",
-    );
-    transaction.execute(insert.bind(products).bind(orders)).await?;
-    let products: Vec<Uuid> = counts.pairs.keys().map(|(product, _)| *product).collect();
-    let others: Vec<Uuid> = counts.pairs.keys().map(|(_, other)| *other).collect();
-    let orders: Vec<i64> = counts.pairs.values().copied().collect();
-    let insert = sqlx::query(
-        "insert into recommendation_pairs as known (product_id, other_id, orders) \
-         select * from unnest($1::uuid[], $2::uuid[], $3::bigint[]) \
-         on conflict (product_id, other_id) do update set orders = known.orders + excluded.orders",
-    );
-    transaction
-        .execute(insert.bind(products).bind(others).bind(orders))
-        .await
-        .map(drop)
-}
 
 /// Products for sale that were bought with any of `products`, without those in `excluded`: best first, with the sum of their scores.
 pub async fn bought_with(

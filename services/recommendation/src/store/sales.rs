@@ -1,31 +1,15 @@
 //! Units sold by day, and the best sellers of the last days.
 
 use super::FOR_SALE;
-use crate::purchases::PurchaseCounts;
-use shop_kit_postgres::{Pool, StoreError, Transaction};
+use shop_kit_postgres::{Pool, StoreError};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
 
 /// Days that count for best sellers, today included.
-const DAYS: i32 = 7;
+pub(super) const DAYS: i32 = 7;
 /// Rows removed by one statement.
 const BATCH: u64 = 1_000;
-
-/// After `pairs::add`, whose locks keep others from the same products. A trigger adds up the days.
-pub async fn add(transaction: &mut Transaction, counts: &PurchaseCounts) -> Result<(), StoreError> {
-    let days: Vec<&str> = counts.sales.keys().map(|(day, _)| day.as_str()).collect();
-    let products: Vec<Uuid> = counts.sales.keys().map(|(_, product)| *product).collect();
-    let quantities: Vec<i64> = counts.sales.values().copied().collect();
-    let insert = sqlx::query(
-        "insert into recommendation_sales as known (day, product_id, quantity) \
-         select day::date, product_id, quantity from unnest($1::text[], $2::uuid[], $3::bigint[]) \
-         as new (day, product_id, quantity) where day::date > (now() at time zone 'utc')::date - $4 \
-         on conflict (day, product_id) do update set quantity = known.quantity + excluded.quantity",
-    );
-    let insert = insert.bind(days).bind(products).bind(quantities).bind(DAYS);
-    transaction.execute(insert).await.map(drop)
-}
 
 /// Products that can be bought, with the units sold, most first.
 pub async fn best_sellers(pool: &Pool, limit: i64) -> Result<Vec<(Uuid, i64)>, StoreError> {

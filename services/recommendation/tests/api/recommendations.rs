@@ -7,7 +7,8 @@ use shop_contract::event::ORDER_CONFIRMED;
 use shop_kit_events::{Handler, Message};
 use shop_recommendation::job::analytics::AnalyticsHandler;
 use shop_recommendation::job::purchases::{PurchaseHandler, Unpruned};
-use shop_recommendation::job::sweep::sweep;
+use shop_recommendation::job::sweep::{prune, sweep};
+use shop_recommendation::store::recent;
 use uuid::Uuid;
 
 fn handler(shop: &Shop) -> PurchaseHandler {
@@ -186,7 +187,7 @@ async fn best_sellers_are_those_of_seven_days() {
     }
     handle(&shop, &[bought(&[1, 2]), bought(&[1])]).await;
     assert_eq!(best(&shop).await, [(1, 4.0), (2, 3.0), (3, 1.0)]);
-    sweep(&shop.pool, Vec::new()).await.unwrap();
+    sweep(&shop.pool).await.unwrap();
     assert_eq!(best(&shop).await, [(1, 4.0), (2, 1.0)]);
     shop.pool.execute("truncate recommendation_sales").await.unwrap();
     assert_eq!(best(&shop).await, []);
@@ -329,11 +330,27 @@ async fn a_product_with_many_pairs_keeps_the_strongest() {
     .execute(shop.pool.executor())
     .await
     .unwrap();
-    sweep(&shop.pool, vec![product(1), product(2)]).await.unwrap();
+    prune(&shop.pool, vec![product(1), product(2)]).await.unwrap();
     let (count, least): (i64, i64) = sqlx::query_as("select count(*), min(orders) from recommendation_pairs")
         .fetch_one(shop.pool.executor())
         .await
         .unwrap();
     assert_eq!((count, least), (200, 301));
-    sweep(&shop.pool, vec![product(1)]).await.unwrap();
+    prune(&shop.pool, vec![product(1)]).await.unwrap();
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_customer_s_fifty_newest_products_are_kept() {
+    let (shop, user) = (Shop::start().await, Uuid::now_v7());
+    for (day, products) in [(2, 1..=40), (3, 31..=60), (1, 61..=70)] {
+        let line = |n: u128| json!({"product_id": product(n), "quantity": 1, "price_minor": 100});
+        let (lines, placed_at) = (Vec::from_iter(products.map(line)), format!("2026-01-0{day}T00:00:00Z"));
+        let event = json!({"user_id": user, "lines": lines, "placed_at": placed_at});
+        handle(&shop, &[message(ORDER_CONFIRMED, event)]).await;
+    }
+    let newest = Vec::from_iter((31..=60).chain(1..=20).map(product));
+    assert_eq!(recent::of_user(&shop.pool, user).await.unwrap(), newest);
+    let stored = shop.pool.execute("select from recommendation_recent").await.unwrap();
+    assert_eq!(stored, 50);
 }

@@ -10,6 +10,7 @@ use shop_contract::api::Role;
 use shop_kit_events::Message;
 use shop_recommendation::job::training::train_if_due;
 use shop_recommendation::model::Model;
+use shop_recommendation::store::model::next_run;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
@@ -144,6 +145,9 @@ async fn one_worker_trains_at_a_time_and_one_that_lost_its_lease_changes_nothing
     assert_eq!(run(&shop, slow).await["pending"], false);
     assert_eq!(together(&shop, 1).await, [(2, "also_liked".to_owned())]);
     run(&shop, async { panic!("none is due") }).await;
+    assert!(!next_run(&shop.pool).await.unwrap().is_zero());
+    request(&shop).await;
+    assert!(next_run(&shop.pool).await.unwrap().is_zero());
 }
 
 #[tokio::test]
