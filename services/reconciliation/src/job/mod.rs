@@ -3,5 +3,6 @@
 pub mod lost_orders;
 pub mod reconcile;
 pub mod report;
+pub mod rest;
 pub mod scan;
 pub mod work;

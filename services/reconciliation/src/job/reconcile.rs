@@ -64,6 +64,9 @@ pub async fn reconcile_orders(
     limits: &Limits,
     metrics: &ReconciliationMetrics,
 ) -> Result<(CheckedOrders, usize), StoreError> {
+    if ids.is_empty() {
+        return Ok((CheckedOrders::default(), 0));
+    }
     let checked = check_orders(sources, ids, limits).await?;
     let (findings, facts) = (&checked.findings, &checked.facts);
     let objects: Vec<String> = facts.keys().cloned().collect();

@@ -24,6 +24,9 @@ const OPEN_PER_ROUND: i64 = 500;
 const FULL_SCAN_SECONDS: i64 = 600;
 /// For so long a scan that hurries goes on in each round; the others take one step.
 const TURN: Duration = Duration::from_secs(1);
+/// A stock scan that begins this long after the previous one follows a rest. It hurries in its first round, so that the
+/// worker can rest again at once if the catalogue is small.
+const RESTED_SECONDS: i64 = 30;
 
 const ORDER_INVARIANTS: [Invariant; 7] = [
     Invariant::CapturedOnce,
@@ -35,24 +38,36 @@ const ORDER_INVARIANTS: [Invariant; 7] = [
     Invariant::PaymentHasOrder,
 ];
 
-/// Every part is tried, whatever became of the others; returns the first error.
+/// The state of a full scan after its turn.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Scan {
+    Waiting,
+    Unfinished,
+    JustEnded,
+}
+
+/// Every part is tried, whatever became of the others. Returns the first error, or else whether the round has left nothing
+/// for the next one: no order is late, and no scan is unfinished.
 pub async fn run_round(
     sources: &Sources,
     limits: &Limits,
     metrics: &ReconciliationMetrics,
     now_seconds: i64,
-) -> Result<(), StoreError> {
+) -> Result<bool, StoreError> {
     let settled = settled_before(now_seconds, limits);
     let old = "resolved_at < now() - interval '7 days'";
     let results = [
-        reconcile_outboxes(sources, limits).await,
+        reconcile_outboxes(sources, limits).await.map(|()| true),
         late_and_open(sources, limits, metrics).await,
         recent_orders(sources, limits, metrics, settled).await,
         all_orders(sources, limits, metrics, settled).await,
         all_products(sources).await,
-        purge(&sources.payments, "reconciliation_findings", old).await.map(drop),
+        purge(&sources.payments, "reconciliation_findings", old)
+            .await
+            .map(|_| true),
     ];
-    results.into_iter().collect()
+    let done = results.into_iter().collect::<Result<Vec<bool>, StoreError>>()?;
+    Ok(!done.contains(&false))
 }
 
 /// Orders with a smaller id are old enough to be settled: a UUID of version 7 begins with its milliseconds.
@@ -61,7 +76,12 @@ pub fn settled_before(now_seconds: i64, limits: &Limits) -> Uuid {
     Uuid::from_u128(millis << 80)
 }
 
-async fn late_and_open(sources: &Sources, limits: &Limits, metrics: &ReconciliationMetrics) -> Result<(), StoreError> {
+/// Returns whether there was nothing to check.
+async fn late_and_open(
+    sources: &Sources,
+    limits: &Limits,
+    metrics: &ReconciliationMetrics,
+) -> Result<bool, StoreError> {
     let mut orders = sources
         .late_orders(limits.order_seconds, limits.reservation_seconds)
         .await;
@@ -74,54 +94,57 @@ async fn late_and_open(sources: &Sources, limits: &Limits, metrics: &Reconciliat
     if !products.is_empty() {
         reconcile_products(sources, &products).await?;
     }
-    Ok(())
+    Ok(orders.is_empty() && products.is_empty())
 }
 
+/// Returns whether the scan has reached `settled`.
 async fn recent_orders(
     sources: &Sources,
     limits: &Limits,
     metrics: &ReconciliationMetrics,
     settled: Uuid,
-) -> Result<(), StoreError> {
+) -> Result<bool, StoreError> {
     let mut position = cursor::read(&sources.payments, cursor::RECENT_ORDERS).await?.position;
     for _ in 0..RECENT_WINDOWS {
         let window = sources.window(position, settled).await?;
         let (checked, _) = reconcile_orders(sources, &window.ids, limits, metrics).await?;
         if checked.unknown > 0 {
-            return Ok(());
+            return Ok(false);
         }
         position = window.reached.max(position);
         cursor::write(&sources.payments, cursor::RECENT_ORDERS, position, &Sums::default()).await?;
         if window.complete {
-            return finding::set_checked(&sources.payments, &ORDER_INVARIANTS).await;
+            finding::set_checked(&sources.payments, &ORDER_INVARIANTS).await?;
+            return Ok(true);
         }
     }
-    Ok(())
+    Ok(false)
 }
 
+/// Returns whether neither scan is unfinished.
 async fn all_orders(
     sources: &Sources,
     limits: &Limits,
     metrics: &ReconciliationMetrics,
     settled: Uuid,
-) -> Result<(), StoreError> {
+) -> Result<bool, StoreError> {
     let yesterday = Day::of(settled).previous().start();
     let earlier = scan_days(sources, limits, metrics, cursor::EARLIER_DAYS, Uuid::nil()..yesterday).await;
     let latest = scan_days(sources, limits, metrics, cursor::LATEST_DAYS, yesterday..settled).await;
-    if matches!(earlier, Ok(true)) || matches!(latest, Ok(true)) {
+    if matches!(earlier, Ok(Scan::JustEnded)) || matches!(latest, Ok(Scan::JustEnded)) {
         reconcile_money(sources).await?;
     }
-    earlier.and(latest).map(drop)
+    Ok(![earlier?, latest?].contains(&Scan::Unfinished))
 }
 
-/// Returns whether the scan has just ended. Until the next one its position is the largest id.
+/// Between two scans, the position is the largest id.
 async fn scan_days(
     sources: &Sources,
     limits: &Limits,
     metrics: &ReconciliationMetrics,
     name: &str,
     orders: Range<Uuid>,
-) -> Result<bool, StoreError> {
+) -> Result<Scan, StoreError> {
     let (pool, begun) = (&sources.payments, Instant::now());
     loop {
         let cursor = cursor::read(pool, name).await?;
@@ -129,13 +152,13 @@ async fn scan_days(
             if cursor.age_seconds >= FULL_SCAN_SECONDS {
                 cursor::write(pool, name, Uuid::nil(), &Sums::default()).await?;
             }
-            return Ok(false);
+            return Ok(Scan::Waiting);
         }
         let after = Some(cursor.position).filter(|it| !it.is_nil()).unwrap_or(orders.start);
         let window = sources.window(after, orders.end).await?;
         let (checked, _) = reconcile_orders(sources, &window.ids, limits, metrics).await?;
         if checked.unknown > 0 {
-            return Ok(false);
+            return Ok(Scan::Unfinished);
         }
         let (mut sums, first, last) = (checked.sums, Day::of(after), Day::of(window.reached));
         sums.entry(first).or_default().merge(cursor.sums.clone());
@@ -147,12 +170,12 @@ async fn scan_days(
             };
             total::replace_days(pool, first..=last, &sums).await?;
             cursor::write(pool, name, Uuid::max(), &Sums::default()).await?;
-            return Ok(true);
+            return Ok(Scan::JustEnded);
         }
         total::replace_days(pool, first..=last.previous(), &sums).await?;
         cursor::write(pool, name, window.reached, sums.entry(last).or_default()).await?;
         if !hurries(&cursor, begun) {
-            return Ok(false);
+            return Ok(Scan::Unfinished);
         }
     }
 }
@@ -172,17 +195,20 @@ async fn reconcile_money(sources: &Sources) -> Result<(), StoreError> {
     finding::set_checked(&sources.payments, &[Invariant::Money]).await
 }
 
-async fn all_products(sources: &Sources) -> Result<(), StoreError> {
-    let begun = Instant::now();
+/// Returns whether the scan has ended.
+async fn all_products(sources: &Sources) -> Result<bool, StoreError> {
+    let (begun, mut has_rested) = (Instant::now(), false);
     loop {
         let cursor = cursor::read(&sources.payments, cursor::ALL_PRODUCTS).await?;
+        has_rested |= cursor.position.is_nil() && cursor.age_seconds >= RESTED_SECONDS;
         let products = sources.products_after(cursor.position, PRODUCTS_AT_ONCE).await?;
         reconcile_products(sources, &products).await?;
         let complete = products.len() < PRODUCTS_AT_ONCE as usize;
         let next = products.last().copied().filter(|_| !complete).unwrap_or_default();
         cursor::write(&sources.payments, cursor::ALL_PRODUCTS, next, &Sums::default()).await?;
-        if complete || !hurries(&cursor, begun) {
-            return Ok(());
+        let continues = hurries(&cursor, begun) || (has_rested && begun.elapsed() < TURN);
+        if complete || !continues {
+            return Ok(complete);
         }
     }
 }

@@ -71,9 +71,24 @@ impl Sources {
 
     /// Every outbox whose database answers.
     pub async fn outboxes(&self) -> Vec<OutboxFacts> {
-        let shards = self.shards.all();
-        let outboxes = outbox::all(&shards, &self.catalog, &self.payments).into_iter();
-        available(join_all(outboxes.map(|(pool, table)| outbox::read(pool, table))).await)
+        let mut reads = Vec::new();
+        for (pool, tables) in outbox::all(self.shards.all(), &self.catalog, &self.payments) {
+            reads.push(outbox::read(pool, tables));
+        }
+        available(join_all(reads).await)
+    }
+
+    /// The first order of a customer after one ID. The search ends early at any such order before `early_enough`.
+    pub async fn first_order(&self, after: Uuid, early_enough: Uuid) -> Result<Option<Uuid>, StoreError> {
+        let mut first: Option<Uuid> = None;
+        for shard in self.shards.all() {
+            let in_shard = orders::first_of_customers(&shard, after).await?;
+            first = first.into_iter().chain(in_shard).min();
+            if first.is_some_and(|id| id < early_enough) {
+                break;
+            }
+        }
+        Ok(first)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Orders of one shard.
 
-use super::snapshot::{fetch_all, snapshot};
+use super::snapshot::{fetch_ids, select_ids, snapshot};
 use crate::facts::OrderRow;
 use shop_contract::api::{PricedLine, RESERVATION_TTL};
 use shop_kit_postgres::{Shard, StoreError, Time, parsed, parsed_optional};
@@ -62,25 +62,31 @@ fn line(row: &PgRow) -> sqlx::Result<(Uuid, PricedLine)> {
 }
 
 pub(super) async fn between(shard: &Shard, after: Uuid, before: Uuid, limit: i64) -> Result<Vec<Uuid>, StoreError> {
-    let select = sqlx::query("select id from orders where id > $1 and id < $2 order by id limit $3");
+    let select = select_ids("select id from orders where id > $1 and id < $2 order by id limit $3");
     let select = select.bind(after).bind(before).bind(limit);
-    fetch_all(&shard.pool, select, |row| row.try_get("id")).await
+    fetch_ids(&shard.pool, select).await
+}
+
+/// The first order after this ID that is not a synthetic order.
+pub(super) async fn first_of_customers(shard: &Shard, after: Uuid) -> Result<Option<Uuid>, StoreError> {
+    let select = select_ids("select id from orders where id > $1 and not synthetic order by id limit 1");
+    Ok(fetch_ids(&shard.pool, select.bind(after)).await?.pop())
 }
 
 /// The smallest id an order of an attached month can have.
 pub(super) async fn first_attached(shard: &Shard) -> Result<Uuid, StoreError> {
-    let select = sqlx::query(
+    let select = select_ids(
         "select (regexp_match(pg_get_expr(relpartbound, pg_class.oid), 'FROM \\(''([0-9a-f-]+)''\\)'))[1]::uuid as first_id \
          from pg_class join pg_inherits on inhrelid = pg_class.oid where inhparent = 'orders'::regclass \
          order by first_id limit 1",
     );
-    let first = fetch_all(&shard.pool, select, |row| row.try_get("first_id")).await?;
+    let first = fetch_ids(&shard.pool, select).await?;
     Ok(first.first().copied().unwrap_or_default())
 }
 
 /// Orders that have been waiting for their payment or their stock for longer than this.
 pub(super) async fn late(shard: &Shard, seconds: i64) -> Result<Vec<Uuid>, StoreError> {
-    let select = sqlx::query(
+    let select = select_ids(
         "select id from orders where status = 'placed' and not synthetic \
          and created_at < now() - ($1 + case when record ? 'authentication_required' then $3 else 0 end) * interval '1 second' \
          order by id limit $2",
@@ -89,5 +95,5 @@ pub(super) async fn late(shard: &Shard, seconds: i64) -> Result<Vec<Uuid>, Store
         .bind(seconds as f64)
         .bind(LATE_BATCH)
         .bind(RESERVATION_TTL.as_secs_f64());
-    fetch_all(&shard.pool, select, |row| row.try_get("id")).await
+    fetch_ids(&shard.pool, select).await
 }

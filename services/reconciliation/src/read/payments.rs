@@ -1,6 +1,6 @@
 //! Payments and the provider's ledger.
 
-use super::snapshot::{fetch_all, snapshot};
+use super::snapshot::{fetch_ids, select_ids, snapshot};
 use crate::facts::{Ledger, PaymentRow};
 use shop_contract::api::payment::DisputeStatus;
 use shop_kit_postgres::{Pool, StoreError, parsed, parsed_optional};
@@ -86,12 +86,12 @@ fn ledger(row: &PgRow) -> sqlx::Result<(Uuid, Ledger)> {
 }
 
 pub(super) async fn between(pool: &Pool, after: Uuid, before: Uuid, limit: i64) -> Result<Vec<Uuid>, StoreError> {
-    let select = sqlx::query(
+    let select = select_ids(
         "select order_id from ( \
            (select order_id from payments where order_id > $1 and order_id < $2 order by order_id limit $3) union \
            (select distinct order_id from provider_ledger where order_id > $1 and order_id < $2 order by order_id limit $3) \
          ) ids order by order_id limit $3",
     );
     let select = select.bind(after).bind(before).bind(limit);
-    fetch_all(pool, select, |row| row.try_get("order_id")).await
+    fetch_ids(pool, select).await
 }

@@ -1,31 +1,49 @@
-//! Read-only transactions at a primary. A standby may lag, so its answer counts as none.
+//! Read-only transactions and single statements at a primary. A standby may lag, so its answer counts as none.
 
 use shop_kit_postgres::{Pool, StoreError, Transaction};
 use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::Query;
-use sqlx::{Postgres, Row};
+use sqlx::{AssertSqlSafe, Postgres, Row};
+use uuid::Uuid;
 
 /// All statements of the transaction see the same snapshot.
 pub(super) async fn snapshot(pool: &Pool) -> Result<Transaction, StoreError> {
     let mut snapshot = pool.begin_snapshot().await?;
     let in_recovery = sqlx::query("select pg_is_in_recovery()");
     if snapshot.fetch_one(in_recovery, |row| row.try_get(0)).await? {
-        return Err(StoreError::Unavailable {
-            tier: pool.tier().clone(),
-            detail: "a standby answered".to_owned(),
-        });
+        return Err(standby(pool));
     }
     Ok(snapshot)
 }
 
-/// One statement in a snapshot of its own.
+/// Runs one statement, which must return at least one row and have the column `pg_is_in_recovery() as is_standby`.
 pub(super) async fn fetch_all<T>(
     pool: &Pool,
     query: Query<'_, Postgres, PgArguments>,
     read: impl Fn(&PgRow) -> sqlx::Result<T>,
 ) -> Result<Vec<T>, StoreError> {
-    let mut snapshot = snapshot(pool).await?;
-    let rows = snapshot.fetch_all(query, read).await?;
-    snapshot.commit().await?;
-    Ok(rows)
+    let read = move |row: &PgRow| match row.try_get::<bool, _>("is_standby")? {
+        true => Ok(None),
+        false => read(row).map(Some),
+    };
+    let rows: Option<Vec<T>> = pool.fetch_all(query, read).await?.into_iter().collect();
+    rows.ok_or_else(|| standby(pool))
+}
+
+/// Turns a query with one column of IDs into a statement for [`fetch_ids`].
+pub(super) fn select_ids<'q>(select: &'static str) -> Query<'q, Postgres, PgArguments> {
+    let statement = format!("select pg_is_in_recovery() as is_standby, array({select}) as ids");
+    sqlx::query(AssertSqlSafe(statement))
+}
+
+pub(super) async fn fetch_ids(pool: &Pool, query: Query<'_, Postgres, PgArguments>) -> Result<Vec<Uuid>, StoreError> {
+    let mut rows = fetch_all(pool, query, |row| row.try_get::<Vec<Uuid>, _>("ids")).await?;
+    Ok(rows.pop().unwrap_or_default())
+}
+
+fn standby(pool: &Pool) -> StoreError {
+    StoreError::Unavailable {
+        tier: pool.tier().clone(),
+        detail: "a standby answered".to_owned(),
+    }
 }

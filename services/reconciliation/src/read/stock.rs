@@ -1,6 +1,6 @@
 //! Stock and reservations, in the catalogue's database.
 
-use super::snapshot::{fetch_all, snapshot};
+use super::snapshot::{fetch_ids, select_ids, snapshot};
 use crate::facts::{ReservationRow, StockFacts};
 use shop_kit_postgres::{Pool, StoreError, parsed};
 use sqlx::Row;
@@ -62,7 +62,7 @@ fn reservation(row: &PgRow) -> sqlx::Result<(Uuid, ReservationRow)> {
 }
 
 pub(super) async fn between(pool: &Pool, after: Uuid, before: Uuid, limit: i64) -> Result<Vec<Uuid>, StoreError> {
-    let select = sqlx::query(
+    let select = select_ids(
         "select order_id from ( \
            (select order_id from inventory_reservations where order_id > $1 and order_id < $2 order by order_id limit $3) \
            union \
@@ -70,23 +70,23 @@ pub(super) async fn between(pool: &Pool, after: Uuid, before: Uuid, limit: i64) 
          ) ids order by order_id limit $3",
     );
     let select = select.bind(after).bind(before).bind(limit);
-    fetch_all(pool, select, |row| row.try_get("order_id")).await
+    fetch_ids(pool, select).await
 }
 
 /// Orders whose reservation expired longer ago than this and still holds stock.
 pub(super) async fn expired(pool: &Pool, seconds: i64) -> Result<Vec<Uuid>, StoreError> {
-    let select = sqlx::query(
+    let select = select_ids(
         "select order_id from inventory_reservations where state = 'reserved' \
          and expires_at < now() - $1 * interval '1 second' order by expires_at limit $2",
     );
     let select = select.bind(seconds as f64).bind(EXPIRED_BATCH);
-    fetch_all(pool, select, |row| row.try_get("order_id")).await
+    fetch_ids(pool, select).await
 }
 
 pub(super) async fn products_after(pool: &Pool, product: Uuid, limit: i64) -> Result<Vec<Uuid>, StoreError> {
     let select = "select distinct product_id from stock_slots where product_id > $1 order by product_id limit $2";
-    let select = sqlx::query(select).bind(product).bind(limit);
-    fetch_all(pool, select, |row| row.try_get("product_id")).await
+    let select = select_ids(select).bind(product).bind(limit);
+    fetch_ids(pool, select).await
 }
 
 pub(super) async fn levels(pool: &Pool, products: &[Uuid]) -> Result<Vec<StockFacts>, StoreError> {

@@ -3,18 +3,21 @@
 use crate::check::Finding;
 use crate::invariant::Invariant;
 use shop_contract::api::reconciliation;
+use shop_kit_backoff::Backoff;
 use shop_kit_postgres::{Pool, StoreError, Time, parsed};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use std::collections::BTreeMap;
+use std::time::Duration;
 use uuid::Uuid;
 
 /// A younger finding may be work in progress.
 const LASTING_SECONDS: f64 = 60.0;
-/// Between the first two repairs of one finding. Each later pause is twice as long, up to 17 hours: what was in the
-/// way, or lost the event of a repair, may take long to pass, and nobody should have to help afterwards.
-const REPAIR_PAUSE_SECONDS: f64 = 120.0;
-const MAX_DOUBLINGS: i32 = 9;
+/// The pauses between the repairs of one finding. Repairs never stop, because an obstacle can take long to pass and should
+/// need no manual action afterwards.
+const REPAIR_PAUSES: Backoff = Backoff::new(Duration::from_secs(120), Duration::from_secs(17 * 3600));
+/// From this repair on, the pause no longer grows.
+const LONGEST_PAUSE_FROM: u32 = 10;
 
 /// What [`record`] changed.
 pub struct Recorded {
@@ -45,6 +48,14 @@ pub async fn record(pool: &Pool, objects: &[String], findings: &[Finding]) -> Re
            where found.invariant = reconciliation_findings.invariant and found.object = reconciliation_findings.object) \
          returning object",
     );
+    let resolve = resolve.bind(objects).bind(&invariants).bind(&found);
+    if findings.is_empty() {
+        let resolved = pool.fetch_all(resolve, |row| row.try_get("object")).await?;
+        return Ok(Recorded {
+            opened: Vec::new(),
+            resolved,
+        });
+    }
     let mut transaction = pool.begin().await?;
     let read = |row: &PgRow| {
         Ok((
@@ -54,7 +65,6 @@ pub async fn record(pool: &Pool, objects: &[String], findings: &[Finding]) -> Re
     };
     let upsert = upsert.bind(&invariants).bind(&found).bind(details);
     let recorded: Vec<((Invariant, String), bool)> = transaction.fetch_all(upsert, read).await?;
-    let resolve = resolve.bind(objects).bind(&invariants).bind(&found);
     let resolved = transaction.fetch_all(resolve, |row| row.try_get("object")).await?;
     transaction.commit().await?;
     let opened = recorded.into_iter().filter(|(_, opened)| *opened);
@@ -86,19 +96,23 @@ pub async fn open_ids(pool: &Pool, kind: &str, limit: i64) -> Result<Vec<Uuid>, 
         .await
 }
 
+pub async fn any_open(pool: &Pool) -> Result<bool, StoreError> {
+    let select = "select min(first_seen) is not null from reconciliation_findings where resolved_at is null";
+    pool.fetch_one(sqlx::query(select), |row| row.try_get(0)).await
+}
+
 /// True when the finding lasts and its next repair is due; counts the repair.
 pub async fn take_repair(pool: &Pool, finding: &Finding) -> Result<bool, StoreError> {
     let update = sqlx::query(
         "update reconciliation_findings set repairs = repairs + 1, \
-           repair_at = now() + $3 * power(2, least(repairs, $4)) * interval '1 second' \
+           repair_at = now() + ($3::float8[])[least(repairs + 1, cardinality($3::float8[]))] * interval '1 second' \
          where invariant = $1 and object = $2 and resolved_at is null and repair_at <= now() \
-           and first_seen < now() - $5 * interval '1 second'",
+           and first_seen < now() - $4 * interval '1 second'",
     );
     let update = update.bind(finding.invariant.to_string()).bind(&finding.object);
-    let update = update
-        .bind(REPAIR_PAUSE_SECONDS)
-        .bind(MAX_DOUBLINGS)
-        .bind(LASTING_SECONDS);
+    let pauses =
+        Vec::from_iter((1..=LONGEST_PAUSE_FROM).map(|repairs| REPAIR_PAUSES.delay_after(repairs).as_secs_f64()));
+    let update = update.bind(pauses).bind(LASTING_SECONDS);
     Ok(pool.execute(update).await? == 1)
 }
 

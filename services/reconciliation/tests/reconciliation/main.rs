@@ -6,4 +6,5 @@ mod credits;
 mod invariants;
 mod limit;
 mod repairs;
+mod rest;
 mod shop;
