@@ -1,5 +1,5 @@
-//! Decides what becomes of reservations. In: commands, the reservations of their orders and the slots of their products,
-//! all locked. Out: the reservations, movements and slots to write, and an outcome per command. Pure. Commands may come
+//! Decides what becomes of reservations. In: commands, the reservations of their orders and the locked slots of their
+//! products. Out: the reservations, movements and slots to write, and an outcome per command. Pure. Commands may come
 //! twice and in any order; the result is the same.
 
 use crate::reservation::{Allocation, Line, Reservation, State};

@@ -1,6 +1,6 @@
 //! Stock: reserved at checkout, claimed when the order is paid, released when it is not; never more than there is.
-//! Checkouts are reserved in batches by one statement (`batcher`). Everything else, and what that statement leaves, locks
-//! reservations and slots, decides in pure code (`decide`) and writes (`store/execute`).
+//! Checkouts are reserved in batches by one statement (`batcher`). Everything else, and what that statement leaves, reads
+//! the reservations, decides in pure code (`decide`) and writes (`store/execute`).
 
 pub mod batcher;
 pub mod config;

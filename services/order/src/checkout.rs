@@ -1,7 +1,7 @@
 //! A checkout: the lines, their prices, their stock, and then everything at once in the customer's shard. RabbitMQ is
-//! not involved, so orders are accepted while it is down, up to a limit. Two round trips to the database with an idempotency
-//! key, one without, and one more each for a cart and a limit on unpaid orders. Requests with one key may run at the same
-//! time and place one order. See docs/decisions/checkout.md.
+//! not involved, so orders are accepted while it is down, up to a limit. One statement checks the session, takes the
+//! idempotency key and reads the cart, and another writes the order. A limit on unpaid orders adds a third. Requests with
+//! one key may run at the same time and place one order. See docs/decisions/checkout.md.
 
 use crate::SERVICE;
 use crate::lines;
@@ -9,7 +9,7 @@ use crate::quote::{Choices, Quote, quote};
 use crate::router::AppState;
 use crate::stock::OUT_OF_STOCK;
 use crate::store::place::{NewOrder, Outcome, PlaceError, place};
-use crate::store::{IDEMPOTENCY, cart, order};
+use crate::store::{IDEMPOTENCY, order, preflight};
 use crate::unpaid_limit::UnpaidLimit;
 use crate::voucher_limit::VoucherLimit;
 use axum::http::StatusCode;
@@ -18,9 +18,10 @@ use shop_contract::api::pricing::Market;
 use shop_contract::api::{ORDERS, Order, OrderLine, OrderStatus, PlaceOrder};
 use shop_contract::event::{ORDER_PLACED, OrderEvent};
 use shop_contract::{currency, order_number};
+use shop_kit_backoff::Backoff;
 use shop_kit_events::Outgoing;
 use shop_kit_http::{ApiError, RequestId};
-use shop_kit_idempotency::{Ticket, answer, fingerprint, once};
+use shop_kit_idempotency::{Ticket, answer, fingerprint, once_after};
 use shop_kit_postgres::{Shard, StoreError, Time};
 use shop_kit_telemetry::Scope;
 use std::sync::Arc;
@@ -30,11 +31,12 @@ use uuid::Uuid;
 /// A repeated checkout is for the same order for this long. An order's id tells when it was placed, and reconciliation
 /// expects it in its shard three minutes later.
 const SAME_ORDER_SECONDS: i64 = 120;
-/// Before the first look for an order that may have been placed, and twice as long before each further one: a shard that
-/// is slow must not be asked ever more often.
-const FIRST_CHECK_DELAY: Duration = Duration::from_secs(2);
-/// Two minutes later its reservation is left to expire.
-const MAX_CHECKS: u32 = 6;
+/// The delays before the checks for an order that may have been placed. They grow, so that a slow shard is not asked ever
+/// more often.
+const CHECK_DELAYS: Backoff = Backoff::new(Duration::from_secs(3), Duration::from_secs(64));
+/// After this many checks, the reservation is left to expire. Together they take longer than the minute for which
+/// [`Ticket::close`] waits for other requests.
+const MAX_CHECKS: u32 = 7;
 
 /// Without a key an order is not begun to be written after this time: its customer may be told that the shop was too
 /// slow, and order again.
@@ -43,6 +45,8 @@ const WRITE_DEADLINE: Duration = Duration::from_secs(5);
 pub struct Checkout {
     pub state: AppState,
     pub user: Uuid,
+    /// The checkout is refused if this session has ended.
+    pub session: Option<Uuid>,
     pub synthetic: bool,
     pub request: RequestId,
     pub unpaid_limit: Option<UnpaidLimit>,
@@ -56,11 +60,19 @@ impl Checkout {
         let shard = self.state.shards.of_user(self.user)?;
         let fingerprint = fingerprint(ORDERS, &self.body)?;
         let (pool, user) = (shard.pool.clone(), self.user);
-        let work = move |ticket: Option<Arc<Ticket>>| async move { self.place(&shard, ticket).await };
-        once(&pool, IDEMPOTENCY, user, key, fingerprint, work).await
+        let preflight = preflight::of_checkout(self.session, self.body.lines.is_none().then_some(user))?;
+        let work = move |ticket: Option<Arc<Ticket>>, cart: Vec<OrderLine>| async move {
+            self.place(&shard, ticket, cart).await
+        };
+        once_after(&pool, IDEMPOTENCY, user, key, fingerprint, preflight, work).await
     }
 
-    async fn place(&self, shard: &Shard, ticket: Option<Arc<Ticket>>) -> Result<Response, ApiError> {
+    async fn place(
+        &self,
+        shard: &Shard,
+        ticket: Option<Arc<Ticket>>,
+        cart: Vec<OrderLine>,
+    ) -> Result<Response, ApiError> {
         let begun = Instant::now();
         self.state.outbox.check(shard).await?;
         if let Some(limit) = self.unpaid_limit {
@@ -68,7 +80,7 @@ impl Checkout {
         }
         let cart = match &self.body.lines {
             Some(_) => None,
-            None => Some(self.cart(shard).await?),
+            None => Some(self.validate_cart(cart)?),
         };
         let lines = self.body.lines.as_deref().or(cart.as_deref()).unwrap_or_default();
         let (priced, voucher) = self.price(lines).await?;
@@ -140,8 +152,7 @@ impl Checkout {
         Ok(reserved)
     }
 
-    async fn cart(&self, shard: &Shard) -> Result<Vec<OrderLine>, ApiError> {
-        let lines = cart::find(shard, self.user).await?;
+    fn validate_cart(&self, lines: Vec<OrderLine>) -> Result<Vec<OrderLine>, ApiError> {
         if lines.is_empty() {
             return Err(ApiError::invalid_field("/lines", "is missing and the cart is empty"));
         }
@@ -227,8 +238,8 @@ impl Checkout {
             if certain && ticket.is_none() && release().await {
                 return;
             }
-            for look in 0..MAX_CHECKS {
-                tokio::time::sleep(FIRST_CHECK_DELAY * 2_u32.pow(look)).await;
+            for check in 1..=MAX_CHECKS {
+                tokio::time::sleep(CHECK_DELAYS.delay_after(check)).await;
                 match is_placed(&shard, order, ticket.as_deref()).await {
                     Ok(Some(true)) => return,
                     Ok(Some(false)) if release().await => return,

@@ -1,6 +1,7 @@
 //! Whether another service may be called now, and whether a call may be repeated, as Envoy decides that in the gateway.
 
 use shop_contract::policy::CallPolicy;
+use shop_kit_backoff::Backoff;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -62,8 +63,8 @@ impl Call<'_> {
         }
         state.retries += u32::from(self.retries == 0);
         self.retries += 1;
-        let longest = Duration::from_millis(policy.backoff_ms.into()) * u32::from(self.retries.min(2));
-        Some(longest.mul_f64(rand::random()))
+        let first = Duration::from_millis(policy.backoff_ms.into());
+        Some(Backoff::new(first, first * 2).delay_after(self.retries.into()))
     }
 
     pub fn end(self, has_failed: bool, now: Instant) {

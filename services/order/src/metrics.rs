@@ -1,7 +1,7 @@
 //! The worker's metrics of orders.
 
 use crate::progress::Progress;
-use crate::store::order::AGES;
+use crate::store::survey::AGES;
 use prometheus::core::Collector;
 use prometheus::{IntGaugeVec, Opts, Registry};
 
@@ -46,15 +46,15 @@ impl OrderMetrics {
         set(&self.months_ahead, &[&shard.to_string()], months.map(i64::from));
     }
 
-    /// Removes the series of shards that are gone.
-    pub fn retain(&self, exists: impl Fn(u16) -> bool) {
+    /// Removes the series of all other shards.
+    pub fn retain(&self, is_kept: impl Fn(u16) -> bool) {
         let families = [self.unpaid.collect(), self.months_ahead.collect()].concat();
         let series = families.iter().flat_map(|family| family.get_metric());
         let labels = series
             .flat_map(|series| series.get_label())
             .filter(|label| label.name() == "shard");
         let shards = labels.filter_map(|label| label.value().parse().ok());
-        for shard in shards.filter(|shard| !exists(*shard)) {
+        for shard in shards.filter(|shard| !is_kept(*shard)) {
             self.set_unpaid(shard, None);
             self.set_months_ahead(shard, None);
         }

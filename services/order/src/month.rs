@@ -3,6 +3,8 @@
 //! See docs/decisions/order-partitions.md.
 
 use std::fmt;
+use std::ops::RangeInclusive;
+use uuid::Uuid;
 
 /// Partitions are created so many months before their first order.
 const MONTHS_AHEAD: i32 = 3;
@@ -31,6 +33,18 @@ impl Month {
     pub fn plus(self, months: i32) -> Self {
         Self(self.0 + months)
     }
+
+    /// The IDs that belong to this month's partition. Returns `None` for a month that no ID can have.
+    pub fn ids(self) -> Option<RangeInclusive<Uuid>> {
+        let last = self.plus(1).first_id()?.checked_sub(1)?;
+        Some(Uuid::from_u128(self.first_id()?)..=Uuid::from_u128(last))
+    }
+
+    /// A UUIDv7 begins with its milliseconds since 1970.
+    fn first_id(self) -> Option<u128> {
+        let start: jiff::Timestamp = format!("{self}T00:00:00Z").parse().ok()?;
+        Some(u128::try_from(start.as_millisecond()).ok()? << 80)
+    }
 }
 
 /// The first day, as Postgres reads it.
@@ -44,6 +58,12 @@ impl fmt::Display for Month {
 pub fn to_create(existing: &[Month], current: Month) -> Vec<Month> {
     let wanted = (0..=MONTHS_AHEAD).map(|months| current.plus(months));
     wanted.filter(|month| !existing.contains(month)).collect()
+}
+
+/// How many of the months after `current` have partitions, without a gap.
+pub fn months_ahead(existing: &[Month], current: Month) -> i32 {
+    let ahead = (1..).take_while(|months| existing.contains(&current.plus(*months)));
+    ahead.last().unwrap_or_default()
 }
 
 /// Months older than `keep` full ones; none without it.
@@ -78,6 +98,14 @@ mod tests {
         assert_eq!(at("2026-11-30T23:59:59.999Z"), month(2026, 11));
         assert_eq!(at("2026-12-01T00:00:00Z"), month(2026, 12));
         assert_eq!(at("2026-12-01T00:30:00+01:00"), month(2026, 11));
+    }
+
+    #[test]
+    fn a_month_has_the_ids_of_its_partition() {
+        let ids = month(2026, 12).ids().unwrap();
+        assert_eq!(ids.start().to_string(), "01a22ee6-b000-0000-0000-000000000000");
+        assert_eq!(ids.end().to_string(), "01a2ce8b-d3ff-ffff-ffff-ffffffffffff");
+        assert_eq!(month(1969, 12).ids(), None);
     }
 
     #[test]

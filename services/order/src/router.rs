@@ -23,8 +23,9 @@ use std::time::Duration;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Idle connections to other services are closed after it.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
+/// Idle connections to other services are closed after this time. It is longer than the interval of synthetic orders,
+/// so that those need no DNS lookup and no TLS handshake.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(150);
 
 #[derive(Clone, FromRef)]
 pub struct AppState {

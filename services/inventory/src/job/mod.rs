@@ -1,5 +1,6 @@
 //! What the worker runs, and the seed command.
 
+pub mod housekeeping;
 pub mod saga;
 pub mod seed;
 pub mod sweep;

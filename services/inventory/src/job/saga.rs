@@ -1,16 +1,15 @@
-//! The stock's part of the saga: a paid order claims what it holds, a cancelled one gives it back. A batch of events is one
-//! transaction: the inbox drops what was handled before, the rest is executed, and the events that follow go into the
+//! The stock's part of the saga: a paid order claims what it holds, a cancelled one gives it back. A batch of events is
+//! executed atomically: the inbox drops what was handled before, the rest is executed, and the events that follow go into the
 //! outbox. Test orders are claimed at once and touch no stock.
 
 use crate::decide::{Command, Outcome};
 use crate::reservation::Line;
-use crate::store::TABLES;
-use crate::store::execute::{conflict, finish, prepare};
+use crate::store::execute::{Task, execute};
 use shop_contract::event::{
-    CreditEvent, INVENTORY_WORK, ORDER_CANCELLED, ORDER_CREDITED, OrderEvent, PAYMENT_AUTHORIZED, PaymentEvent,
-    STOCK_CLAIMED, STOCK_REJECTED, StockEvent,
+    CreditEvent, ORDER_CANCELLED, ORDER_CREDITED, OrderEvent, PAYMENT_AUTHORIZED, PaymentEvent, STOCK_CLAIMED,
+    STOCK_REJECTED, StockEvent,
 };
-use shop_kit_events::{HandleError, Handler, Message, Outgoing, append_all, record_new_events};
+use shop_kit_events::{HandleError, Handler, Message, Outgoing};
 use shop_kit_postgres::{Pool, Time};
 use shop_kit_telemetry::Scope;
 use uuid::Uuid;
@@ -30,24 +29,27 @@ struct Notice {
 impl Handler for Saga {
     async fn handle(&self, batch: &[Message]) -> Result<(), HandleError> {
         let notices: Result<Vec<Notice>, HandleError> = batch.iter().map(notice).collect();
-        let mut notices = notices?;
-        let ids: Vec<Uuid> = notices.iter().map(|notice| notice.event).collect();
-        let mut transaction = self.pool.begin().await?;
-        let mut new = record_new_events(&mut transaction, &TABLES, INVENTORY_WORK.name, &ids).await?;
-        notices.retain(|notice| new.remove(&notice.event));
-        let (tests, notices): (Vec<Notice>, Vec<Notice>) = notices.into_iter().partition(|notice| notice.synthetic);
-        let commands: Vec<Command> = notices.iter().map(|notice| notice.command.clone()).collect();
-        let decision = prepare(&mut transaction, &commands).await?;
-        let decided = notices.iter().zip(&decision.outcomes);
-        let paid = tests
-            .iter()
-            .filter(|test| matches!(test.command, Command::Claim { .. }));
-        let decided = decided.chain(paid.map(|test| (test, &Outcome::Claimed)));
-        let events: Vec<Outgoing> = decided.filter_map(|(notice, outcome)| event(notice, outcome)).collect();
-        append_all(&mut transaction, &TABLES, &events).await?;
-        let finished = finish(&mut transaction, decision).await?;
-        finished.ok_or_else(|| conflict(&self.pool))?;
-        Ok(transaction.commit().await?)
+        let notices = notices?;
+        execute(&self.pool, notices.as_slice()).await?;
+        Ok(())
+    }
+}
+
+impl Task for Notice {
+    fn command(&self) -> Option<&Command> {
+        (!self.synthetic).then_some(&self.command)
+    }
+
+    fn event(&self) -> Option<Uuid> {
+        Some(self.event)
+    }
+
+    fn reply(&self, outcome: Option<&Outcome>) -> Option<Outgoing> {
+        match (outcome, &self.command) {
+            (Some(outcome), _) => event(self, outcome),
+            (None, Command::Claim { .. }) => event(self, &Outcome::Claimed),
+            (None, _) => None,
+        }
     }
 }
 

@@ -1,14 +1,25 @@
-//! Releases what orders hold that were not paid in time, and deletes old rows. Any number of workers may do so: each takes
-//! rows that no other has locked.
+//! Releases the stock of orders that were not paid in time. One worker does so when the next reservation is due, and the
+//! result is the same if several do.
 
-use crate::decide::Command;
-use crate::store::execute::{conflict, finish, prepare};
-use crate::store::{IDEMPOTENCY, reservation};
+use crate::decide::{Command, Outcome};
+use crate::store::execute::execute;
+use crate::store::reservation;
 use prometheus::{IntGauge, Registry};
+use shop_kit_backoff::Backoff;
 use shop_kit_postgres::{Pool, StoreError};
+use shop_kit_wake::{Alarm, Job};
+use std::time::{Duration, Instant};
+use tokio_util::sync::CancellationToken;
 
-/// Reservations in one transaction, few enough that checkouts wait only briefly for their slots.
+const EXPIRY: Job = Job::new("inventory.expiry");
+/// Reservations in one statement, few enough that checkouts wait only briefly for their slots.
 const BATCH: i64 = 50;
+/// Reservations that become due within this time expire together.
+const SHORTEST_SLEEP: Duration = Duration::from_secs(5);
+/// A new reservation lasts much longer than this, so it needs no announcement.
+const LONGEST_SLEEP: Duration = Duration::from_secs(60);
+/// The other workers check this often, in case the owner is broken. Reconciliation reports a reservation only later.
+const BACKUP_INTERVAL: Duration = Duration::from_secs(180);
 
 /// Reservations that are due and still hold stock.
 pub fn due_gauge(registry: &Registry) -> prometheus::Result<IntGauge> {
@@ -20,39 +31,56 @@ pub fn due_gauge(registry: &Registry) -> prometheus::Result<IntGauge> {
     Ok(gauge)
 }
 
-pub async fn expire_due(pool: &Pool, due: &IntGauge) -> Result<(), StoreError> {
-    expire(pool).await?;
-    due.set(reservation::count_due(pool).await?);
-    Ok(())
-}
-
-/// Expires all that are due; returns how many there were.
-pub async fn expire(pool: &Pool) -> Result<usize, StoreError> {
-    let mut expired = 0;
+pub async fn expire_until_stopped(pool: &Pool, overdue: &IntGauge, stop: &CancellationToken) {
+    let (alarm, mut backoff) = (Alarm::new(EXPIRY), Backoff::new(SHORTEST_SLEEP, LONGEST_SLEEP));
+    let mut checked_at: Option<Instant> = None;
     loop {
-        match expire_batch(pool).await? {
-            0 => return Ok(expired),
-            batch => expired += batch,
+        let delay = if alarm.is_owner() || checked_at.is_none_or(|at| at.elapsed() >= BACKUP_INTERVAL) {
+            checked_at = Some(Instant::now());
+            match expire_due(pool, overdue).await {
+                Ok(delay) => {
+                    backoff.reset();
+                    delay
+                }
+                Err(error) => {
+                    tracing::warn!("expiry of reservations: {error}");
+                    backoff.next_delay()
+                }
+            }
+        } else {
+            overdue.set(0);
+            LONGEST_SLEEP
+        };
+        if stop.run_until_cancelled(tokio::time::sleep(delay)).await.is_none() {
+            return;
         }
     }
 }
 
-async fn expire_batch(pool: &Pool) -> Result<usize, StoreError> {
-    let mut transaction = pool.begin().await?;
-    let due = reservation::lock_due(&mut transaction, BATCH).await?;
-    if due.is_empty() {
-        return Ok(0);
+/// Returns the time until the next check. This takes one statement if nothing is due.
+pub async fn expire_due(pool: &Pool, overdue: &IntGauge) -> Result<Duration, StoreError> {
+    let mut expiry = reservation::expiry(pool).await?;
+    if expiry.overdue > 0 {
+        // The gauge keeps this value if the expiry fails.
+        overdue.set(expiry.overdue);
+        expire(pool).await?;
+        expiry = reservation::expiry(pool).await?;
     }
-    let commands: Vec<Command> = due.iter().map(|order| Command::Expire { order: *order }).collect();
-    let decision = prepare(&mut transaction, &commands).await?;
-    let finished = finish(&mut transaction, decision).await?;
-    finished.ok_or_else(|| conflict(pool))?;
-    transaction.commit().await?;
-    Ok(due.len())
+    overdue.set(expiry.overdue);
+    let delay = expiry.next_in.unwrap_or(LONGEST_SLEEP);
+    Ok(delay.clamp(SHORTEST_SLEEP, LONGEST_SLEEP))
 }
 
-/// Old reservations and idempotency keys; the relay purges the events.
-pub async fn purge(pool: &Pool) -> Result<(), StoreError> {
-    reservation::purge(pool).await?;
-    shop_kit_idempotency::purge(pool, IDEMPOTENCY).await.map(drop)
+/// Expires all reservations that are due, and returns how many this call has expired.
+pub async fn expire(pool: &Pool) -> Result<usize, StoreError> {
+    let mut expired = 0;
+    loop {
+        let due = reservation::due(pool, BATCH).await?;
+        if due.is_empty() {
+            return Ok(expired);
+        }
+        let commands: Vec<Command> = due.into_iter().map(|order| Command::Expire { order }).collect();
+        let outcomes = execute(pool, commands.as_slice()).await?;
+        expired += outcomes.iter().filter(|outcome| **outcome == Outcome::Released).count();
+    }
 }

@@ -1,12 +1,15 @@
 //! SQL of this service, one file per noun or operation. Transactions lock in one order, so that they cannot deadlock: first
-//! reservations by order id, then slots by product and slot; new reservations are inserted last.
+//! reservations by order id, then slots by product and slot. They then insert new reservations, and inbox entries last.
 
 pub mod change;
 pub mod execute;
 pub mod movement;
 pub mod reservation;
 pub mod reserve;
+pub mod save;
 pub mod slot;
+pub mod snapshot;
+pub mod survey;
 
 use shop_kit_events::Tables;
 

@@ -1,6 +1,5 @@
 //! The ledger, `stock_movements`: every change of what is on hand. Rows are only added.
 
-use crate::decide::Movement;
 use shop_contract::api::inventory::{MovementKind, StockMovement};
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction, parsed};
 use sqlx::Row;
@@ -14,26 +13,6 @@ const BALANCED_AT_ONCE: i64 = 5_000;
 pub struct Entry {
     pub id: i64,
     pub movement: StockMovement,
-}
-
-pub async fn append(transaction: &mut Transaction, movements: &[Movement]) -> Result<(), StoreError> {
-    if movements.is_empty() {
-        return Ok(());
-    }
-    let query = sqlx::query(
-        "insert into stock_movements (product_id, order_id, kind, quantity) \
-         select * from unnest($1::uuid[], $2::uuid[], $3::text[], $4::integer[])",
-    )
-    .bind(movements.iter().map(|movement| movement.product).collect::<Vec<_>>())
-    .bind(movements.iter().map(|movement| movement.order).collect::<Vec<_>>())
-    .bind(
-        movements
-            .iter()
-            .map(|movement| movement.kind.to_string())
-            .collect::<Vec<_>>(),
-    )
-    .bind(movements.iter().map(|movement| movement.quantity).collect::<Vec<_>>());
-    transaction.execute(query).await.map(drop)
 }
 
 /// A movement that belongs to no order.

@@ -1,59 +1,25 @@
 //! Rows of `inventory_reservations`.
 
 use crate::reservation::{Allocation, Reservation};
-use shop_contract::api::RESERVATION_TTL;
-use shop_kit_postgres::{Pool, StoreError, Time, Transaction, parsed};
+use shop_kit_postgres::{Pool, StoreError, parsed};
 use sqlx::Row;
-use sqlx::postgres::{PgArguments, PgRow};
-use sqlx::query::Query;
-use std::collections::BTreeMap;
+use sqlx::postgres::PgRow;
+use std::time::Duration;
 use uuid::Uuid;
 
-/// Binds reservations as $1 to $7: their ids and states; the first and last position, from 1, of each one's allocations;
-/// and the products, slots and quantities of all allocations.
-fn bind<'q>(
-    query: Query<'q, sqlx::Postgres, PgArguments>,
-    reservations: &[&Reservation],
-) -> Query<'q, sqlx::Postgres, PgArguments> {
-    let (mut first, mut last, mut count) = (Vec::new(), Vec::new(), 0);
-    for reservation in reservations {
-        first.push(count + 1);
-        count += reservation.allocations.len() as i32;
-        last.push(count);
-    }
-    let allocations = || reservations.iter().flat_map(|reservation| &reservation.allocations);
-    query
-        .bind(
-            reservations
-                .iter()
-                .map(|reservation| reservation.order)
-                .collect::<Vec<_>>(),
-        )
-        .bind(
-            reservations
-                .iter()
-                .map(|reservation| reservation.state.to_string())
-                .collect::<Vec<_>>(),
-        )
-        .bind(first)
-        .bind(last)
-        .bind(allocations().map(|part| part.product).collect::<Vec<_>>())
-        .bind(allocations().map(|part| part.slot).collect::<Vec<_>>())
-        .bind(allocations().map(|part| part.quantity).collect::<Vec<_>>())
-}
+/// SQL conditions that select the reservations which ended so long ago that no event about them is under way. Those of sold
+/// orders stay longer, because an order may be cancelled.
+pub(super) const OLD: [&str; 2] = [
+    "state <> 'reserved' and state <> 'claimed' and settled_at < now() - interval '7 days'",
+    "state = 'claimed' and settled_at < now() - interval '180 days'",
+];
 
-/// Locks those that exist, in the order of their ids.
-pub async fn lock(transaction: &mut Transaction, orders: &[Uuid]) -> Result<BTreeMap<Uuid, Reservation>, StoreError> {
-    let query = sqlx::query(
-        "select order_id, state, products, slots, quantities, expires_at from inventory_reservations \
-         where order_id = any($1) order by order_id for update",
-    );
-    let read = |row: &PgRow| read(row.try_get("order_id")?, row);
-    let locked = transaction.fetch_all(query.bind(orders), read).await?;
-    Ok(locked
-        .into_iter()
-        .map(|reservation| (reservation.order, reservation))
-        .collect())
+/// When the reservations that hold stock expire.
+pub struct Expiry {
+    /// How many of them are due.
+    pub overdue: i64,
+    /// The time until the first of them is due, if there is one.
+    pub next_in: Option<Duration>,
 }
 
 /// Reads a row of the table, or of what `inventory_reserve` returns.
@@ -74,64 +40,33 @@ pub(crate) fn read(order: Uuid, row: &PgRow) -> sqlx::Result<Reservation> {
     })
 }
 
-/// Inserts reservations, given in the order of their ids, and returns when each expires. One that another transaction has
-/// inserted meanwhile is missing in the result.
-pub async fn insert(transaction: &mut Transaction, new: &[&Reservation]) -> Result<BTreeMap<Uuid, Time>, StoreError> {
-    if new.is_empty() {
-        return Ok(BTreeMap::new());
-    }
-    let query = sqlx::query(
-        "insert into inventory_reservations as r (order_id, state, products, slots, quantities, expires_at, settled_at) \
-         select n.order_id, n.state, ($5::uuid[])[n.first:n.last], ($6::smallint[])[n.first:n.last], \
-             ($7::integer[])[n.first:n.last], now() + make_interval(secs => $8), \
-             case when n.state <> 'reserved' then now() end \
-         from unnest($1::uuid[], $2::text[], $3::integer[], $4::integer[]) as n (order_id, state, first, last) \
-         order by n.order_id on conflict do nothing returning r.order_id, r.expires_at",
-    );
-    let read = |row: &PgRow| Ok((row.try_get("order_id")?, row.try_get("expires_at")?));
-    let inserted = transaction
-        .fetch_all(bind(query, new).bind(RESERVATION_TTL.as_secs_f64()), read)
-        .await?;
-    Ok(inserted.into_iter().collect())
-}
-
-/// Updates locked reservations.
-pub async fn update(transaction: &mut Transaction, changed: &[&Reservation]) -> Result<(), StoreError> {
-    if changed.is_empty() {
-        return Ok(());
-    }
-    let query = sqlx::query(
-        "update inventory_reservations r set state = n.state, settled_at = now(), \
-             products = ($5::uuid[])[n.first:n.last], slots = ($6::smallint[])[n.first:n.last], \
-             quantities = ($7::integer[])[n.first:n.last] \
-         from unnest($1::uuid[], $2::text[], $3::integer[], $4::integer[]) as n (order_id, state, first, last) \
-         where r.order_id = n.order_id",
-    );
-    transaction.execute(bind(query, changed)).await.map(drop)
-}
-
-/// Locks reservations that are due and that no other transaction has locked.
-pub async fn lock_due(transaction: &mut Transaction, limit: i64) -> Result<Vec<Uuid>, StoreError> {
+/// The orders whose reservations are due and still hold stock, oldest first.
+pub async fn due(pool: &Pool, limit: i64) -> Result<Vec<Uuid>, StoreError> {
     let query = sqlx::query(
         "select order_id from inventory_reservations where state = 'reserved' and expires_at <= now() \
-         order by expires_at limit $1 for update skip locked",
+         order by expires_at limit $1",
     );
-    transaction.fetch_all(query.bind(limit), |row| row.try_get(0)).await
+    pool.fetch_all(query.bind(limit), |row| row.try_get(0)).await
 }
 
-/// How many reservations are due and still hold stock; grows when no worker runs.
-pub async fn count_due(pool: &Pool) -> Result<i64, StoreError> {
-    let query = "select count(*) from inventory_reservations where state = 'reserved' and expires_at <= now()";
-    pool.fetch_one(sqlx::query(query), |row| row.try_get(0)).await
+pub async fn expiry(pool: &Pool) -> Result<Expiry, StoreError> {
+    let query = sqlx::query(
+        "select (select count(*) from inventory_reservations where state = 'reserved' and expires_at <= now()), \
+         extract(epoch from (select min(expires_at) from inventory_reservations where state = 'reserved') - now())::float8",
+    );
+    let read = |row: &PgRow| {
+        let seconds: Option<f64> = row.try_get(1)?;
+        Ok(Expiry {
+            overdue: row.try_get(0)?,
+            next_in: seconds.map(|seconds| Duration::try_from_secs_f64(seconds).unwrap_or_default()),
+        })
+    };
+    pool.fetch_one(query, read).await
 }
 
-/// Deletes reservations that ended so long ago that no event about them is under way. Those of sold orders stay longer,
-/// because an order may be cancelled.
+/// Deletes the reservations that ended long ago.
 pub async fn purge(pool: &Pool) -> Result<(), StoreError> {
-    for condition in [
-        "state <> 'reserved' and state <> 'claimed' and settled_at < now() - interval '7 days'",
-        "state = 'claimed' and settled_at < now() - interval '180 days'",
-    ] {
+    for condition in OLD {
         shop_kit_postgres::purge(pool, "inventory_reservations", condition).await?;
     }
     Ok(())

@@ -5,7 +5,7 @@ use crate::shop::{Shop, authorized, order};
 use shop_inventory::batcher::ReservationBatcher;
 use shop_inventory::decide::{Command, Outcome};
 use shop_inventory::reservation::Line;
-use shop_inventory::store::execute::{finish, prepare};
+use shop_inventory::store::execute::execute_with_locks;
 use shop_kit_testshards::TIMEOUT;
 use std::time::Instant;
 use tokio::task::JoinSet;
@@ -27,8 +27,7 @@ async fn a_claim_that_dies_before_its_commit_did_nothing_and_is_done_again() {
         order: id,
         lines: vec![Line { product, quantity: 2 }],
     }];
-    let decision = prepare(&mut transaction, &commands).await.unwrap();
-    let outcomes = finish(&mut transaction, decision).await.unwrap();
+    let outcomes = execute_with_locks(&mut transaction, &commands).await.unwrap();
     assert_eq!(outcomes.unwrap(), [Outcome::Claimed]);
     let pid: i32 = sqlx::query_scalar("select pg_backend_pid()")
         .fetch_one(&mut *transaction)

@@ -14,4 +14,5 @@ mod roles;
 mod saga;
 mod seeding;
 mod shop;
+mod statements;
 mod worker;

@@ -6,12 +6,14 @@
 
 mod key;
 mod once;
+mod preflight;
 mod ticket;
 mod turn;
 
 pub use key::{IdempotencyKey, fingerprint};
-pub use once::{answer, commit, once};
-pub use ticket::{Begin, Ticket, begin, purge};
+pub use once::{answer, commit, once, once_after};
+pub use preflight::Preflight;
+pub use ticket::{Begin, EXPIRED, Ticket, begin, purge};
 
 /// What a service's migration creates, under a name of its own. `status` is null until there is an answer; `token` is
 /// the id of the ticket.

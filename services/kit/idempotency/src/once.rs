@@ -1,7 +1,8 @@
 //! A request from its key to its answer.
 
+use crate::ticket::begin_after;
 use crate::turn::lock_key;
-use crate::{Begin, Ticket, begin};
+use crate::{Begin, Preflight, Ticket};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
@@ -24,19 +25,42 @@ pub async fn once<F>(
 where
     F: Future<Output = Result<Response, ApiError>> + Send + 'static,
 {
+    let work = move |ticket: Option<Arc<Ticket>>, (): ()| work(ticket);
+    once_after(pool, table, owner, key, fingerprint, None, work).await
+}
+
+/// Like [`once`], and passes what `preflight` has read to the work. Without a preflight, it passes the default value.
+pub async fn once_after<T, F>(
+    pool: &Pool,
+    table: &'static str,
+    owner: Uuid,
+    key: Option<String>,
+    fingerprint: Vec<u8>,
+    preflight: Option<Preflight<T>>,
+    work: impl FnOnce(Option<Arc<Ticket>>, T) -> F + Send + 'static,
+) -> Result<Response, ApiError>
+where
+    T: Default + Send + 'static,
+    F: Future<Output = Result<Response, ApiError>> + Send + 'static,
+{
     let Some(key) = key else {
-        return run_to_completion(work(None)).await;
+        let found = match &preflight {
+            Some(preflight) => preflight.run(pool).await?,
+            None => T::default(),
+        };
+        return run_to_completion(work(None, found)).await;
     };
     // A client that no longer waits gives its turn up.
     let turn = lock_key(table, owner, &key).await;
-    let pool = pool.clone();
+    let (pool, preflight) = (pool.clone(), preflight.unwrap_or_default());
     run_to_completion(async move {
         let _turn = turn;
-        let ticket = match begin(&pool, table, owner, &key, &fingerprint).await? {
+        let (begun, found) = begin_after(&pool, table, owner, &key, &fingerprint, &preflight).await?;
+        let ticket = match begun {
             Begin::Replay(answer) => return Ok(answer),
             Begin::Fresh(ticket) => Arc::new(ticket),
         };
-        let error = match work(Some(ticket.clone())).await {
+        let error = match work(Some(ticket.clone()), found).await {
             Ok(response) => return Ok(response),
             Err(error) => error,
         };

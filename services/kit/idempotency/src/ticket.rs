@@ -7,16 +7,20 @@
 //! without an effect.
 //! See docs/decisions/idempotency-keys.md.
 
+use crate::Preflight;
 use crate::once::answer;
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::Response;
 use shop_kit_http::ApiError;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
 use sqlx::postgres::PgRow;
-use sqlx::{AssertSqlSafe, Row};
+use sqlx::{Arguments, AssertSqlSafe, Postgres, Row};
 use uuid::Uuid;
 
 const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
+
+/// An SQL condition that selects the rows which [`purge`] removes.
+pub const EXPIRED: &str = "created_at < now() - interval '48 hours'";
 
 pub enum Begin {
     /// There is no answer yet: do it, and finish with the ticket.
@@ -54,6 +58,20 @@ pub async fn begin(
     key: &str,
     fingerprint: &[u8],
 ) -> Result<Begin, ApiError> {
+    let preflight = Preflight::<()>::default();
+    let (begun, ()) = begin_after(pool, table, owner, key, fingerprint, &preflight).await?;
+    Ok(begun)
+}
+
+/// Like [`begin`], and also returns what `preflight` has read.
+pub(crate) async fn begin_after<T>(
+    pool: &Pool,
+    table: &'static str,
+    owner: Uuid,
+    key: &str,
+    fingerprint: &[u8],
+    preflight: &Preflight<T>,
+) -> Result<(Begin, T), ApiError> {
     let mut ticket = Ticket {
         table,
         pool: pool.clone(),
@@ -64,13 +82,14 @@ pub async fn begin(
         taken_at: Time::default(),
     };
     loop {
-        if let Some(taken) = ticket.take().await? {
+        let (taken, found) = ticket.take(preflight).await?;
+        if let Some(taken) = taken {
             (ticket.id, ticket.taken_at) = taken;
-            return Ok(Begin::Fresh(ticket));
+            return Ok((Begin::Fresh(ticket), found));
         }
         // There is none if it was removed just now, because of its age.
         if let Some(answer) = ticket.answer().await? {
-            return Ok(Begin::Replay(answer));
+            return Ok((Begin::Replay(answer), found));
         }
     }
 }
@@ -88,20 +107,30 @@ impl Ticket {
 
     /// The id of the ticket and the time; `None` when the key has an answer. Another body takes the key over with a new
     /// id, after which requests with the earlier body can no longer finish.
-    async fn take(&self) -> Result<Option<(Uuid, Time)>, StoreError> {
-        let table = self.table;
+    async fn take<T>(&self, preflight: &Preflight<T>) -> Result<(Option<(Uuid, Time)>, T), ApiError> {
+        let (table, select) = (self.table, preflight.select.as_str());
+        // These parameters follow those of the preflight.
+        let [owner, key, fingerprint, token] = [1, 2, 3, 4].map(|number| preflight.arguments.len() + number);
         let text = format!(
-            "insert into {table} as known (owner, key, fingerprint, token) \
-             select $1, $2, $3, $4 from set_config('synchronous_commit', 'off', true) on conflict (owner, key) \
-             do update set fingerprint = excluded.fingerprint, created_at = excluded.created_at, \
-             token = case when known.fingerprint = excluded.fingerprint then known.token else excluded.token end \
-             where known.status is null returning known.token, known.created_at"
+            "/* insert {table} */ with preflight as ({select}), ticket as ( \
+                 insert into {table} as known (owner, key, fingerprint, token) \
+                 select ${owner}, ${key}, ${fingerprint}, ${token} \
+                 from preflight, set_config('synchronous_commit', 'off', true) where allowed \
+                 on conflict (owner, key) \
+                 do update set fingerprint = excluded.fingerprint, created_at = excluded.created_at, \
+                 token = case when known.fingerprint = excluded.fingerprint then known.token else excluded.token end \
+                 where known.status is null returning known.token, known.created_at) \
+             select * from preflight left join ticket on true"
         );
-        let query = sqlx::query(AssertSqlSafe(text)).bind(self.owner).bind(&self.key);
+        let query = sqlx::query_with::<Postgres, _>(AssertSqlSafe(text), preflight.arguments.clone());
+        let query = query.bind(self.owner).bind(&self.key);
         let query = query.bind(&self.fingerprint).bind(self.id);
-        self.pool
-            .fetch_optional(query, |row| Ok((row.try_get(0)?, row.try_get(1)?)))
-            .await
+        let read = |row: &PgRow| {
+            let (id, at): (Option<Uuid>, Option<Time>) = (row.try_get("token")?, row.try_get("created_at")?);
+            Ok((id.zip(at), preflight.read(row)?))
+        };
+        let (taken, found) = self.pool.fetch_one(query, read).await?;
+        Ok((taken, found.ok_or_else(|| preflight.refusal())?))
     }
 
     /// The answer that the key has by now, from this request or from another. A primary may show commits that its
@@ -190,7 +219,7 @@ impl Ticket {
 
 /// Removes answers older than two days; returns how many.
 pub async fn purge(pool: &Pool, table: &'static str) -> Result<u64, StoreError> {
-    shop_kit_postgres::purge(pool, table, "created_at < now() - interval '48 hours'").await
+    shop_kit_postgres::purge(pool, table, EXPIRED).await
 }
 
 fn replay(kept: Kept, fingerprint: &[u8]) -> Result<Response, ApiError> {

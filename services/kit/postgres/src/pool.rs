@@ -25,6 +25,10 @@ pub(crate) const FRESH: Duration = Duration::from_secs(1);
 /// Between two attempts to reach a server that is away.
 const PROBE_PAUSE: Duration = Duration::from_millis(200);
 
+/// Fails in the same way as a write does while the server is read-only.
+const REQUIRE_WRITABLE: &str = "do $$ begin \
+    if current_setting('transaction_read_only')::boolean then raise read_only_sql_transaction; end if; end $$";
+
 /// Cloning shares the connections.
 #[derive(Clone, Debug)]
 pub struct Pool {
@@ -89,6 +93,11 @@ impl Pool {
         shard_of_tier(&self.tier)
     }
 
+    /// Like [`Pool::shard`], but for a pool that follows a customer, it is the shard to which the customer has moved.
+    pub fn current_shard(&self) -> Option<u16> {
+        self.current().shard()
+    }
+
     /// For functions of sqlx, such as `query_scalar(…).fetch_one(pool.executor())`.
     pub fn executor(&self) -> &Self {
         self
@@ -125,28 +134,40 @@ impl Pool {
         Transaction::begin(self, "begin isolation level repeatable read read only").await
     }
 
-    /// Once the server was waited for in vain, this fails at once until it answers again. For the work of a queue that other
-    /// shards share, which would wait behind each attempt.
+    /// Begins a transaction, [unless the server is away](Pool::unless_away).
     pub async fn begin_unless_away(&self) -> Result<Transaction, StoreError> {
+        self.unless_away(self.begin()).await
+    }
+
+    /// Runs `work`, which uses this pool. After it has found the server unavailable, later calls fail at once until the
+    /// server accepts writes again. The consumer of a queue that several shards share would otherwise make the events of
+    /// all shards wait for each attempt.
+    pub async fn unless_away<T>(&self, work: impl Future<Output = Result<T, StoreError>>) -> Result<T, StoreError> {
         if self.is_away.load(Relaxed) {
             let (tier, detail) = (self.tier.clone(), "it is still away".to_owned());
             return Err(StoreError::Unavailable { tier, detail });
         }
-        let begun = self.begin().await;
-        if begun.as_ref().is_err_and(StoreError::is_unavailable) && !self.is_away.swap(true, Relaxed) {
+        let result = work.await;
+        if matches!(result, Err(StoreError::Unavailable { .. })) && !self.is_away.swap(true, Relaxed) {
             tokio::spawn(self.clone().probe());
         }
-        begun
+        result
     }
 
     async fn probe(self) {
         while !self.connections.pool().is_closed()
             && !self.has_left()
-            && self.begin().await.is_err_and(|error| error.is_unavailable())
+            && self.check_writable().await.is_err_and(|error| error.is_unavailable())
         {
             tokio::time::sleep(PROBE_PAUSE).await;
         }
         self.is_away.store(false, Relaxed);
+    }
+
+    /// The transaction passes the gate of a move, which a statement that names no table would not notice.
+    async fn check_writable(&self) -> Result<(), StoreError> {
+        self.begin().await?.rollback().await?;
+        self.execute(sqlx::query(REQUIRE_WRITABLE)).await.map(drop)
     }
 
     /// For reading; the server ends each of its statements after `limit`. There is nothing to commit.

@@ -9,7 +9,7 @@ mod jwks;
 mod keys;
 mod verify;
 
-pub use caller::Caller;
+pub use caller::{Caller, UncheckedCaller, session_ended};
 pub use claims::{Claims, LIFETIME_SECONDS, now};
 pub use jwks::{Jwk, Jwks};
 pub use keys::{KeyError, Signer};

@@ -6,9 +6,8 @@ use crate::http::read::{SUPPORT, no_order};
 use crate::progress::Progress;
 use crate::router::AppState;
 use crate::state::Input;
-use crate::store::change::{Changes, lock};
-use crate::store::row::StoredOrder;
-use crate::store::{IDEMPOTENCY, order};
+use crate::store::change::Changes;
+use crate::store::{IDEMPOTENCY, order, save, snapshot};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
@@ -162,12 +161,13 @@ impl Command {
 
     async fn apply(&self, shard: &Shard, ticket: Option<&Ticket>, progress: &Progress) -> Result<Response, ApiError> {
         let mut transaction = shard.pool.begin().await?;
-        let locked = lock(&mut transaction, shard.index, &[self.id]).await?;
-        let allowed = |stored: &StoredOrder| self.owner.is_none_or(|owner| stored.order.user_id == owner);
-        let stored = locked.into_iter().find(allowed).ok_or_else(|| no_order(self.id))?;
+        let locked = snapshot::lock(&mut transaction, shard.index, self.id).await?;
+        let found = locked.orders.first();
+        let allowed = found.filter(|stored| self.owner.is_none_or(|owner| stored.order.user_id == owner));
+        let stored = allowed.ok_or_else(|| no_order(self.id))?;
         let mut changes = Changes::default();
-        let after = changes.apply(&stored, self.action.clone(), self.by, Some(self.actor))?;
-        changes.write(&mut transaction).await?;
+        let after = changes.apply(stored, self.action.clone(), self.by, Some(self.actor))?;
+        save::write(&mut transaction, &locked, &changes).await?;
         let answer = commit(transaction, ticket, StatusCode::OK, None, &after.order).await?;
         changes.statuses.iter().for_each(|change| progress.changed(change));
         Ok(answer)

@@ -14,7 +14,7 @@ use shop_contract::probe::SYNTHETIC_HEADER;
 use shop_contract::problem::FieldError;
 use shop_kit_http::{ApiError, Json, RequestId, Synthetic};
 use shop_kit_idempotency::IdempotencyKey;
-use shop_kit_token::Caller;
+use shop_kit_token::UncheckedCaller;
 
 /// Place an order: of the lines, or of the cart, which is empty afterwards. Answers as soon as the stock is reserved and
 /// the order is durable; payment follows. A price is the catalogue's, at most one second old.
@@ -34,13 +34,14 @@ use shop_kit_token::Caller;
 )]
 pub async fn place(
     State(state): State<AppState>,
-    caller: Caller,
+    unchecked: UncheckedCaller,
     Synthetic(synthetic): Synthetic,
     Extension(request): Extension<RequestId>,
     unpaid_limit: Option<Extension<UnpaidLimit>>,
     IdempotencyKey(key): IdempotencyKey,
     Body(mut body): Body,
 ) -> Result<Response, ApiError> {
+    let caller = unchecked.caller;
     if synthetic != caller.synthetic {
         let detail = format!("synthetic customers, and only they, order with `{SYNTHETIC_HEADER}`");
         return Err(ApiError::forbidden(detail));
@@ -60,6 +61,7 @@ pub async fn place(
     let checkout = Checkout {
         state,
         user: caller.user,
+        session: unchecked.session_to_check,
         synthetic,
         request,
         unpaid_limit: unpaid_limit

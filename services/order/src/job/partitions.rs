@@ -1,6 +1,6 @@
 //! Maintains the monthly partitions of a shard: creates those of the coming months and detaches old ones.
 
-use crate::month::{Month, to_create, to_detach};
+use crate::month::{Month, months_ahead, to_create, to_detach};
 use crate::store::partition;
 use jiff::Timestamp;
 use shop_kit_postgres::{Pool, StoreError};
@@ -21,11 +21,5 @@ pub async fn maintain(pool: &Pool, now: Timestamp, keep: Option<u32>) -> Result<
             tracing::warn!(tier, %month, "partitions not detached: an order in them is open");
         }
     }
-    months_ahead(pool, now).await
-}
-
-pub async fn months_ahead(pool: &Pool, now: Timestamp) -> Result<i32, StoreError> {
-    let (current, existing) = (Month::of(now), partition::list(pool).await?);
-    let ahead = (1..).take_while(|months| existing.contains(&current.plus(*months)));
-    Ok(ahead.last().unwrap_or_default())
+    Ok(months_ahead(&partition::list(pool).await?, current))
 }

@@ -1,24 +1,28 @@
-//! The order's part of the saga: events of payment and inventory change the status of orders. A batch of events is one
-//! transaction per shard, with the same few statements whatever its size.
+//! The order's part of the saga: events of payment and inventory change the status of orders. A batch of events takes
+//! two statements in each shard, whatever its size: one reads the orders, and one writes the changes unless the orders have
+//! changed in between.
 
 use super::accounts;
 use crate::fulfillment::Action;
 use crate::progress::Progress;
 use crate::state::Input;
-use crate::store::change::{Changes, lock};
+use crate::store::change::Changes;
 use crate::store::row::StoredOrder;
-use crate::store::{TABLES, cart};
+use crate::store::save;
+use crate::store::snapshot::{self, Snapshot};
 use futures::future::join_all;
-use shop_contract::api::CancelReason::{OutOfStock, PaymentDeclined};
 use shop_contract::api::order::OrderActor;
 use shop_contract::event::{
-    ORDER_WORK, PAYMENT_AUTHENTICATION_REQUIRED, PAYMENT_CAPTURED, PAYMENT_DECLINED, PAYMENT_DISPUTED,
-    PAYMENT_REFUNDED, PaymentEvent, STOCK_REJECTED, StockEvent,
+    PAYMENT_AUTHENTICATION_REQUIRED, PAYMENT_CAPTURED, PAYMENT_DECLINED, PAYMENT_DISPUTED, PAYMENT_REFUNDED,
+    PaymentEvent, STOCK_REJECTED, StockEvent,
 };
-use shop_kit_events::{HandleError, Handler, Message, record_new_events};
+use shop_kit_events::{HandleError, Handler, Message};
 use shop_kit_postgres::{Shard, ShardedPool};
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 use uuid::Uuid;
+
+/// An attempt is repeated only if somebody else has changed one of the batch's orders meanwhile.
+const ATTEMPTS: usize = 20;
 
 pub struct Saga {
     pub shards: ShardedPool,
@@ -77,53 +81,47 @@ fn notice(message: &Message) -> Result<Notice, HandleError> {
 }
 
 async fn apply(shard: &Shard, notices: &[Notice], progress: &Progress) -> Result<(), HandleError> {
-    let mut transaction = shard.pool.begin_unless_away().await?;
-    let events: Vec<Uuid> = notices.iter().map(|notice| notice.event).collect();
-    let mut new = record_new_events(&mut transaction, &TABLES, ORDER_WORK.name, &events).await?;
-    if new.is_empty() {
-        return Ok(());
+    let (orders, events): (Vec<Uuid>, Vec<Uuid>) = notices.iter().map(|notice| (notice.order, notice.event)).unzip();
+    let pool = &shard.pool;
+    for _ in 0..ATTEMPTS {
+        let found = pool.unless_away(snapshot::read(shard, &orders, &events)).await?;
+        let changes = changes(&found, notices)?;
+        // This also runs if nothing changes, because only a write proves that the snapshot is the primary's.
+        if pool.unless_away(save::commit(pool, &found, &changes)).await? {
+            changes.statuses.iter().for_each(|change| progress.changed(change));
+            let (events, changes) = (found.new_events.len(), changes.statuses.len());
+            tracing::debug!(shard = shard.index, events, changes, "saga");
+            return Ok(());
+        }
     }
-    let notices: Vec<&Notice> = notices.iter().filter(|notice| new.remove(&notice.event)).collect();
-    let orders: HashSet<Uuid> = notices.iter().map(|notice| notice.order).collect();
-    let orders: Vec<Uuid> = orders.into_iter().collect();
-    let locked = lock(&mut transaction, shard.index, &orders).await?;
-    // The event waits for a worker of the version that knows the state.
-    if let Some(unknown) = locked.iter().find(|stored| stored.state.is_none()) {
-        return Err(HandleError::Unavailable(unknown.unknown_state()));
-    }
-    let changes = changes(locked, &notices);
-    changes.write(&mut transaction).await?;
-    let changes = changes.statuses;
-    let failed = changes
-        .iter()
-        .filter(|change| matches!(change.to.reason(), Some(PaymentDeclined | OutOfStock)));
-    cart::refill(&mut transaction, &Vec::from_iter(failed.map(|it| it.order.order.id))).await?;
-    transaction.commit().await?;
-    changes.iter().for_each(|change| progress.changed(change));
-    tracing::debug!(
-        shard = shard.index,
-        events = notices.len(),
-        changes = changes.len(),
-        "saga"
+    let detail = format!(
+        "the orders in {} changed during each of {ATTEMPTS} attempts",
+        pool.tier()
     );
-    Ok(())
+    Err(HandleError::Unavailable(detail))
 }
 
-/// What the events change, one after another. An event about an order that does not exist (a deleted test order, a
+/// What the new events change, one after another. An event about an order that does not exist (a deleted test order, a
 /// detached month) or comes too late changes nothing.
-fn changes(locked: Vec<StoredOrder>, notices: &[&Notice]) -> Changes {
-    let mut orders: BTreeMap<Uuid, StoredOrder> = locked.into_iter().map(|stored| (stored.order.id, stored)).collect();
-    let mut changes = Changes::default();
-    for notice in notices {
+fn changes(found: &Snapshot, notices: &[Notice]) -> Result<Changes, HandleError> {
+    let by_id = |stored: &StoredOrder| (stored.order.id, stored.clone());
+    let mut orders: BTreeMap<Uuid, StoredOrder> = found.orders.iter().map(by_id).collect();
+    let (mut new, mut changes) = (found.new_events.clone(), Changes::default());
+    for notice in notices.iter().filter(|notice| new.remove(&notice.event)) {
+        let Some(stored) = orders.get_mut(&notice.order) else {
+            continue;
+        };
+        // The event waits for a worker of the version that knows the state.
+        if stored.state.is_none() {
+            return Err(HandleError::Unavailable(stored.unknown_state()));
+        }
         let by = match notice.action {
             Action::Move(Input::StockRejected) => OrderActor::Inventory,
             _ => OrderActor::Payment,
         };
-        if let Some(stored) = orders.get_mut(&notice.order)
-            && let Ok(after) = changes.apply(stored, notice.action.clone(), by, None)
-        {
+        if let Ok(after) = changes.apply(stored, notice.action.clone(), by, None) {
             *stored = after;
         }
     }
-    changes
+    Ok(changes)
 }

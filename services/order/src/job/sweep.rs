@@ -1,21 +1,36 @@
-//! Every minute, in every shard: deletes the operator's test orders, old idempotency keys and what deleted accounts left, maintains the partitions and
-//! updates the metrics of orders.
+//! The sweep of a shard, which its owner runs every minute. It updates the metrics of orders. When they are due, it also
+//! deletes the operator's test orders, old idempotency keys and the data of deleted accounts, and maintains the partitions.
 
-use crate::job::partitions::{maintain, months_ahead};
+use crate::job::partitions::maintain;
 use crate::metrics::OrderMetrics;
+use crate::month::{Month, months_ahead, to_create, to_detach};
+use crate::store::survey::survey;
 use crate::store::{IDEMPOTENCY, account, order};
 use futures::future::join_all;
 use jiff::Timestamp;
 use shop_kit_postgres::{Shard, ShardedPool, StoreError};
+use shop_kit_wake::{Alarm, Job, Workers};
 
-/// The error holds those of all shards. `keep_months` is as in [`maintain`].
-pub async fn sweep_all_shards(
+const SWEEP: Job = Job::new("order.sweep");
+/// One round in this many is a full round, starting with the first. A worker then also sweeps the shards of other workers,
+/// in case those are broken. Only full rounds try to detach partitions, because one open order can prevent that for weeks.
+const FULL_ROUND_EVERY: u64 = 10;
+
+/// Runs the round with this number, counted from 0. The error holds the errors of all shards. `keep_months` is as in
+/// [`maintain`].
+pub async fn sweep_round(
     shards: &ShardedPool,
+    workers: &Workers,
+    round: u64,
     keep_months: Option<u32>,
     metrics: &OrderMetrics,
 ) -> Result<(), String> {
-    metrics.retain(|shard| shards.get(shard).is_some());
-    let (shards, now) = (shards.all(), Timestamp::now());
+    let is_full = round.is_multiple_of(FULL_ROUND_EVERY);
+    let mut shards = shards.all();
+    shards.retain(|shard| is_full || Alarm::among(workers, SWEEP.in_shard(Some(shard.index))).is_owner());
+    // Alerts use the highest value among the workers, so a worker must not export values that it no longer updates.
+    metrics.retain(|index| shards.iter().any(|shard| shard.index == index));
+    let (now, keep_months) = (Timestamp::now(), keep_months.filter(|_| is_full));
     let swept = join_all(shards.iter().map(|shard| sweep(shard, now, keep_months, metrics))).await;
     let errors: Vec<String> = swept.iter().flatten().map(StoreError::to_string).collect();
     if errors.is_empty() {
@@ -25,23 +40,34 @@ pub async fn sweep_all_shards(
     }
 }
 
-/// Each step runs, whatever became of the others.
+/// Each step that is due runs, even if another one fails.
 pub async fn sweep(shard: &Shard, now: Timestamp, keep_months: Option<u32>, metrics: &OrderMetrics) -> Vec<StoreError> {
-    let pool = &shard.pool;
-    let orders = order::delete_synthetic(pool).await.map(drop);
-    let keys = shop_kit_idempotency::purge(pool, IDEMPOTENCY).await.map(drop);
-    let erased = account::erase_deleted(pool).await;
-    let months = maintain(pool, now, keep_months).await;
-    let ahead = match months {
-        Ok(ahead) => Some(ahead),
-        // That is when it matters.
-        Err(_) => months_ahead(pool, now).await.ok(),
+    let (pool, current) = (&shard.pool, Month::of(now));
+    let found = match survey(pool).await {
+        Ok(found) => found,
+        Err(error) => {
+            metrics.set_unpaid(shard.index, None);
+            metrics.set_months_ahead(shard.index, None);
+            return vec![error];
+        }
     };
-    metrics.set_months_ahead(shard.index, ahead);
-    let unpaid = order::count_unpaid(pool).await;
-    metrics.set_unpaid(shard.index, unpaid.as_ref().ok());
-    [orders, keys, erased, months.map(drop), unpaid.map(drop)]
-        .into_iter()
-        .filter_map(Result::err)
-        .collect()
+    metrics.set_unpaid(shard.index, Some(&found.unpaid));
+    metrics.set_months_ahead(shard.index, Some(months_ahead(&found.months, current)));
+    let mut errors = Vec::new();
+    if found.has_old_synthetic_orders {
+        errors.extend(order::delete_synthetic(pool).await.err());
+    }
+    if found.has_expired_keys {
+        errors.extend(shop_kit_idempotency::purge(pool, IDEMPOTENCY).await.err());
+    }
+    if found.has_due_erasures {
+        errors.extend(account::erase_deleted(pool).await.err());
+    }
+    if !to_create(&found.months, current).is_empty() || !to_detach(&found.months, current, keep_months).is_empty() {
+        match maintain(pool, now, keep_months).await {
+            Ok(ahead) => metrics.set_months_ahead(shard.index, Some(ahead)),
+            Err(error) => errors.push(error),
+        }
+    }
+    errors
 }

@@ -2,7 +2,7 @@
 
 use crate::config::WorkConfig;
 use crate::job::saga::Saga;
-use crate::job::sweep::sweep_all_shards;
+use crate::job::sweep::sweep_round;
 use crate::metrics::OrderMetrics;
 use crate::store::TABLES;
 use shop_contract::event::ORDER_WORK;
@@ -12,7 +12,7 @@ use shop_kit_process::run_periodically;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-/// Events handled in one transaction per shard.
+/// The number of events that are handled together, with two statements for each shard.
 const BATCH: u16 = 64;
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -30,7 +30,12 @@ pub async fn work(
     };
     let consumer = Consumer::new(ORDER_WORK, broker.clone(), saga, stop.clone());
     let consumer = consumer.metrics(events.clone()).batch(BATCH);
-    let sweep = || sweep_all_shards(&shards, config.keep_months, &orders);
+    let (workers, mut next_round) = (shop_kit_wake::workers(), 0);
+    let sweep = || {
+        let round = next_round;
+        next_round += 1;
+        sweep_round(&shards, workers, round, config.keep_months, &orders)
+    };
     tokio::join!(
         relay_all_shards(shards.clone(), TABLES, broker, events, stop.clone()),
         consumer.run(),

@@ -2,7 +2,7 @@
 
 use crate::lines::MAX_LINES;
 use shop_contract::api::OrderLine;
-use shop_kit_postgres::{Shard, StoreError, Transaction};
+use shop_kit_postgres::{Shard, StoreError};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use uuid::Uuid;
@@ -53,27 +53,12 @@ pub async fn clear(shard: &Shard, user: Uuid) -> Result<(), StoreError> {
     shard.pool.execute(query).await.map(drop)
 }
 
-/// Gives back the carts that these orders have emptied, unless their customers have begun another cart or ordered since.
-pub async fn refill(transaction: &mut Transaction, orders: &[Uuid]) -> Result<(), StoreError> {
-    if orders.is_empty() {
-        return Ok(());
-    }
-    let query = sqlx::query(
-        "insert into carts (user_id, products, quantities) \
-         select user_id, array_agg(product_id order by position), array_agg(quantity order by position) \
-         from orders join order_lines on order_id = id where id = any($1) and order_id = any($1) and from_cart \
-         and not exists (select from orders as later where later.user_id = orders.user_id and later.id > orders.id) \
-         group by user_id order by user_id on conflict do nothing",
-    );
-    transaction.execute(query.bind(orders)).await.map(drop)
-}
-
 /// Lines as the columns `products` and `quantities`.
 pub fn columns(lines: &[OrderLine]) -> (Vec<Uuid>, Vec<i32>) {
     lines.iter().map(|line| (line.product_id, line.quantity as i32)).unzip()
 }
 
-fn read(row: &PgRow) -> sqlx::Result<Vec<OrderLine>> {
+pub(super) fn read(row: &PgRow) -> sqlx::Result<Vec<OrderLine>> {
     let (products, quantities): (Vec<Uuid>, Vec<i32>) = (row.try_get("products")?, row.try_get("quantities")?);
     let line = |(product_id, quantity): (Uuid, i32)| OrderLine {
         product_id,

@@ -1,23 +1,20 @@
-//! Changes of orders. Orders are locked first; then any number of changes is written, with their history and their
-//! events, in two statements and one for each changed record.
+//! Collects the changes of orders and the events that report them, until [`save`](super::save) writes them.
 
 use crate::fulfillment::{self, Action};
 use crate::state::State;
-use crate::store::TABLES;
-use crate::store::row::{COLUMNS, StoredOrder, read};
+use crate::store::row::StoredOrder;
 use shop_contract::api::OrderStatus;
-use shop_contract::api::fulfillment::ReturnStatus;
+use shop_contract::api::fulfillment::OrderRecord;
 use shop_contract::api::order::OrderActor;
 use shop_contract::event::{
     CreditEvent, ORDER_CANCELLED, ORDER_CONFIRMED, ORDER_CREDITED, ORDER_LINES_CANCELLED, ORDER_RETURNED, OrderEvent,
     OrderPart, Receipt,
 };
-use shop_kit_events::{Outgoing, append_all};
+use shop_kit_events::Outgoing;
 use shop_kit_http::ApiError;
-use shop_kit_postgres::{StoreError, Time, Transaction};
+use shop_kit_postgres::Time;
 use shop_kit_telemetry::Scope;
-use sqlx::AssertSqlSafe;
-use sqlx::types::Json;
+use std::collections::BTreeMap;
 use uuid::Uuid;
 
 pub struct StatusChange {
@@ -30,19 +27,13 @@ pub struct StatusChange {
     pub at: Time,
 }
 
-/// Locks orders in the order of their ids, so that two transactions with the same orders cannot deadlock.
-pub async fn lock(transaction: &mut Transaction, shard: u16, ids: &[Uuid]) -> Result<Vec<StoredOrder>, StoreError> {
-    let statement = format!("select {COLUMNS} from orders where id = any($1) order by orders.id for update");
-    let query = sqlx::query(AssertSqlSafe(statement)).bind(ids);
-    transaction.fetch_all(query, |row| read(row, shard)).await
-}
-
-/// Of locked orders, in the order they happened.
+/// The changes, in the order in which they happened.
 #[derive(Default)]
 pub struct Changes {
     pub statuses: Vec<StatusChange>,
-    records: Vec<StoredOrder>,
-    events: Vec<Outgoing>,
+    /// The last record of each order whose record has changed.
+    pub(super) records: BTreeMap<Uuid, OrderRecord>,
+    pub(super) events: Vec<Outgoing>,
 }
 
 impl Changes {
@@ -61,7 +52,7 @@ impl Changes {
         let (mut stored, at) = (before.clone(), Time::now());
         let outcome = fulfillment::apply(&mut stored.order, state, action)?;
         if stored.order.record != before.order.record {
-            self.records.push(stored.clone());
+            self.records.insert(stored.order.id, stored.order.record.clone());
         }
         if let Some((kind, part)) = outcome.part {
             self.events.push(event(kind, &stored, Some(part), at));
@@ -88,49 +79,6 @@ impl Changes {
         }
         Ok(stored)
     }
-
-    pub async fn write(&self, transaction: &mut Transaction) -> Result<(), StoreError> {
-        for StoredOrder { order, .. } in &self.records {
-            let is_returning = order
-                .record
-                .returns
-                .iter()
-                .any(|it| it.status == ReturnStatus::Requested);
-            // What a later version has added stays.
-            let update = sqlx::query("update orders set record = record || $2, has_open_return = $3 where id = $1");
-            transaction
-                .execute(update.bind(order.id).bind(Json(&order.record)).bind(is_returning))
-                .await?;
-        }
-        write_statuses(transaction, &self.statuses).await?;
-        append_all(transaction, &TABLES, &self.events).await
-    }
-}
-
-async fn write_statuses(transaction: &mut Transaction, changes: &[StatusChange]) -> Result<(), StoreError> {
-    if changes.is_empty() {
-        return Ok(());
-    }
-    let orders = || changes.iter().map(|change| &change.order.order);
-    // An order that changed twice gets its last status. `id = any($1)` lets the planner choose the partitions.
-    let query = sqlx::query(
-        "with change as (select * from \
-             unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::uuid[], $6::timestamptz[]) \
-             with ordinality as change (id, status, reason, actor, actor_id, at, position)), \
-         updated as (update orders set status = last.status, cancel_reason = last.reason, \
-             confirmed_at = case when last.status = 'confirmed' then clock_timestamp() else confirmed_at end \
-             from (select distinct on (id) id, status, reason from change order by id, position desc) as last \
-             where orders.id = last.id and orders.id = any($1)) \
-         insert into order_history (order_id, status, cancel_reason, actor, actor_id, at) \
-         select id, status, reason, actor, actor_id, at from change",
-    )
-    .bind(orders().map(|order| order.id).collect::<Vec<_>>())
-    .bind(orders().map(|order| order.status.clone()).collect::<Vec<_>>())
-    .bind(orders().map(|order| order.cancel_reason.clone()).collect::<Vec<_>>())
-    .bind(changes.iter().map(|change| change.by.to_string()).collect::<Vec<_>>())
-    .bind(changes.iter().map(|change| change.actor).collect::<Vec<_>>())
-    .bind(changes.iter().map(|change| change.at).collect::<Vec<_>>());
-    transaction.execute(query).await.map(drop)
 }
 
 fn credit(StoredOrder { order, .. }: &StoredOrder) -> Outgoing {

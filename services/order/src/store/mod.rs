@@ -7,7 +7,11 @@ pub mod fulfillment;
 pub mod order;
 pub mod partition;
 pub mod place;
+pub mod preflight;
 pub mod row;
+pub mod save;
+pub mod snapshot;
+pub mod survey;
 
 use shop_kit_events::Tables;
 

@@ -1,7 +1,7 @@
-//! Reads orders and their history, counts those that wait for their payment, and removes the operator's test orders.
+//! Reads orders and their history, and removes the operator's test orders.
 
-use crate::store::row::{COLUMNS, StoredOrder, read};
-
+use crate::store::partition::id_range;
+use crate::store::row::{COLUMNS, StoredOrder, read, with_lines_in};
 use serde::Serialize;
 use shop_contract::api::{OrderStatus, RESERVATION_TTL};
 use shop_kit_postgres::{Pool, Shard, ShardedPool, StoreError, Time};
@@ -11,7 +11,12 @@ use uuid::Uuid;
 
 /// Of this customer, when `user` is given.
 pub async fn find(shard: &Shard, user: Option<Uuid>, id: Uuid) -> Result<Option<StoredOrder>, StoreError> {
-    let statement = format!("select {COLUMNS} from orders where id = $1 and ($2::uuid is null or user_id = $2)");
+    let range = id_range(&[id]);
+    let statement = format!(
+        "/* select orders */ {} select {COLUMNS} from orders \
+         where id = $1 and id {range} and ($2::uuid is null or user_id = $2)",
+        with_lines_in(&range)
+    );
     let query = sqlx::query(AssertSqlSafe(statement)).bind(id).bind(user);
     shard.pool.fetch_optional(query, |row| read(row, shard.index)).await
 }
@@ -52,12 +57,13 @@ pub struct Reserving {
 pub async fn reserving(shard: &Shard, user: Uuid) -> Result<Reserving, StoreError> {
     let since = (Time::now().0 - RESERVATION_TTL).as_millisecond().unsigned_abs();
     let first = uuid::Builder::from_unix_timestamp_millis(since, &[0; 10]).into_uuid();
-    let query = sqlx::query(
+    let range = id_range(&[first, Uuid::now_v7()]);
+    let query = sqlx::query(AssertSqlSafe(format!(
         "select count(*), coalesce(array_agg(extract(epoch from now() - created_at)::int order by id desc) \
-         filter (where status <> 'placed'), '{}') \
-         from orders where user_id = $1 and id >= $2 and (status = 'placed' or cancel_reason in ('customer', 'payment_declined') \
-         and not exists (select from order_history where order_id = orders.id and status = 'confirmed'))",
-    );
+         filter (where status <> 'placed'), '{{}}') from orders where user_id = $1 and id >= $2 and id {range} \
+         and (status = 'placed' or cancel_reason in ('customer', 'payment_declined') \
+         and not exists (select from order_history where order_id = orders.id and order_id {range} and status = 'confirmed'))"
+    )));
     shard
         .pool
         .fetch_one(query.bind(user).bind(first), |row| {
@@ -116,29 +122,12 @@ pub async fn history(shard: &Shard, id: Uuid) -> Result<Vec<HistoryEntry>, Store
     shard.pool.fetch_all(query.bind(id), read).await
 }
 
-/// Ages of orders, the values of a metric's label.
-pub const AGES: [&str; 4] = ["under_1m", "under_5m", "under_15m", "over_15m"];
-
-/// How many orders wait for their payment, by age in the order of [`AGES`]. Test orders do not count, nor those that
-/// may still be waiting for their customer.
-pub async fn count_unpaid(pool: &Pool) -> Result<[i64; 4], StoreError> {
-    let query = sqlx::query(
-        "select count(*) filter (where age < interval '1 minute'), \
-         count(*) filter (where age >= interval '1 minute' and age < interval '5 minutes'), \
-         count(*) filter (where age >= interval '5 minutes' and age < interval '15 minutes'), \
-         count(*) filter (where age >= interval '15 minutes') \
-         from (select now() - created_at as age from orders where status = 'placed' and not synthetic \
-         and not (record ? 'authentication_required' and created_at > now() - interval '18 minutes')) as unpaid",
-    );
-    let read = |row: &sqlx::postgres::PgRow| Ok([row.try_get(0)?, row.try_get(1)?, row.try_get(2)?, row.try_get(3)?]);
-    pool.fetch_one(query, read).await
-}
+/// An SQL condition that selects the test orders which [`delete_synthetic`] removes.
+pub(super) const OLD_SYNTHETIC: &str = "synthetic and created_at < now() - interval '10 minutes'";
 
 /// Deletes test orders older than ten minutes. By id: `purge` deletes by ctid, which is unique only within a partition.
 pub async fn delete_synthetic(pool: &Pool) -> Result<u64, StoreError> {
-    let query = sqlx::query(
-        "delete from orders where id = any(array(select id from orders \
-         where synthetic and created_at < now() - interval '10 minutes' limit 1000))",
-    );
-    pool.execute(query).await
+    let delete =
+        format!("delete from orders where id = any(array(select id from orders where {OLD_SYNTHETIC} limit 1000))");
+    pool.execute(sqlx::query(AssertSqlSafe(delete))).await
 }

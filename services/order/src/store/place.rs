@@ -3,9 +3,10 @@
 //! before it, because a statement cannot undo what it wrote.
 //! See docs/decisions/checkout.md.
 
+use crate::store::TABLES;
 use crate::store::cart::columns;
 use shop_contract::api::{Order, OrderLine};
-use shop_kit_events::Outgoing;
+use shop_kit_events::{Outgoing, wake_relay};
 use shop_kit_idempotency::Ticket;
 use shop_kit_postgres::{Shard, StoreError, Unanswered};
 use sqlx::postgres::PgArguments;
@@ -71,6 +72,14 @@ with ticket as (
 select exists (select from placed) as placed, $8::text is null or exists (select from ticket) as held";
 
 pub async fn place(shard: &Shard, new: &NewOrder<'_>) -> Result<Outcome, PlaceError> {
+    let placed = send(shard, new).await;
+    if matches!(placed, Ok(Outcome::Placed) | Err(PlaceError::Unknown(_))) {
+        wake_relay(&TABLES, shard.pool.current_shard());
+    }
+    placed
+}
+
+async fn send(shard: &Shard, new: &NewOrder<'_>) -> Result<Outcome, PlaceError> {
     let not_placed = |error: sqlx::Error| PlaceError::NotPlaced(shard.pool.error(&error));
     let unknown = |error: sqlx::Error| PlaceError::Unknown(shard.pool.error(&error));
     let row = match shard.pool.fetch_row(query(new)).await {
@@ -86,10 +95,7 @@ pub async fn place(shard: &Shard, new: &NewOrder<'_>) -> Result<Outcome, PlaceEr
     };
     let read = || Ok((row.try_get("placed")?, row.try_get("held")?));
     match (read().map_err(not_placed)?, new.ticket) {
-        ((true, _), _) => {
-            shop_kit_events::wake_relays();
-            Ok(Outcome::Placed)
-        }
+        ((true, _), _) => Ok(Outcome::Placed),
         ((false, false), Some(ticket)) => Err(PlaceError::Unknown(ticket.lost_error())),
         ((false, _), _) => Ok(Outcome::CartChanged),
     }

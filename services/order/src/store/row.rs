@@ -22,6 +22,11 @@ pub const COLUMNS: &str = "id, user_id, status, cancel_reason, total_minor, curr
          price_minor, discount_minor, tax_rate_ppm, tax_minor, \
          coalesce(total_minor, quantity * price_minor) as total_minor from order_lines where order_id = orders.id) as line) as lines";
 
+/// A `with` clause that limits the lines in [`COLUMNS`] to the partitions of an [`id_range`](super::partition::id_range).
+pub fn with_lines_in(range: &str) -> String {
+    format!("with order_lines as not materialized (select * from order_lines where order_id {range})")
+}
+
 #[derive(Clone, Debug)]
 pub struct StoredOrder {
     pub order: OrderView,

@@ -104,29 +104,61 @@ async fn a_checkout_is_two_round_trips() {
         &shop.services.url,
         &shop.services.url,
     ));
-    let token = bearer(user, Role::Customer);
+    let (token, in_session) = (bearer(user, Role::Customer), shop.log_in(user).await);
     let (lines, cart) = (of(json!([line(KETTLE, 1), line(LAMP, 1)])), of(json!(null)));
     let line = format!("/api/v1/cart/lines/{KETTLE}");
-    for (number, (key, body, expected)) in [
-        (None, &lines, 1),
-        (Some("a"), &lines, 2),
-        (Some("b"), &cart, 3),
-        (None, &cart, 2),
+    for (number, (token, key, body, expected)) in [
+        (&token, None, &lines, 1),
+        (&token, Some("a"), &lines, 2),
+        (&token, Some("b"), &cart, 2),
+        (&token, None, &cart, 2),
+        (&in_session, None, &lines, 2),
+        (&in_session, Some("c"), &cart, 2),
     ]
     .iter()
     .enumerate()
     {
-        let put = call(&shop.app, "PUT", &line, &token, &[], Some(&json!({"quantity": 1}))).await;
+        let put = call(&shop.app, "PUT", &line, token, &[], Some(&json!({"quantity": 1}))).await;
         assert_eq!(put.status, 200);
         let headers: Vec<(&str, &str)> = key.iter().map(|key| ("idempotency-key", *key)).collect();
         let before = proxy.statements();
-        let placed = post(&app, &token, &headers, body).await;
+        let placed = post(&app, token, &headers, body).await;
         assert_eq!(
             (placed.status, proxy.statements() - before),
             (201, *expected),
             "{number}: {placed:?}"
         );
     }
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn an_ended_session_places_no_order_takes_no_key_and_gets_no_stored_response() {
+    let shop = Shop::start().await;
+    let token = shop.log_in(shop.two.user_in(0)).await;
+    let (body, used) = (of(json!([line(KETTLE, 1)])), [("idempotency-key", "used")]);
+    assert_eq!(post(&shop.app, &token, &used, &body).await.status, 201);
+    shop.run(0, "delete from user_sessions").await;
+    for headers in [used.as_slice(), &[("idempotency-key", "new")], &[]] {
+        let refused = post(&shop.app, &token, headers, &body).await;
+        assert_eq!(refused.status, 401, "{headers:?}: {refused:?}");
+    }
+    for table in ["select count(*) from orders", "select count(*) from order_idempotency"] {
+        assert_eq!(shop.count(0, table).await, 1, "{table}");
+    }
+    assert_eq!(shop.services.state().requested.len(), 1);
+}
+
+/// A connection returns to the pool a moment after its response, so a checkout can occasionally open another one.
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn checkouts_reuse_their_connections_to_other_services() {
+    let shop = Shop::start().await;
+    for _ in 0..12 {
+        shop.order(shop.two.user_in(0)).await;
+    }
+    let connections = shop.services.state().connections;
+    assert!(connections <= 4, "{connections} connections");
 }
 
 /// A client that hangs up does not cut a checkout in the middle.

@@ -4,6 +4,7 @@ use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post};
+use axum::serve::ListenerExt;
 use axum::{Json, Router};
 use serde_json::json;
 use shop_contract::api::pricing::{Market, Offer, Offers, ShippingMethod, Voucher};
@@ -50,6 +51,8 @@ pub struct FakeState {
     /// The orders of all requests to reserve stock, and of those to release it.
     pub requested: Vec<Uuid>,
     pub released: Vec<Uuid>,
+    /// How many connections were accepted.
+    pub connections: usize,
 }
 
 #[derive(Clone)]
@@ -84,6 +87,8 @@ impl FakeServices {
             .route(&format!("{RESERVATIONS}/{{id}}"), delete(release))
             .with_state(this.clone());
         let app = HttpLayer::new("fake", Metrics::new("fake").unwrap()).wrap(routes);
+        let counted = this.clone();
+        let listener = listener.tap_io(move |_| counted.state().connections += 1);
         tokio::spawn(async move { axum::serve(listener, app).await });
         this
     }

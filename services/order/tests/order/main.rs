@@ -20,5 +20,7 @@ mod roles;
 mod rolling_update;
 mod saga;
 mod shop;
+mod statements;
 mod states;
+mod sweep;
 mod vouchers;

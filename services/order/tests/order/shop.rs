@@ -80,6 +80,16 @@ impl Shop {
         done.rows_affected()
     }
 
+    /// Starts a session of this customer, in the part of the table of `user` that is read here. Returns its token.
+    pub async fn log_in(&self, user: Uuid) -> String {
+        let (pool, session) = (self.pools.of_user(user).unwrap().pool, Uuid::now_v7());
+        let create = sqlx::query("create table if not exists user_sessions (id uuid primary key)");
+        pool.execute(create).await.unwrap();
+        let insert = sqlx::query("insert into user_sessions values ($1)").bind(session);
+        pool.execute(insert).await.unwrap();
+        token(Claims::new(user, false, now()).in_session(session))
+    }
+
     pub async fn place(&self, user: Uuid, lines: Value) -> Answer {
         place(&self.app, user, &[], lines).await
     }

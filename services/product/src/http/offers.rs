@@ -2,7 +2,7 @@
 
 use crate::edit;
 use crate::router::AppState;
-use crate::store::{pricing, product};
+use crate::store;
 use axum::Json;
 use axum::extract::State;
 use serde::Deserialize;
@@ -18,8 +18,15 @@ pub struct Wanted {
 }
 
 pub async fn show(State(state): State<AppState>, Query(wanted): Query<Wanted>) -> Result<Json<Offers>, ApiError> {
-    let (ids, mut offers) = (id_list(&wanted.ids)?, Offers::default());
-    for product in product::find_offered(&state.catalog, &ids).await? {
+    let ids = id_list(&wanted.ids)?;
+    let (country, voucher) = (wanted.country.as_deref(), wanted.voucher.as_deref());
+    let found = store::offer::find(&state.catalog, &ids, country, voucher).await?;
+    let mut offers = Offers {
+        items: Vec::new(),
+        market: found.market,
+        voucher: found.voucher,
+    };
+    for product in found.products {
         let itself = edit::itself(&product);
         let items = product
             .variants
@@ -27,12 +34,6 @@ pub async fn show(State(state): State<AppState>, Query(wanted): Query<Wanted>) -
             .chain([&itself])
             .filter(|item| ids.contains(&item.id));
         offers.items.extend(items.map(|item| offer(&product, item)));
-    }
-    if let Some(country) = &wanted.country {
-        offers.market = pricing::market_of(&state.catalog, country).await?;
-    }
-    if let Some(code) = &wanted.voucher {
-        offers.voucher = pricing::voucher(&state.catalog, code).await?;
     }
     Ok(Json(offers))
 }

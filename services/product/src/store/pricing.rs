@@ -1,6 +1,6 @@
 //! Markets and vouchers.
 
-use shop_contract::api::pricing::{Market, OTHER_COUNTRIES, Voucher, VoucherTerms};
+use shop_contract::api::pricing::{Market, Voucher, VoucherTerms};
 use shop_kit_postgres::{Pool, StoreError};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
@@ -9,14 +9,6 @@ use sqlx::types::Json;
 pub async fn markets(pool: &Pool) -> Result<Vec<(String, Market)>, StoreError> {
     let select = sqlx::query("select country, market from product_markets");
     pool.fetch_all(select, |row| Ok((row.try_get("country")?, read_market(row)?)))
-        .await
-}
-
-/// The country's own, or else that of all others.
-pub async fn market_of(pool: &Pool, country: &str) -> Result<Option<Market>, StoreError> {
-    let select =
-        sqlx::query("select market from product_markets where country in ($1, $2) order by country = $2 limit 1");
-    pool.fetch_optional(select.bind(country).bind(OTHER_COUNTRIES), read_market)
         .await
 }
 
@@ -35,11 +27,6 @@ pub async fn remove_market(pool: &Pool, country: &str) -> Result<u64, StoreError
 pub async fn vouchers(pool: &Pool, after: &str, limit: i64) -> Result<Vec<Voucher>, StoreError> {
     let select = sqlx::query("select id, code, terms from product_vouchers where code > $1 order by code limit $2");
     pool.fetch_all(select.bind(after).bind(limit), read_voucher).await
-}
-
-pub async fn voucher(pool: &Pool, code: &str) -> Result<Option<Voucher>, StoreError> {
-    let select = sqlx::query("select id, code, terms from product_vouchers where code = $1");
-    pool.fetch_optional(select.bind(code), read_voucher).await
 }
 
 /// One that exists keeps its id, and so its uses.

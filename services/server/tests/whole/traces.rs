@@ -37,7 +37,6 @@ order: POST /api/v1/orders
           user: process notification.work
   recommendation: process analytics.work
   user: process notification.work
- order: select user_sessions
 ";
 const SERVER: &str = "POST /api/v1/orders";
 const PRICES: &str = "GET product";
@@ -150,8 +149,8 @@ async fn has_every_hop(collector: &Collector, root: SpanContext, order: Uuid) ->
     let drawn = async || anyhow::Ok(tree(&collector.trace(root), gateway, 0));
     until(drawn, |tree| tree == CHECKOUT).await?;
     for span in collector.trace(root) {
-        let before_its_id = [PRICES, "select user_sessions", "insert order_idempotency"].contains(&&*span.name)
-            || span.get("service.name") == "product";
+        let before_its_id =
+            [PRICES, "insert order_idempotency"].contains(&&*span.name) || span.get("service.name") == "product";
         assert!(before_its_id || span.get("order_id") == order.to_string(), "{span:?}");
     }
     Ok(())

@@ -1,0 +1,61 @@
+//! Reads everything that a checkout needs from the catalogue, in one statement.
+
+use crate::store::product::{self, COLUMNS};
+use shop_contract::api::pricing::{Market, OTHER_COUNTRIES, Voucher, VoucherTerms};
+use shop_contract::api::product::CatalogProduct;
+use shop_kit_postgres::{Pool, StoreError};
+use sqlx::postgres::PgRow;
+use sqlx::types::Json;
+use sqlx::{AssertSqlSafe, Row};
+use uuid::Uuid;
+
+#[derive(Default)]
+pub struct Offered {
+    /// The products that have one of the IDs, or a variant with one. Drafts are left out.
+    pub products: Vec<CatalogProduct>,
+    /// The market of the country, or else the market of all other countries.
+    pub market: Option<Market>,
+    pub voucher: Option<Voucher>,
+}
+
+pub async fn find(
+    pool: &Pool,
+    ids: &[Uuid],
+    country: Option<&str>,
+    voucher: Option<&str>,
+) -> Result<Offered, StoreError> {
+    // `(select $1)` hides the number of IDs from the planner, which would otherwise plan every execution again.
+    let select = format!(
+        "/* select products */ select market, voucher_id, code, terms, product.* \
+         from (select (select market from product_markets where $2 is not null and country in ($2, $3) \
+             order by country = $3 limit 1)) as market \
+         left join (select id as voucher_id, code, terms from product_vouchers where code = $4) as voucher on true \
+         left join (select {COLUMNS} from products where deleted_at is null and status <> 'draft' \
+             and id = any((select $1) || array(select product_id from product_items where id = any((select $1)::uuid[]))) \
+         ) as product on true"
+    );
+    let select = sqlx::query(AssertSqlSafe(select)).bind(ids);
+    let select = select.bind(country).bind(OTHER_COUNTRIES).bind(voucher);
+    let mut rows = pool.fetch_all(select, read).await?.into_iter();
+    let mut offered = rows.next().unwrap_or_default();
+    offered.products.extend(rows.flat_map(|row| row.products));
+    Ok(offered)
+}
+
+/// Every row has the market and the voucher. If no product was found, there is one row without a product.
+fn read(row: &PgRow) -> sqlx::Result<Offered> {
+    let (id, market): (Option<Uuid>, Option<Json<Market>>) = (row.try_get("id")?, row.try_get("market")?);
+    let voucher = match row.try_get::<Option<Json<VoucherTerms>>, _>("terms")? {
+        Some(Json(terms)) => Some(Voucher {
+            id: row.try_get("voucher_id")?,
+            code: row.try_get("code")?,
+            terms,
+        }),
+        None => None,
+    };
+    Ok(Offered {
+        products: Vec::from_iter(id.map(|_| product::read(row)).transpose()?),
+        market: market.map(|Json(market)| market),
+        voucher,
+    })
+}
