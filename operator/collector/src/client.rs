@@ -4,17 +4,20 @@
 use anyhow::Context as _;
 use axum::body::Bytes;
 use http::{Request, StatusCode, request};
-use http_body_util::{BodyExt, Full, Limited};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use shop_drivers::https::{self, innermost};
+use shop_drivers::cause::innermost;
+use shop_kit_tls::{http_client, public_client_config};
 use std::fmt;
 use std::time::Duration;
 
 /// For calls that are little work for the server.
 pub const DEADLINE: Duration = Duration::from_secs(10);
 const MAX_ANSWER_BYTES: usize = 4 << 20;
+/// Many servers close a connection after a minute of silence, and a request at that moment fails.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(20);
 
-pub struct Client(https::Client<Full<Bytes>>);
+/// It uses no proxy, because most of its servers are inside the cluster, and it follows no redirect.
+pub struct Client(reqwest::Client);
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum Failure {
@@ -25,7 +28,12 @@ pub enum Failure {
 impl Client {
     /// `authority` is trusted besides the public ones: certificates in PEM.
     pub fn new(authority: Option<&str>) -> Result<Self, String> {
-        https::client(authority).map(Self).map_err(|error| error.to_string())
+        let trusted = public_client_config(authority.unwrap_or_default()).map_err(|error| error.to_string())?;
+        let client = http_client(None)
+            .tls_backend_preconfigured(trusted)
+            .redirect(reqwest::redirect::Policy::none())
+            .pool_idle_timeout(IDLE_TIMEOUT);
+        client.build().map(Self).map_err(|error| error.to_string())
     }
 
     pub async fn get(&self, url: &str) -> Result<String, Failure> {
@@ -34,10 +42,16 @@ impl Client {
 
     pub async fn send(&self, request: request::Builder, body: Bytes, deadline: Duration) -> Result<String, Failure> {
         let call = async {
-            let answer = self.0.request(request.body(Full::new(body))?).await?;
-            let status = answer.status();
-            let body = Limited::new(answer.into_body(), MAX_ANSWER_BYTES).collect().await?;
-            Ok::<_, axum::BoxError>((status, body.to_bytes()))
+            let request = reqwest::Request::try_from(request.body(body)?)?;
+            let mut answer = self.0.execute(request).await?;
+            let mut body = Vec::new();
+            while let Some(chunk) = answer.chunk().await? {
+                if body.len() + chunk.len() > MAX_ANSWER_BYTES {
+                    return Err(axum::BoxError::from("the response is too large"));
+                }
+                body.extend_from_slice(&chunk);
+            }
+            Ok::<_, axum::BoxError>((answer.status(), body))
         };
         match tokio::time::timeout(deadline, call).await {
             Ok(Ok((status, body))) if status.is_success() => Ok(String::from_utf8_lossy(&body).into_owned()),

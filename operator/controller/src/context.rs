@@ -3,13 +3,13 @@
 use crate::cache::{Cache, ShopKey};
 use crate::memory::Memory;
 use crate::metrics::Metrics;
+use crate::prices::PriceList;
 use crate::queue::Queue;
 use kube::Client;
 use kube::runtime::events::Reporter;
 use shop_plan::Inputs;
-use shop_plan::capacity::Prices;
 use shop_plan::inputs::Images;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
@@ -17,6 +17,8 @@ use tokio_util::task::TaskTracker;
 
 /// The name under which the operator applies fields.
 pub const FIELD_MANAGER: &str = "shop-operator";
+/// Tasks running at once, over all shops.
+const PARALLEL_TASKS: usize = 16;
 
 /// What the process was started with.
 #[derive(Clone, Debug)]
@@ -40,32 +42,19 @@ impl Settings {
     pub fn installation(&self) -> String {
         format!("{}/{}", self.namespace, self.lease)
     }
-
-    /// The surroundings of one decision.
-    pub fn inputs(&self, now: jiff::Timestamp) -> Inputs {
-        Inputs {
-            images: self.images.clone(),
-            image_pull_secrets: self.image_pull_secrets.clone(),
-            version: crate::VERSION.to_owned(),
-            operator_namespace: self.namespace.clone(),
-            prices: read_prices(self.prices.as_deref()),
-            now,
-        }
-    }
-}
-
-/// Without a file, the chart's default.
-pub fn read_prices(file: Option<&Path>) -> Result<Prices, String> {
-    let Some(file) = file else { return Prices::built_in() };
-    let text = std::fs::read_to_string(file);
-    Prices::parse(&text.map_err(|error| format!("the price list {} cannot be read: {error}", file.display()))?)
 }
 
 pub struct Context {
     pub client: Client,
     pub settings: Settings,
     pub cache: Cache,
+    /// Shops that are to be reconciled.
     pub queue: Queue<ShopKey>,
+    /// Shops whose datastores or certificates are to be polled.
+    pub polls: Queue<ShopKey>,
+    /// Shops with a task that is to be repeated.
+    pub repeats: Queue<ShopKey>,
+    pub prices: PriceList,
     pub memory: Memory,
     pub metrics: Metrics,
     pub reporter: Reporter,
@@ -76,3 +65,38 @@ pub struct Context {
 }
 
 pub type Shared = Arc<Context>;
+
+impl Context {
+    pub fn new(client: Client, settings: Settings, metrics: Metrics) -> Shared {
+        Arc::new(Self {
+            client,
+            cache: Cache::default(),
+            queue: Queue::default(),
+            polls: Queue::default(),
+            repeats: Queue::default(),
+            prices: PriceList::new(settings.prices.as_deref()),
+            memory: Memory::default(),
+            metrics,
+            reporter: Reporter {
+                controller: "shop-operator".to_owned(),
+                instance: Some(settings.identity.clone()),
+            },
+            background: Arc::new(Semaphore::new(PARALLEL_TASKS)),
+            tasks: TaskTracker::new(),
+            stop: CancellationToken::new(),
+            settings,
+        })
+    }
+
+    /// The surroundings of one decision.
+    pub fn inputs(&self, now: jiff::Timestamp) -> Inputs {
+        Inputs {
+            images: self.settings.images.clone(),
+            image_pull_secrets: self.settings.image_pull_secrets.clone(),
+            version: crate::VERSION.to_owned(),
+            operator_namespace: self.settings.namespace.clone(),
+            prices: self.prices.get(),
+            now,
+        }
+    }
+}

@@ -3,6 +3,7 @@
 
 mod apply;
 mod authority;
+mod background;
 mod body;
 mod cache;
 mod collector;
@@ -22,6 +23,7 @@ mod orphans;
 mod pace;
 mod packed;
 mod passwords;
+mod prices;
 mod queue;
 mod reconcile;
 mod report;

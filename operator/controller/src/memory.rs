@@ -2,14 +2,16 @@
 //! said last. All of it can be lost at any moment and is then found out again; nothing here is the truth about anything.
 
 use crate::cache::{Entry, ShopKey};
+use crate::execute::repeat::Repeats;
 use crate::observe::certificates;
 use crate::observe::contested::Contested;
+use crate::observe::datastores::Polling;
 use crate::observe::deleted_nodes::DeletedNodes;
 use crate::observe::refusals::Refusals;
 use crate::pace::Pace;
 use crate::packed::Packed;
-use crate::retry::Backoff;
 use serde::{Deserialize, Serialize};
+use shop_kit_backoff::Backoff;
 use shop_plan::Seen;
 use shop_plan::accepted::AcceptedSpec;
 use shop_plan::component::View;
@@ -53,8 +55,7 @@ pub struct Shop {
     /// As it was read last: its ConfigMap may be deleted.
     pub accepted_spec: Packed<Option<AcceptedSpec>>,
     pub datastores: Datastores,
-    pub datastores_read: Option<Instant>,
-    pub reading_datastores: bool,
+    pub polling: Polling,
     /// Pods came or went since the datastores were asked.
     pub pods_changed: bool,
     pub refusals: Refusals,
@@ -67,6 +68,7 @@ pub struct Shop {
     pub running: HashMap<String, bool>,
     /// Key → digest and the instant before which a failed task is not tried again.
     pub held: HashMap<String, (String, Instant, Backoff)>,
+    pub repeats: Repeats,
     /// How often tasks have been chosen.
     pub passes: u64,
     pub backoff: Backoff,
@@ -96,8 +98,7 @@ impl Default for Shop {
             certificates: certificates::Known::default(),
             accepted_spec: Packed::default(),
             datastores: Seen::Unknown("not asked yet".to_owned()),
-            datastores_read: None,
-            reading_datastores: false,
+            polling: Polling::default(),
             pods_changed: true,
             refusals: Refusals::default(),
             contested: Contested::default(),
@@ -107,6 +108,7 @@ impl Default for Shop {
             done: BTreeMap::new(),
             running: HashMap::new(),
             held: HashMap::new(),
+            repeats: Repeats::default(),
             passes: 0,
             backoff: Backoff::new(FIRST_DELAY, LONGEST_DELAY),
             pace: Pace::default(),
@@ -156,6 +158,17 @@ impl Memory {
             *shared = Shared::default();
         }
         shared.clone()
+    }
+
+    /// The memory of a shop that has been reconciled before.
+    pub fn get(&self, key: &ShopKey) -> Option<Shared> {
+        let shops = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        shops.get(key).map(|(_, shared)| shared.clone())
+    }
+
+    pub fn keys(&self) -> Vec<ShopKey> {
+        let shops = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        shops.keys().cloned().collect()
     }
 
     pub fn forget(&self, key: &ShopKey) {

@@ -36,7 +36,7 @@ pub async fn sweep(context: &Context, key: &ShopKey) -> Option<Duration> {
     match remove(context.client.clone(), key).await {
         Ok(removed) => {
             let mut memory = memory.lock();
-            memory.backoff.succeed();
+            memory.backoff.reset();
             if !removed.is_empty() {
                 tracing::info!(shop = %key, removed = removed.join(", "), "removed objects left behind by a terminating Patroni");
                 context
@@ -52,7 +52,7 @@ pub async fn sweep(context: &Context, key: &ShopKey) -> Option<Duration> {
         }
         Err(error) => {
             tracing::warn!(shop = %key, %error, "cannot remove the leftovers of a deleted shop; retrying");
-            Some(memory.lock().backoff.fail(rand::random()))
+            Some(memory.lock().backoff.next_delay())
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A value that is kept compressed while nobody needs it, and opens by itself. See docs/many-shops.md.
+//! A value that is kept compressed while nobody needs it, and opens by itself. See docs/decisions/kube-runtime.md.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

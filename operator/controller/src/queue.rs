@@ -1,6 +1,6 @@
 //! The work queue: one entry per shop with its earliest wake-up. In come keys with a time, out goes one due key at a time
 //! and never one that is being worked on. The state is a pure value with the clock passed in; the shell around it only
-//! waits.
+//! waits. See docs/decisions/kube-runtime.md.
 
 use std::collections::{HashMap, HashSet};
 use std::hash::Hash;

@@ -5,8 +5,10 @@
 use crate::apply::{self, Applied, Applier, Class};
 use crate::cache::ShopKey;
 use crate::context::Shared;
+use crate::execute::repeat::Repeats;
 use crate::memory;
-use crate::observe::{self, certificates, datastores, secrets};
+use crate::observe::datastores::{self, Polling};
+use crate::observe::{self, certificates, deleted_nodes, refusals, secrets};
 use crate::{execute, installation, orphans, report, retry};
 use shop_api::ShopDeployment;
 use shop_api::condition::{RESTORED, RESTORING};
@@ -14,7 +16,8 @@ use shop_plan::component::gateway;
 use shop_plan::decide::{self, Planned, Refused};
 use shop_plan::digest::digest_of;
 use shop_plan::report::{Outcome, Running};
-use shop_plan::{Observed, State};
+use shop_plan::thresholds::Thresholds;
+use shop_plan::{Observed, State, deadline};
 use std::time::{Duration, Instant};
 use tracing::Instrument;
 
@@ -25,16 +28,23 @@ pub async fn reconcile(context: &Shared, key: &ShopKey) -> Option<Duration> {
         return gone(context, key).await;
     };
     if shop.metadata.deletion_timestamp.is_some() {
+        // This ends its polls and the repetition of its tasks.
+        context.memory.forget(key);
         return None;
     }
     let memory = context.memory.of(key, shop.metadata.uid.as_deref().unwrap_or_default());
     if let Some(rest) = memory.lock().pace.rest(Instant::now()) {
         return Some(rest);
     }
+    // Only the tasks of the latest plan are repeated.
+    memory.lock().repeats = Repeats::default();
     let work = async {
         match installation::claim(context, key, shop, &memory).await {
             Ok(shop) => pass(context, key, &shop, &memory).await,
-            Err(again) => again,
+            Err(again) => {
+                memory.lock().polling = Polling::default();
+                again
+            }
         }
     };
     let begun = Instant::now();
@@ -46,8 +56,11 @@ pub async fn reconcile(context: &Shared, key: &ShopKey) -> Option<Duration> {
 
 async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &memory::Shared) -> Option<Duration> {
     let step = |name| context.metrics.timer(name);
+    // No event tells when a failed read would succeed, or when the first list of a kind is complete.
+    let mut is_busy = !context.cache.complete();
     if let Err(error) = secrets::refresh_all(context, key, memory).await {
         tracing::warn!(%error, "cannot read Secrets");
+        is_busy = true;
     }
     certificates::refresh_given(context, key, shop, memory).await;
     let seen = step("observe").of(|| Observed {
@@ -58,6 +71,11 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
     let begun = Instant::now();
     let (planned, refused) = decided(context, shop, &seen);
     memory.lock().pace.decided(begun, Instant::now());
+    is_busy |= match &planned {
+        Some(planned) => deadline::has_operation_in_progress(shop, planned, &seen),
+        // The last synthetic order becomes stale.
+        None => seen.synthetic_order.known().is_some(),
+    };
     let (mut applied, mut held, mut healthy) = (Applied::default(), None, false);
     if let Some(Planned { shop: _, plan }) = &planned {
         let applier = Applier {
@@ -67,6 +85,9 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
             memory,
         };
         applied = step("apply").during(apply::carry_out(&applier, plan)).await;
+        if !is_busy {
+            memory.lock().repeats = Repeats::of(&plan.tasks, &seen.shard_map);
+        }
         held = step("execute").of(|| execute::execute(context, key, memory, &plan.tasks, &seen.shard_map));
         let has_round = plan.certificates.as_ref().is_some_and(|wanted| wanted.round.is_some());
         // The next may follow at once.
@@ -86,7 +107,12 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
     if !applied.written.is_empty() {
         memory.lock().pace.hurry();
     }
-    datastores::refresh(context, key, memory, &seen, healthy);
+    refusals::refresh(context, key, memory, &seen);
+    deleted_nodes::refresh(context, key, memory, &seen);
+    certificates::note_servers(memory, &seen);
+    let valid = planned.as_ref().map(|planned| &planned.shop);
+    let interval = datastores::configure(&mut memory.lock(), key, &seen, Thresholds::of(valid, &seen), healthy);
+    context.polls.wake_now(key.clone());
     let (trouble, refusal) = (applied.trouble(), applied.refusal());
     let outcome = Outcome {
         refused: refused.as_ref(),
@@ -100,16 +126,21 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
     let written = step("report")
         .during(report::write(context, shop, memory, outcome, &seen))
         .await;
-    // Without pods there is no event, but the first order becomes overdue and prices change.
-    let may_lack_pods = planned.is_some_and(|Planned { shop, .. }| !shop.has_sold || shop.suspend);
-    let anyway = may_lack_pods.then_some(Duration::from_secs(60));
-    retry::earliest([held, written, anyway, retry_delay(memory, &applied)])
+    let deadline = valid.and_then(|valid| deadline::next(shop, valid, &seen));
+    retry::earliest([
+        held,
+        written,
+        retry_delay(memory, &applied),
+        (!applied.written.is_empty()).then_some(retry::AFTER_WRITE),
+        is_busy.then_some(interval),
+        Some(retry::without_change(deadline, jiff::Timestamp::now())),
+    ])
 }
 
 /// Validate, plan and check: what the shop is run by, and why its present spec is refused if it is.
 fn decided(context: &Shared, shop: &ShopDeployment, seen: &Observed) -> (Option<Planned>, Option<Refused>) {
     let step = |name| context.metrics.timer(name);
-    let inputs = context.settings.inputs(jiff::Timestamp::now());
+    let inputs = context.inputs(jiff::Timestamp::now());
     let planned = |shop: &ShopDeployment| {
         let valid = step("validate").of(|| decide::validated(shop, &inputs, seen))?;
         let planned = step("plan").of(|| decide::planned(valid, seen))?;
@@ -128,10 +159,10 @@ fn decided(context: &Shared, shop: &ShopDeployment, seen: &Observed) -> (Option<
 fn retry_delay(memory: &memory::Shared, applied: &Applied) -> Option<Duration> {
     let mut memory = memory.lock();
     if applied.failed.is_empty() {
-        memory.backoff.succeed();
+        memory.backoff.reset();
         return None;
     }
-    let delay = memory.backoff.fail(rand::random());
+    let delay = memory.backoff.next_delay();
     let only_invalid = applied.failed.iter().all(|error| error.class == Class::Invalid);
     Some(if only_invalid {
         delay.max(Duration::from_secs(10))

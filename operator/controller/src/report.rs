@@ -5,6 +5,7 @@ use crate::cache::ShopKey;
 use crate::context::{Context, FIELD_MANAGER};
 use crate::events::{self, EventText};
 use crate::memory::Shared;
+use crate::retry;
 use k8s_openapi::api::core::v1::Endpoints;
 use kube::api::{ApiResource, DynamicObject, Patch, PatchParams};
 use kube::{Api, ResourceExt};
@@ -35,7 +36,7 @@ pub async fn write(
     if let Some(Refused::Blocked(why)) = outcome.refused {
         tracing::warn!(why, "the spec cannot be applied");
     }
-    let inputs = context.settings.inputs(jiff::Timestamp::now());
+    let inputs = context.inputs(jiff::Timestamp::now());
     let mut status = report(shop, outcome, seen, inputs.now);
     if let (Some(running), None) = (outcome.running, outcome.refused) {
         explain_edit(&mut status, shop, running, seen, &inputs);
@@ -60,7 +61,7 @@ pub async fn write(
         "status": status_patch(shop.status.as_ref(), &status),
     });
     match patch_status(context, shop, &patch).await {
-        Ok(_) => {
+        Ok(written) => {
             if shop.status.as_ref().is_some_and(|before| is_upgraded(before, &status)) {
                 wake_others(context, shop);
             }
@@ -72,7 +73,7 @@ pub async fn write(
                 context.queue.wake_now(key_of(shop));
             }
             tell(context, shop, memory, &status).await;
-            blocked
+            retry::earliest([blocked, (written.status != shop.status).then_some(retry::AFTER_WRITE)])
         }
         Err(again) => Some(again),
     }

@@ -1,68 +1,44 @@
-//! When to look again: growing delays with jitter after failures, and the next wake-up of a shop. Pure: randomness and
-//! time are passed in.
+//! Step 8: when a shop is reconciled again if nothing changes. See docs/decisions/reconcile-triggers.md.
 
+use jiff::Timestamp;
 use std::time::Duration;
 
-/// A delay that doubles with every failure up to a ceiling, and of which a random part is taken off, so that many shops
-/// that failed together do not come back together.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Backoff {
-    first: Duration,
-    ceiling: Duration,
-    failures: u32,
-}
-
-impl Backoff {
-    pub const fn new(first: Duration, ceiling: Duration) -> Self {
-        Self {
-            first,
-            ceiling,
-            failures: 0,
-        }
-    }
-
-    /// Counts a failure; `jitter` in 0..1 takes up to half of the delay off.
-    pub fn fail(&mut self, jitter: f64) -> Duration {
-        let doubled = self.first.saturating_mul(2u32.saturating_pow(self.failures.min(20)));
-        self.failures = self.failures.saturating_add(1);
-        doubled.min(self.ceiling).mul_f64(1.0 - jitter.clamp(0.0, 1.0) / 2.0)
-    }
-
-    pub fn succeed(&mut self) {
-        self.failures = 0;
-    }
-}
+/// The longest time between two reconciles of a shop. It limits the harm of a change that triggered none.
+const RESYNC: Duration = Duration::from_secs(300);
+/// Up to this share of [`RESYNC`] is taken off at random, so that shops are not all reconciled together.
+const JITTER: f64 = 0.2;
+/// A plan changes after its deadline, and not exactly at it.
+const PAST_DEADLINE: Duration = Duration::from_millis(100);
+/// The operator's own writes cause no watch event that wakes a shop, but the next plan can depend on them.
+pub const AFTER_WRITE: Duration = Duration::from_secs(4);
 
 /// The earliest of several wishes; `None` means "only when something changes".
 pub fn earliest(wishes: impl IntoIterator<Item = Option<Duration>>) -> Option<Duration> {
     wishes.into_iter().flatten().min()
 }
 
+/// The time until the plan's `deadline` has passed, or until the periodic reconcile if that comes first.
+pub fn without_change(deadline: Option<Timestamp>, now: Timestamp) -> Duration {
+    let resync = RESYNC.mul_f64(1.0 - JITTER * rand::random::<f64>());
+    let left = |deadline: Timestamp| Duration::try_from(deadline.duration_since(now)).unwrap_or_default();
+    deadline.map_or(resync, |deadline| resync.min(left(deadline) + PAST_DEADLINE))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use jiff::SignedDuration;
 
     #[test]
-    fn it_doubles_up_to_the_ceiling_and_starts_again_after_success() {
-        let mut backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(10));
-        let seen: Vec<u64> = (0..6).map(|_| backoff.fail(0.0).as_secs()).collect();
-        assert_eq!(seen, [1, 2, 4, 8, 10, 10]);
-        backoff.succeed();
-        assert_eq!(backoff.fail(0.0).as_secs(), 1);
-    }
-
-    #[test]
-    fn jitter_takes_at_most_half_off() {
-        let mut backoff = Backoff::new(Duration::from_secs(8), Duration::from_secs(8));
-        assert_eq!(backoff.fail(1.0), Duration::from_secs(4));
-        assert_eq!(backoff.fail(7.0), Duration::from_secs(4));
-    }
-
-    #[test]
-    fn many_failures_never_overflow() {
-        let mut backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(300));
-        for _ in 0..1000 {
-            assert!(backoff.fail(0.5) <= Duration::from_secs(300));
+    fn a_deadline_shortens_the_five_minutes_even_if_it_has_just_passed() {
+        let now = Timestamp::UNIX_EPOCH;
+        let after = |seconds| without_change(Some(now + SignedDuration::from_secs(seconds)), now);
+        assert_eq!(
+            [-1, 7].map(after),
+            [0, 7].map(|it| Duration::from_secs(it) + PAST_DEADLINE)
+        );
+        for delay in [after(3600), without_change(None, now)] {
+            assert!((240..=300).contains(&delay.as_secs()), "{delay:?}");
         }
     }
 

@@ -1,32 +1,23 @@
 //! `shop-operator run`: connects, watches, leads, works, stops. The order matters: health is served first, shops are
 //! worked on only while the lease is held and after the first lists are complete.
 
-use crate::cache::{Cache, ShopKey};
+use crate::cache::ShopKey;
 use crate::context::{Context, Settings, Shared};
 use crate::leader::Leadership;
-use crate::memory::Memory;
 use crate::metrics::Metrics;
-use crate::queue::Queue;
-use crate::{http, reconcile, watch};
+use crate::{background, http, reconcile, watch};
 use anyhow::Context as _;
 use futures::FutureExt;
 use kube::client::ClientBuilder;
-use kube::runtime::events::Reporter;
 use kube::{Client, Config};
 use std::net::SocketAddr;
 use std::panic::AssertUnwindSafe;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::Semaphore;
-use tokio_util::sync::CancellationToken;
-use tokio_util::task::TaskTracker;
 use tower::util::MapRequestLayer;
 
 /// Shops worked on at once.
 const WORKERS: usize = 4;
-/// Tasks running at once, over all shops.
-const PARALLEL_TASKS: usize = 16;
 /// Work in flight may end within this time after SIGTERM; the pod's grace period is longer.
 const GRACE: Duration = Duration::from_secs(15);
 /// A pass that panicked is tried again after this.
@@ -36,22 +27,7 @@ const FIRST_LISTS_TIMEOUT: Duration = Duration::from_secs(120);
 pub async fn run(settings: Settings, listen: Option<SocketAddr>) -> anyhow::Result<()> {
     let metrics = Metrics::new()?;
     let client = client(&metrics).await?;
-    let reporter = Reporter {
-        controller: "shop-operator".to_owned(),
-        instance: Some(settings.identity.clone()),
-    };
-    let context: Shared = Arc::new(Context {
-        reporter,
-        client,
-        cache: Cache::default(),
-        queue: Queue::default(),
-        memory: Memory::default(),
-        metrics,
-        background: Arc::new(Semaphore::new(PARALLEL_TASKS)),
-        tasks: TaskTracker::new(),
-        stop: CancellationToken::new(),
-        settings,
-    });
+    let context = Context::new(client, settings, metrics);
     stop_on_signal(&context)?;
     let health = tokio::spawn(http::serve(context.clone(), listen));
     watch::start(&context);
@@ -118,6 +94,7 @@ async fn lead(context: &Shared) -> anyhow::Result<Option<Leadership>> {
     for _ in 0..WORKERS {
         context.tasks.spawn(work(context.clone()));
     }
+    background::start(context);
     let kept = leadership.keep(&context.stop).await;
     context.metrics.leader.set(0);
     kept.map(|()| Some(leadership))

@@ -4,8 +4,9 @@
 //! Knows neither the CRD nor the API server. Every call has a deadline; `read_*` never writes; `ensure_*` is idempotent
 //! and writes nothing when nothing differs. Passwords appear in no error, report or log line.
 
+pub mod cause;
+mod connections;
 pub mod handshake;
-pub mod https;
 mod observability;
 pub mod outcome;
 pub mod postgres;
@@ -15,6 +16,7 @@ mod reports;
 pub mod statistics;
 pub mod storage;
 
+pub use connections::Connections;
 pub use outcome::{Class, Report};
 
 use shop_contract::{port, probe};
@@ -100,13 +102,24 @@ impl Secrets<'_> {
     }
 }
 
-/// What a datastore says of itself.
-pub async fn read_view(target: &Target, secrets: &Secrets<'_>) -> Result<View, Error> {
+/// What a datastore says of itself. `kept` belongs to this target.
+pub async fn read_view(target: &Target, kept: &mut Connections, secrets: &Secrets<'_>) -> Result<View, Error> {
+    // A server can close an idle HTTP connection just as a request is sent, which says nothing about its health.
+    if kept.http.is_some() {
+        if let Ok(view) = read_once(target, kept, secrets).await {
+            return Ok(view);
+        }
+        kept.http = None;
+    }
+    read_once(target, kept, secrets).await
+}
+
+async fn read_once(target: &Target, kept: &mut Connections, secrets: &Secrets<'_>) -> Result<View, Error> {
     Ok(match target {
-        Target::Postgres(cluster) => View::Postgres(postgres::read_view(cluster, secrets).await?),
-        Target::Redis(cluster) => View::Redis(redis::read_view(cluster, secrets).await?),
-        Target::RabbitMq(broker) => View::RabbitMq(rabbitmq::read_view(broker, secrets).await?),
-        Target::Storage(store) => View::Storage(storage::read_view(store, secrets).await?),
+        Target::Postgres(cluster) => View::Postgres(postgres::read_view(cluster, &mut kept.primary, secrets).await?),
+        Target::Redis(cluster) => View::Redis(redis::read_view(cluster, &mut kept.redis, secrets).await?),
+        Target::RabbitMq(broker) => View::RabbitMq(rabbitmq::read_view(broker, &mut kept.http, secrets).await?),
+        Target::Storage(store) => View::Storage(storage::read_view(store, &mut kept.http, secrets).await?),
         Target::Gateway(urls) => View::Gateway(reports::read(urls).await),
         Target::SelfManaged(urls) => View::SelfManaged(reports::read(urls).await),
         Target::Observability(url) => {
@@ -120,7 +133,7 @@ pub async fn read_view(target: &Target, secrets: &Secrets<'_>) -> Result<View, E
 pub async fn read_statistics(instance: &Instance, session: &mut Session, secrets: &Secrets<'_>) -> Statistics {
     match instance.component.as_str() {
         component::postgres::NAME => postgres::statistics::read(instance, session, secrets).await,
-        component::redis::NAME => redis::statistics::read(instance, secrets).await,
+        component::redis::NAME => redis::statistics::read(instance, session, secrets).await,
         component::rabbitmq::NAME => rabbitmq::statistics::read(instance).await,
         component::storage::NAME => storage::read_statistics(instance).await,
         component::observability::NAME => observability::statistics::read(instance).await,

@@ -2,7 +2,7 @@
 //! left out, and never zero.
 
 use crate::Secrets;
-use crate::https::innermost;
+use crate::cause::innermost;
 use shop_contract::{port, probe};
 use shop_plan::names::host_port;
 use shop_plan::task::SecretRef;
@@ -28,6 +28,7 @@ pub struct Instance {
 #[derive(Default)]
 pub struct Session {
     pub(crate) postgres: Option<sqlx::PgConnection>,
+    pub(crate) redis: Option<redis::aio::MultiplexedConnection>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]

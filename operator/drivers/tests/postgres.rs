@@ -166,7 +166,7 @@ async fn free_space_is_told_also_where_transactions_do_not_write() {
         database: database.database,
         ..login
     };
-    let (free, ..) = space_and_backups(&inside).await.unwrap();
+    let free = space_and_backups(&inside).await.unwrap().free_space;
     assert!(free > 1 << 20, "{free} bytes");
 }
 

@@ -3,7 +3,9 @@
 // Test code may stop at the first surprise; clippy counts only the tests themselves as such, not what they call.
 #![allow(clippy::unwrap_used)]
 
-use shop_drivers::postgres::{Database, Login, connect, ensure_database, ensure_monitor};
+use shop_drivers::postgres::{
+    Database, Login, connect, ensure_database, ensure_monitor, space_and_backups, space_and_backups_again,
+};
 use shop_drivers::statistics::{Instance, Session, Statistics};
 use shop_drivers::{Report, Secrets, read_statistics};
 use shop_kit_testbed::{Postgres, Redis};
@@ -62,6 +64,10 @@ async fn postgres_tells_its_monitor_statistics_and_no_data() {
     assert_eq!(read(&pod, session).await.samples, [], "neither up nor down");
     assert_eq!(ensure_monitor(&superuser, PASSWORD).await.unwrap().steps.len(), 1);
     assert_eq!(ensure_monitor(&superuser, PASSWORD).await.unwrap(), Report::default());
+
+    // With the monitor's table, the operator can keep its connection too.
+    let kept = space_and_backups(&superuser).await.unwrap().connection.unwrap();
+    assert!(space_and_backups_again(kept).await.unwrap().free_space > 1 << 20);
 
     let mut client = connect(&login("orders", "another", "orders")).await.unwrap();
     run(&mut client, "begin").await;
@@ -122,6 +128,20 @@ async fn redis_tells_its_monitor_statistics_and_no_data() {
         [Some(1.0), Some(2.0), Some(1.0), None]
     );
     assert_eq!(told.samples.len(), 10, "{told:?}");
+
+    send(&format!("CLIENT KILL USER {}", cache::MONITOR)).unwrap();
+    assert_eq!(
+        value(&read(&pod, session).await, "redis_up"),
+        Some(1.0),
+        "it connects again"
+    );
+    send(&format!("ACL SETUSER {} resetpass >another", cache::MONITOR)).unwrap();
+    assert_eq!(
+        value(&read(&pod, session).await, "redis_up"),
+        Some(1.0),
+        "it stays connected"
+    );
+    send(&format!("ACL SETUSER {} >{PASSWORD}", cache::MONITOR)).unwrap();
 
     send("REPLICAOF 127.0.0.1 1").unwrap();
     assert_eq!(value(&read(&pod, session).await, "redis_master_link_up"), Some(0.0));

@@ -65,7 +65,7 @@ pub struct Inputs {
     pub operator_namespace: String,
     /// Or what is wrong with them, which stops nothing.
     pub prices: Result<Prices, String>,
-    /// The clock, read once.
+    /// The clock, read once. Code that compares it with a time must also report that time in [`crate::deadline`].
     pub now: jiff::Timestamp,
 }
 

@@ -11,6 +11,7 @@ pub mod capacity;
 pub mod check;
 pub mod component;
 pub mod contract;
+pub mod deadline;
 pub mod decide;
 pub mod difference;
 pub mod digest;
@@ -31,6 +32,7 @@ pub mod shop;
 pub mod task;
 #[cfg(test)]
 mod tests;
+pub mod thresholds;
 pub mod topology;
 pub mod unreadable;
 pub mod validate;

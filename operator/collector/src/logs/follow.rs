@@ -11,6 +11,7 @@ use futures::AsyncBufRead;
 use http::header::{CONNECTION, HeaderValue};
 use jiff::Timestamp;
 use kube::api::LogParams;
+use shop_kit_backoff::Backoff;
 use std::io;
 use std::pin::pin;
 use std::sync::Arc;
@@ -26,7 +27,7 @@ const MAX_SILENCE: Duration = Duration::from_secs(600);
 const LAST_LINES_TIMEOUT: Duration = Duration::from_secs(5);
 const CAUGHT_UP_AFTER: Duration = Duration::from_millis(2);
 const GATHERING_TIME: Duration = Duration::from_secs(1);
-const MIN_PAUSE: Duration = Duration::from_secs(1);
+const FIRST_PAUSE: Duration = Duration::from_secs(2);
 const MAX_PAUSE: Duration = Duration::from_secs(30);
 
 pub struct Follower {
@@ -50,7 +51,7 @@ enum Log {
 
 impl Follower {
     pub async fn run(mut self) -> Source {
-        let (mut pause, mut is_failing) = (MIN_PAUSE, false);
+        let (mut backoff, mut is_failing) = (Backoff::new(FIRST_PAUSE, MAX_PAUSE), false);
         while let Some(run) = self.latest_run() {
             let began = Instant::now();
             let result = self.round(&run).await;
@@ -61,12 +62,10 @@ impl Follower {
             if run.has_ended && !is_failing {
                 self.changed(&run).await;
             }
-            pause = if began.elapsed() > MAX_PAUSE {
-                MIN_PAUSE
-            } else {
-                MAX_PAUSE.min(pause * 2)
-            };
-            let _ = timeout(pause, self.changed(&run)).await;
+            if began.elapsed() > MAX_PAUSE {
+                backoff.reset();
+            }
+            let _ = timeout(backoff.next_delay(), self.changed(&run)).await;
         }
         self.source
     }

@@ -30,6 +30,8 @@ const UNFLUSHED_WINDOW: SignedDuration = SignedDuration::from_secs(15);
 /// Longer than the store needs to find what it has just taken.
 const RETRY_DELAY: Duration = Duration::from_secs(3);
 const BATCH_TIME: Duration = Duration::from_secs(2);
+/// Between two empty writes once the store has flushed all lines. They only check that the store works.
+const QUIET_INTERVAL: Duration = Duration::from_secs(10);
 const BATCH_BYTES: usize = 256 << 10;
 const QUEUED_LINES: usize = 256;
 /// Containers whose backlog is read at once: a connection at full speed needs a large buffer.
@@ -58,10 +60,19 @@ async fn copy(context: &Arc<Context>, url: &str, flushed: &mut Timestamp) -> Res
     let positions = read_positions(context, url, *flushed).await?;
     let (sender, mut lines) = mpsc::channel(QUEUED_LINES);
     let writing = async {
+        let mut last_lines = Timestamp::now();
         loop {
-            // Also when it is empty: a store that was killed has lost its last seconds, so that must not go unnoticed.
-            let (batch, count) = next_batch(&mut lines).await;
+            // An empty batch is sent too. A store that was killed has lost its last seconds, which must be noticed.
+            let wait = if *flushed > last_lines {
+                QUIET_INTERVAL
+            } else {
+                BATCH_TIME
+            };
+            let (batch, count) = next_batch(&mut lines, wait).await;
             insert(batch).await?;
+            if count > 0 {
+                last_lines = Timestamp::now();
+            }
             *flushed = Timestamp::now() - UNFLUSHED_WINDOW;
             context.counters.count(LOG, store::NAME, count, 0);
             context.board.report("logs", Grace::OWN, None);
@@ -89,12 +100,14 @@ async fn read_positions(
     Ok(rows.iter().filter_map(position).collect())
 }
 
-async fn next_batch(lines: &mut mpsc::Receiver<Vec<u8>>) -> (Vec<u8>, usize) {
-    let end = Instant::now() + BATCH_TIME;
+/// The batch is empty if no line arrives within `wait`.
+async fn next_batch(lines: &mut mpsc::Receiver<Vec<u8>>, wait: Duration) -> (Vec<u8>, usize) {
+    let mut end = Instant::now() + wait;
     let (mut batch, mut count) = (Vec::new(), 0);
     while batch.len() < BATCH_BYTES
         && let Ok(Some(line)) = timeout_at(end, lines.recv()).await
     {
+        end = end.min(Instant::now() + BATCH_TIME);
         batch.extend(line);
         count += 1;
     }

@@ -6,22 +6,25 @@ use axum::body::Bytes;
 use std::collections::VecDeque;
 use std::sync::Mutex;
 use std::time::Duration;
-use tokio::time::{Instant, sleep};
+use tokio::sync::Notify;
+use tokio::time::{Instant, timeout_at};
 
 pub const MAX_BYTES: usize = 4 << 20;
 const BATCH_BYTES: usize = 512 << 10;
 /// The store makes a part of each batch, and has to merge it with the others.
 const BATCH_TIME: Duration = Duration::from_secs(2);
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Batches, each with the number of its spans.
 #[derive(Default)]
-pub struct Queue(Mutex<VecDeque<(Vec<u8>, usize)>>);
+pub struct Queue {
+    /// Each with the number of its spans.
+    batches: Mutex<VecDeque<(Vec<u8>, usize)>>,
+    batch_begun: Notify,
+}
 
 impl Queue {
     /// Returns how many spans were dropped.
     pub fn push(&self, encoded: &[u8], spans: usize) -> usize {
-        let mut batches = lock(&self.0);
+        let mut batches = lock(&self.batches);
         if batches.iter().map(|(batch, _)| batch.len()).sum::<usize>() + encoded.len() > MAX_BYTES {
             return spans;
         }
@@ -30,7 +33,10 @@ impl Queue {
                 batch.extend_from_slice(encoded);
                 *count += spans;
             }
-            _ => batches.push_back((encoded.to_vec(), spans)),
+            _ => {
+                batches.push_back((encoded.to_vec(), spans));
+                self.batch_begun.notify_one();
+            }
         }
         0
     }
@@ -38,16 +44,19 @@ impl Queue {
     /// The oldest batch; an empty one when none comes within `wait`.
     pub async fn pop(&self, wait: Duration) -> (Bytes, usize) {
         let began = Instant::now();
-        let is_due = || match lock(&self.0).len() {
-            0 => began.elapsed() >= wait,
-            1 => began.elapsed() >= wait.min(BATCH_TIME),
-            // With a second one behind it, the first is full.
-            _ => true,
-        };
-        while !is_due() {
-            sleep(POLL_INTERVAL).await;
+        loop {
+            let batches = lock(&self.batches).len();
+            let due = match batches {
+                0 => began + wait,
+                1 => began + wait.min(BATCH_TIME),
+                // With a second one behind it, the first is full.
+                _ => break,
+            };
+            if timeout_at(due, self.batch_begun.notified()).await.is_err() {
+                break;
+            }
         }
-        let (batch, spans) = lock(&self.0).pop_front().unwrap_or_default();
+        let (batch, spans) = lock(&self.batches).pop_front().unwrap_or_default();
         (batch.into(), spans)
     }
 }

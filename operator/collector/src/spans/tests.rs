@@ -141,6 +141,14 @@ async fn a_queue_joins_exports_and_drops_what_does_not_fit() {
 }
 
 #[tokio::test]
+async fn a_full_batch_wakes_a_queue_that_waits() {
+    let (queue, large) = (Queue::default(), vec![0; queue::MAX_BYTES / 4]);
+    let popped = timeout(Duration::from_secs(60), queue.pop(Duration::from_secs(3600)));
+    let (popped, _) = tokio::join!(popped, async { [1, 2].map(|spans| queue.push(&large, spans)) });
+    assert_eq!(popped.unwrap().1, 1);
+}
+
+#[tokio::test]
 async fn a_changed_secret_is_used_and_never_told() {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let folder = tempfile::tempdir().unwrap();

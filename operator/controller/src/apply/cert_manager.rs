@@ -149,11 +149,15 @@ async fn order_public(applier: &Applier<'_>, wanted: Option<&PublicOrder>) {
 }
 
 fn tell(applier: &Applier<'_>, name: &str, why: Option<String>) {
+    let why = why.as_deref().map(short);
     let unissued = &mut applier.memory.lock().certificates.facts.unissued;
-    match why {
-        Some(why) => unissued.insert(name.to_owned(), short(&why)),
+    let before = match why.clone() {
+        Some(why) => unissued.insert(name.to_owned(), why),
         None => unissued.remove(name),
     };
+    if before != why {
+        applier.context.queue.wake_in(applier.key.clone(), SOON);
+    }
 }
 
 async fn apply(applier: &Applier<'_>, kind: &str, name: &str, spec: Value) -> Result<DynamicObject, String> {

@@ -163,6 +163,16 @@ fn on_any_day_of_a_year_the_operator_may_leave_for_two_weeks() {
 }
 
 #[test]
+fn the_first_deadline_of_new_certificates_is_their_renewal() {
+    let mut world = World::new("audience: {dailyActiveUsers: 10k}");
+    world.server_loads();
+    let deadlines = certificates::deadlines(&world.shop, &world.seen());
+    world.shop.now = deadlines.into_iter().min().unwrap() - SignedDuration::from_secs(1);
+    assert!(world.pass().secrets.values().all(|secret| !secret.is_due));
+    assert!(world.pass_after(1).secrets[SERVER].is_due);
+}
+
+#[test]
 fn a_round_waits_for_every_server_and_the_last_shuts_the_former_authority_out() {
     let mut world = World::new("{}");
     let [former, _] = world.files();

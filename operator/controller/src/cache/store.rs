@@ -3,7 +3,7 @@
 use super::entry::newer;
 use super::{Entry, ShopKey};
 use crate::packed::Packed;
-use std::collections::{BTreeMap, HashSet, VecDeque};
+use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 /// More than are worked on at once.
@@ -21,6 +21,9 @@ pub struct Store {
     open: VecDeque<ShopKey>,
     /// Of namespace and name: tells without opening anything that no shop has an object.
     digests: HashSet<u64>,
+    /// Of each pod, by that digest: a hash of its body, and its latest version. Patroni annotates its pod every few
+    /// seconds, and with this such an event is dropped without opening the shop.
+    pods: HashMap<u64, (u64, u64)>,
 }
 
 fn digest(shop: &ShopKey, name: &str) -> u64 {
@@ -61,6 +64,9 @@ impl Store {
 
     /// As [`super::Cache::put`].
     pub fn put(&mut self, shop: ShopKey, name: String, entry: Entry) -> Vec<ShopKey> {
+        if self.is_known_pod(digest(&shop, &name), &entry) {
+            return Vec::new();
+        }
         let mut matters = Vec::new();
         if !self.of(&shop).contains_key(&name) && self.digests.contains(&digest(&shop, &name)) {
             // An object belongs to one shop.
@@ -77,8 +83,29 @@ impl Store {
                 .then(|| shop.clone()),
         );
         self.digests.insert(digest(&shop, &name));
+        if let Some(state) = self.pod_state(&entry) {
+            self.pods.insert(digest(&shop, &name), state);
+        }
         self.shops.entry(shop).or_default().insert(name, entry);
         matters
+    }
+
+    /// `None` for other kinds, and for a version that is not a number.
+    fn pod_state(&self, entry: &Entry) -> Option<(u64, u64)> {
+        let version = entry.resource_version.parse().ok().filter(|_| self.kind == "Pod")?;
+        let body = BuildHasherDefault::<DefaultHasher>::default().hash_one(&entry.body.whole);
+        Some((body, version))
+    }
+
+    /// Whether this is an old version of a pod, or a new one with the same body. Notes the version of the latter.
+    fn is_known_pod(&mut self, digest: u64, entry: &Entry) -> bool {
+        let (Some((body, version)), Some(known)) = (self.pod_state(entry), self.pods.get_mut(&digest)) else {
+            return false;
+        };
+        if body == known.0 {
+            known.1 = known.1.max(version);
+        }
+        version <= known.1
     }
 
     /// Returns whether any was gone.
@@ -87,6 +114,7 @@ impl Store {
         if has_any && let Some(objects) = self.shops.get_mut(shop) {
             for (name, _) in objects.extract_if(.., |name, entry| is_gone(name, entry)) {
                 self.digests.remove(&digest(shop, &name));
+                self.pods.remove(&digest(shop, &name));
             }
             if objects.is_empty() {
                 self.shops.remove(shop);

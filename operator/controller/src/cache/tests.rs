@@ -48,6 +48,13 @@ fn how_far_a_patroni_is_wakes_nobody_but_its_role_does() {
     assert_eq!(put("1", "100", "replica"), [demo()]);
     assert_eq!(put("2", "200", "replica"), []);
     assert_eq!(put("3", "200", "primary"), [demo()]);
+    assert_eq!(put("5", "300", "primary"), []);
+    assert_eq!(put("4", "200", "replica"), [], "it is older than the last heartbeat");
+    assert_eq!(
+        cache.remove(kind, &object("demo-orders-0-0", "6").metadata),
+        Some(demo())
+    );
+    assert_eq!(put("7", "300", "primary"), [demo()]);
 }
 
 /// Of a StatefulSet that is replaced the successor is known before the watch tells the end.

@@ -3,16 +3,17 @@
 //! is held back after a failure, or (the synthetic order) while the last one is fresh.
 
 mod drive;
+pub mod repeat;
 mod stalled;
 mod synthetic_order;
 
 use crate::cache::ShopKey;
 use crate::context;
 use crate::memory::{self, Shared};
-use crate::retry::Backoff;
 use drive::Outcome;
 use futures::FutureExt;
 use shop_contract::shard_map::ShardMap;
+use shop_kit_backoff::Backoff;
 use shop_plan::Seen;
 use shop_plan::observed::TaskOutcome;
 use shop_plan::task::Task;
@@ -26,7 +27,7 @@ const LONGEST_HOLD: Duration = Duration::from_secs(30);
 /// The least time between two runs of a task that succeeds and is planned again at once.
 const PAUSE: Duration = Duration::from_secs(3);
 
-/// Starts what should run now; returns when something held back becomes due.
+/// Starts what should run now. Returns when a task that is held back becomes due, unless [`repeat`] will start it.
 pub fn execute(
     context: &context::Shared,
     key: &ShopKey,
@@ -41,9 +42,11 @@ pub fn execute(
     let pass = memory.lock().passes;
     memory.lock().held.retain(|held, _| keys.contains(held));
     for task in tasks {
-        match start(&mut memory.lock(), task, now) {
+        let mut known = memory.lock();
+        match start(&mut known, task, now) {
             Start::Now => spawn(context, key, memory, task.clone(), map.known().cloned(), pass),
             Start::Running => {}
+            Start::In(delay) if known.repeats.has(task) => context.repeats.wake_in(key.clone(), delay),
             Start::In(delay) => next = Some(next.map_or(delay, |next| next.min(delay))),
         }
     }
@@ -91,6 +94,7 @@ fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, 
     let (context, key, memory) = (context.clone(), key.clone(), memory.clone());
     let tracker = context.tasks.clone();
     tracker.spawn(async move {
+        let previous_order = memory.lock().synthetic_order_at;
         // A shop has one at a time, and it must not queue behind other shops' slow tasks.
         let permit = match task.disruption() {
             Some(_) => None,
@@ -116,8 +120,13 @@ fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, 
         }
         let (mut memory, now) = (memory.lock(), Instant::now());
         let is_news = is_news(&memory, &task, &outcome, pass);
-        record(&mut memory, &task, outcome, now, rand::random());
+        let is_unchanged = repeat::is_unchanged(&memory, &task, &outcome, previous_order);
+        record(&mut memory, &task, outcome, now);
         memory.pack();
+        if is_unchanged {
+            return context.repeats.wake_now(key);
+        }
+        memory.repeats.remove(&task);
         match memory.held.get(&task.key()) {
             Some((_, until, _)) if !is_news => context.queue.wake_in(key, *until - now),
             _ => context.queue.wake_now(key),
@@ -136,7 +145,7 @@ fn is_news(memory: &memory::Shop, task: &Task, outcome: &Outcome, pass: u64) -> 
     !is_same || is_awaited || memory.passes != pass
 }
 
-fn record(memory: &mut memory::Shop, task: &Task, outcome: Outcome, now: Instant, jitter: f64) {
+fn record(memory: &mut memory::Shop, task: &Task, outcome: Outcome, now: Instant) {
     let (key, digest) = (task.key(), task.digest());
     memory.running.remove(&key);
     if outcome.is_ok() {
@@ -157,7 +166,7 @@ fn record(memory: &mut memory::Shop, task: &Task, outcome: Outcome, now: Instant
             .filter(|(held, _, _)| *held == digest)
             .map(|(_, _, backoff)| backoff);
         let mut backoff = backoff.unwrap_or(Backoff::new(FIRST_HOLD, LONGEST_HOLD));
-        let delay = backoff.fail(jitter);
+        let delay = backoff.next_delay();
         memory.held.insert(key.clone(), (digest.clone(), now + delay, backoff));
     }
     memory.done.insert(

@@ -8,12 +8,13 @@ use crate::cache::{Cache, ShopKey};
 use crate::context::{self, Context};
 use crate::memory::{self, Shared};
 use crate::packed::Packed;
+use crate::retry;
 use futures::{StreamExt, stream};
 use k8s_openapi::api::core::v1::Secret;
 use kube::Api;
 use shop_api::ShopDeployment;
 use shop_kit_tls::{Identity, Tls};
-use shop_plan::policy::certificates::{Certificates, OPERATOR, are_in_use, given_name};
+use shop_plan::policy::certificates::{Certificate, Certificates, OPERATOR, Server, are_in_use, given_name};
 use shop_plan::{Observed, Seen, names, pod};
 use std::time::{Duration, Instant};
 
@@ -21,6 +22,8 @@ use std::time::{Duration, Instant};
 const GIVEN_INTERVAL: Duration = Duration::from_secs(20);
 const HANDSHAKE_INTERVAL: Duration = Duration::from_secs(15);
 const PARALLEL_HANDSHAKES: usize = 8;
+/// The results of several handshakes become one reconcile.
+const AFTER_HANDSHAKE: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default)]
 pub struct Known {
@@ -32,7 +35,13 @@ pub struct Known {
     pub orders: Orders,
     /// How the operator calls the shop.
     pub tls: Option<Tls>,
+    /// The name of the user's Secret.
+    given_name: Option<String>,
     given_read: Option<Instant>,
+    /// A poll has found a change in the user's Secret, which the next reconcile reads.
+    is_given_outdated: bool,
+    /// The servers that have not been seen with their present certificate.
+    unconfirmed: Vec<Server>,
     handshakes_begun: Option<Instant>,
 }
 
@@ -97,58 +106,100 @@ pub fn choose_tls(key: &ShopKey, memory: &Shared, seen: &Observed) {
     known.tls = Identity::read(value).ok().filter(|_| is_needed).map(Tls::from);
 }
 
-/// What cannot be read stays as it was known.
+/// Reads the user's Secret if it is new or has changed. What cannot be read stays as it was known.
 pub async fn refresh_given(context: &Context, key: &ShopKey, shop: &ShopDeployment, memory: &Shared) {
-    let Some(name) = &given_name(&key.name, &shop.spec.gateway.tls) else {
-        return;
+    // A spec that names one of the operator's own Secrets is refused.
+    let is_own = |name: &String| name.starts_with(&format!("{}-", key.name)) && name.ends_with("-certificate");
+    let name = given_name(&key.name, &shop.spec.gateway.tls).filter(|name| !is_own(name));
+    let outdated = {
+        let known = &mut memory.lock().certificates;
+        known.given_name.clone_from(&name);
+        let has_changed = std::mem::take(&mut known.is_given_outdated);
+        name.filter(|name| has_changed || !known.facts.given.contains_key(name))
     };
-    // Such a spec is refused.
-    if name.starts_with(&format!("{}-", key.name)) && name.ends_with("-certificate") {
+    let Some(name) = outdated else { return };
+    let Some((given, values)) = read_given(context, key, &name).await else {
         return;
-    }
-    let is_fresh = |known: &Known| {
-        known.facts.given.contains_key(name) && known.given_read.is_some_and(|at| at.elapsed() < GIVEN_INTERVAL)
-    };
-    if is_fresh(&memory.lock().certificates) {
-        return;
-    }
-    let api: Api<Secret> = Api::namespaced(context.client.clone(), &key.namespace);
-    let found = match api.get_opt(name).await {
-        Ok(found) => found,
-        Err(error) => return tracing::warn!(%error, "cannot read Secret {name}"),
     };
     let known = &mut memory.lock().certificates;
-    let given = match found {
-        None => Err("it does not exist".to_owned()),
-        Some(found) => {
-            let values = super::secrets::values_of(found);
-            read::given(&values).inspect(|_| drop(known.usable.insert(name.clone(), values.clone())))
-        }
-    };
-    known.facts.given = [(name.clone(), given)].into();
+    if given.is_ok() {
+        known.usable.insert(name.clone(), values);
+    }
+    known.facts.given = [(name, given)].into();
     known.given_read = Some(Instant::now());
 }
 
-/// Asks, in the background, the servers that have not been seen with their present certificate.
-pub fn refresh_presented(context: &context::Shared, key: &ShopKey, memory: &Shared, seen: &Observed) {
-    let (Some(found), Some(pods)) = (seen.certificates.known(), seen.pods.known()) else {
-        return;
-    };
-    let servers = found.unconfirmed(seen);
-    let tls = {
+/// The certificate or what is wrong with it, and the Secret's values. `None` if the API server does not tell.
+async fn read_given(context: &Context, key: &ShopKey, name: &str) -> Option<(Result<Certificate, String>, Values)> {
+    let api: Api<Secret> = Api::namespaced(context.client.clone(), &key.namespace);
+    let found = api.get_opt(name).await;
+    let found = found.inspect_err(|error| tracing::warn!(shop = %key, %error, "cannot read Secret {name}"));
+    Some(match found.ok()?.map(super::secrets::values_of) {
+        None => (Err("it does not exist".to_owned()), Values::default()),
+        Some(values) => (read::given(&values), values),
+    })
+}
+
+/// Tells [`poll`] which servers to ask.
+pub fn note_servers(memory: &Shared, seen: &Observed) {
+    let known = &mut memory.lock().certificates;
+    known.unconfirmed = Vec::new();
+    if let (Some(found), Some(pods)) = (seen.certificates.known(), seen.pods.known()) {
+        known.unconfirmed = found.unconfirmed(seen);
+        let presented = &mut known.facts.presented;
+        presented.retain(|uid, _| pods.iter().any(|pod| pod::uid(pod) == uid));
+    }
+}
+
+/// Starts the checks that are due in the background, and returns the time until the next one.
+pub fn poll(context: &context::Shared, key: &ShopKey, memory: &Shared) -> Option<Duration> {
+    retry::earliest([poll_given(context, key, memory), poll_servers(context, key, memory)])
+}
+
+/// The time that is left of `interval`. If none is left, the next interval begins now.
+fn time_left(begun: &mut Option<Instant>, interval: Duration) -> Option<Duration> {
+    let left = begun.and_then(|at| interval.checked_sub(at.elapsed()));
+    if left.is_none() {
+        *begun = Some(Instant::now());
+    }
+    left
+}
+
+/// It only detects a change. The values in memory must not change between planning and applying.
+fn poll_given(context: &context::Shared, key: &ShopKey, memory: &Shared) -> Option<Duration> {
+    let name = {
         let known = &mut memory.lock().certificates;
-        known
-            .facts
-            .presented
-            .retain(|uid, _| pods.iter().any(|pod| pod::uid(pod) == uid));
-        let is_due = known
-            .handshakes_begun
-            .is_none_or(|at| at.elapsed() >= HANDSHAKE_INTERVAL);
-        let Some(tls) = known.tls.clone().filter(|_| is_due && !servers.is_empty()) else {
-            return;
-        };
-        known.handshakes_begun = Some(Instant::now());
-        tls
+        let name = known.given_name.clone()?;
+        if let Some(left) = time_left(&mut known.given_read, GIVEN_INTERVAL) {
+            return Some(left);
+        }
+        name
+    };
+    let (context, key, memory) = (context.clone(), key.clone(), memory.clone());
+    let tracker = context.tasks.clone();
+    tracker.spawn(async move {
+        let read = tokio::time::timeout(GIVEN_INTERVAL, read_given(&context, &key, &name)).await;
+        let Ok(Some((given, _))) = read else { return };
+        let mut memory = memory.lock();
+        if memory.certificates.facts.given.get(&name) != Some(&given) {
+            memory.certificates.is_given_outdated = true;
+            context.queue.wake_now(key);
+        }
+        memory.pack();
+    });
+    Some(GIVEN_INTERVAL)
+}
+
+fn poll_servers(context: &context::Shared, key: &ShopKey, memory: &Shared) -> Option<Duration> {
+    let (servers, tls, interval) = {
+        let mut memory = memory.lock();
+        let interval = HANDSHAKE_INTERVAL.max(memory.polling.backoff());
+        let known = &mut memory.certificates;
+        let tls = known.tls.clone().filter(|_| !known.unconfirmed.is_empty())?;
+        if let Some(left) = time_left(&mut known.handshakes_begun, interval) {
+            return Some(left);
+        }
+        (known.unconfirmed.clone(), tls, interval)
     };
     let (context, key, memory) = (context.clone(), key.clone(), memory.clone());
     let tracker = context.tasks.clone();
@@ -158,15 +209,24 @@ pub fn refresh_presented(context: &context::Shared, key: &ShopKey, memory: &Shar
             let presented = presented
                 .map(|der| read::fingerprint(&der))
                 .map_err(|error| error.to_string());
-            memory.lock().certificates.facts.presented.insert(server.uid, presented);
+            if note_presented(&memory, server.uid, presented) {
+                context.queue.wake_in(key.clone(), AFTER_HANDSHAKE);
+            }
         };
         stream::iter(servers)
             .for_each_concurrent(PARALLEL_HANDSHAKES, ask)
             .await;
-        let mut memory = memory.lock();
-        memory.pack();
-        context
-            .queue
-            .wake_in(key, memory.pace.patience(Instant::now()).max(HANDSHAKE_INTERVAL));
+        memory.lock().pack();
     });
+    Some(interval)
+}
+
+/// Returns whether the result differs from the pod's previous one.
+fn note_presented(memory: &Shared, uid: String, presented: Result<String, String>) -> bool {
+    let facts = &mut memory.lock().certificates.facts;
+    let differs = facts.presented.get(&uid) != Some(&presented);
+    if differs {
+        facts.presented.insert(uid, presented);
+    }
+    differs
 }

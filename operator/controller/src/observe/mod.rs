@@ -2,6 +2,7 @@
 //! after an edit waits for nobody; the datastores are asked in the background by [`datastores`].
 
 pub mod certificates;
+mod connections;
 pub mod contested;
 pub mod datastores;
 pub mod deleted_nodes;

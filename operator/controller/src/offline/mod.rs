@@ -4,8 +4,8 @@
 mod before;
 mod unknown_fields;
 
-use crate::context::read_prices;
 use crate::kubeconfig::Kubeconfig;
+use crate::prices::read_prices;
 use anyhow::Context as _;
 use clap::ValueEnum;
 use serde_json::Value;

@@ -10,20 +10,56 @@ use sqlx::{Connection, PgConnection};
 /// SQLSTATE of a full disk.
 const DISK_FULL: &str = "53100";
 
-/// Bytes that are free where the data are, how its backups do, and what it holds. `login` is a superuser's, to the primary.
-pub async fn space_and_backups(
-    login: &Login,
-) -> Result<(u64, Option<Box<Report>>, Option<Box<Contents>>), PostgresError> {
+/// What a primary reports besides the state that Patroni knows.
+#[derive(Debug)]
+pub struct PrimaryReport {
+    /// In bytes, on the volume of the data.
+    pub free_space: u64,
+    pub backup: Option<Box<Report>>,
+    pub contents: Option<Box<Contents>>,
+    /// The connection for [`space_and_backups_again`], if it can be used again.
+    pub connection: Option<PgConnection>,
+}
+
+/// `login` is a superuser's, to the primary.
+pub async fn space_and_backups(login: &Login) -> Result<PrimaryReport, PostgresError> {
+    let failed = |error| named(login, "reading its free space", error);
     let mut server = connect(login).await?;
-    let free = match read(&mut server).await {
+    let has_table = sqlx::query_scalar::<_, bool>("select to_regclass('public.volume') is not null");
+    if has_table.fetch_one(&mut server).await.map_err(failed)? {
+        return space_and_backups_again(server).await.map_err(failed);
+    }
+    let free = match read_without_table(&mut server).await {
         // There is not even room for the answer.
         Err(sqlx::Error::Database(error)) if error.code().as_deref() == Some(DISK_FULL) => 0,
-        answer => answer.map_err(|error| named(login, "reading its free space", error))?,
+        answer => answer.map_err(failed)?,
     };
-    let report = super::restore_point::report(&mut server).await;
-    let contents = contents(&mut server).await.ok().map(Box::new);
+    let report = with_details(free, &mut server).await;
     let _ = server.close().await;
-    Ok((u64::try_from(free).unwrap_or_default(), report, contents))
+    Ok(report)
+}
+
+/// Reads the table of `ensure_monitor`, which needs no write. Fails on a standby, so that a connection to a server that
+/// is not the primary is never kept.
+pub async fn space_and_backups_again(mut server: PgConnection) -> sqlx::Result<PrimaryReport> {
+    let query = "select free_blocks * block_size from public.volume where not pg_is_in_recovery()";
+    let free: i64 = sqlx::query_scalar(query).fetch_one(&mut server).await?;
+    let report = with_details(free, &mut server).await;
+    Ok(PrimaryReport {
+        connection: Some(server),
+        ..report
+    })
+}
+
+async fn with_details(free: i64, server: &mut PgConnection) -> PrimaryReport {
+    let backup = super::restore_point::report(server).await;
+    let contents = contents(server).await.ok().map(Box::new);
+    PrimaryReport {
+        free_space: u64::try_from(free).unwrap_or_default(),
+        backup,
+        contents,
+        connection: None,
+    }
 }
 
 async fn contents(server: &mut PgConnection) -> sqlx::Result<Contents> {
@@ -40,7 +76,7 @@ async fn contents(server: &mut PgConnection) -> sqlx::Result<Contents> {
 
 /// The program runs in the folder of the data. `%a` are the free blocks and `%S` is their size.
 /// The session waits for no standby: at its end it drops the table, and no fast shutdown interrupts that wait.
-async fn read(server: &mut PgConnection) -> Result<i64, sqlx::Error> {
+async fn read_without_table(server: &mut PgConnection) -> Result<i64, sqlx::Error> {
     let ask = r#"set synchronous_commit to local;
         create temporary table free_space (blocks bigint, size bigint);
         copy free_space from program 'stat --file-system --format="%a %S" .' with (delimiter ' ')"#;

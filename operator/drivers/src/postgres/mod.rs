@@ -19,7 +19,7 @@ mod wanted;
 pub use connect::{Login, connect};
 pub use database::ensure_database;
 pub use error::PostgresError;
-pub use free_space::space_and_backups;
+pub use free_space::{PrimaryReport, space_and_backups, space_and_backups_again};
 pub use logins::{ensure_second_login, set_password};
 pub use monitor::ensure_monitor;
 pub use standby::oldest_wal;
@@ -29,6 +29,7 @@ use crate::{Error, Secrets};
 use shop_contract::port::POSTGRES;
 use shop_plan::component::postgres::{Cluster, Member, OWN_ROLES, Patroni, SUPERUSER, Task, View};
 use shop_plan::task::SecretRef;
+use sqlx::PgConnection;
 use std::time::Duration;
 
 /// The database a superuser logs in to before any other exists.
@@ -36,7 +37,13 @@ const FIRST_DATABASE: &str = "postgres";
 /// For a primary to tell its free space. Patroni's answer counts with and without it.
 const FREE_SPACE_TIMEOUT: Duration = Duration::from_secs(3);
 
-pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Result<View, Error> {
+/// `kept` is the connection of the previous poll, with the pod that was the primary then.
+pub(crate) async fn read_view(
+    cluster: &Cluster,
+    kept: &mut Option<(String, PgConnection)>,
+    secrets: &Secrets<'_>,
+) -> Result<View, Error> {
+    let previous = kept.take();
     let tls = secrets.tls.as_ref();
     let mut view = patroni::read_cluster(&cluster.members, tls).await?;
     (view.settings, view.read_only) = match patroni::read_config(&cluster.members, tls).await {
@@ -44,18 +51,31 @@ pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Resul
         Err(_) if !view.members.iter().any(Member::is_well) => Default::default(),
         answer => answer?,
     };
-    if view.primary().is_some() {
-        let asking = async {
-            Ok::<_, Error>(
-                space_and_backups(&superuser(&cluster.host, &cluster.superuser_password, secrets).await?).await?,
-            )
-        };
-        let told = tokio::time::timeout(FREE_SPACE_TIMEOUT, asking).await;
-        if let Ok(Ok((free, backup, contents))) = told {
-            (view.free_space, view.backup, view.contents) = (Some(free), backup, contents);
+    if let Some(primary) = view.primary().map(|member| member.name.clone()) {
+        let connection = previous
+            .filter(|(pod, _)| *pod == primary)
+            .map(|(_, connection)| connection);
+        let asking = ask_primary(cluster, connection, secrets);
+        if let Ok(Ok(told)) = tokio::time::timeout(FREE_SPACE_TIMEOUT, asking).await {
+            (view.free_space, view.backup, view.contents) = (Some(told.free_space), told.backup, told.contents);
+            *kept = told.connection.map(|connection| (primary, connection));
         }
     }
     Ok(view)
+}
+
+async fn ask_primary(
+    cluster: &Cluster,
+    kept: Option<PgConnection>,
+    secrets: &Secrets<'_>,
+) -> Result<PrimaryReport, Error> {
+    if let Some(connection) = kept
+        && let Ok(told) = space_and_backups_again(connection).await
+    {
+        return Ok(told);
+    }
+    let login = superuser(&cluster.host, &cluster.superuser_password, secrets).await?;
+    Ok(space_and_backups(&login).await?)
 }
 
 pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {

@@ -1,10 +1,11 @@
 //! The HTTP calls to the management interface. Names go into the address as encoded segments, never as text.
 
 use super::{Admin, RabbitError};
+use crate::cause::innermost;
 use reqwest::{Client, Method, RequestBuilder, Response, StatusCode, Url};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use shop_kit_tls::{http_client, scheme};
+use shop_kit_tls::{Tls, http_client, scheme};
 use shop_plan::names::host_port;
 use std::time::Duration;
 
@@ -27,31 +28,52 @@ pub(super) struct Api<'a> {
     base: Url,
 }
 
+/// A client for the management API on `host`.
+pub(super) fn client(host: &str, tls: Option<&Tls>) -> Result<Client, RabbitError> {
+    let client = http_client(tls)
+        .connect_timeout(CONNECT_TIMEOUT)
+        .timeout(ANSWER_TIMEOUT);
+    client.build().map_err(|error| unusable(host, error.to_string()))
+}
+
+fn unusable(host: &str, cause: String) -> RabbitError {
+    RabbitError::Unreachable {
+        host: host.to_owned(),
+        action: "preparing the calls".to_owned(),
+        cause,
+    }
+}
+
 impl<'a> Api<'a> {
     pub fn new(admin: &'a Admin) -> Result<Self, RabbitError> {
+        Self::with_client(admin, client(&admin.host, admin.tls.as_ref())?)
+    }
+
+    pub fn with_client(admin: &'a Admin, client: Client) -> Result<Self, RabbitError> {
         let Admin { host, port, .. } = admin;
-        let unusable = |cause: String| RabbitError::Unreachable {
-            host: host.clone(),
-            action: "preparing the calls".to_owned(),
-            cause,
-        };
         let base = format!("{}://{}/api", scheme(admin.tls.as_ref()), host_port(host, *port));
-        let base = Url::parse(&base).map_err(|error| unusable(error.to_string()))?;
-        let client = http_client(admin.tls.as_ref())
-            .connect_timeout(CONNECT_TIMEOUT)
-            .timeout(ANSWER_TIMEOUT)
-            .build();
-        Ok(Self {
-            admin,
-            client: client.map_err(|error| unusable(error.to_string()))?,
-            base,
-        })
+        let base = Url::parse(&base).map_err(|error| unusable(host, error.to_string()))?;
+        Ok(Self { admin, client, base })
     }
 
     /// None when there is no such thing.
     pub async fn get<T: DeserializeOwned>(&self, path: &[&str]) -> Result<Option<T>, RabbitError> {
+        self.read(self.request(Method::GET, path), path).await
+    }
+
+    /// The same without statistics, which the server would collect from all nodes.
+    pub async fn get_definition<T: DeserializeOwned>(&self, path: &[&str]) -> Result<Option<T>, RabbitError> {
+        let request = self.request(Method::GET, path).query(&[("disable_stats", "true")]);
+        self.read(request, path).await
+    }
+
+    async fn read<T: DeserializeOwned>(
+        &self,
+        request: RequestBuilder,
+        path: &[&str],
+    ) -> Result<Option<T>, RabbitError> {
         let action = format!("reading {}", path.join("/"));
-        let response = self.call(self.request(Method::GET, path), &action).await?;
+        let response = self.call(request, &action).await?;
         if response.status() == StatusCode::NOT_FOUND {
             return Ok(None);
         }
@@ -126,15 +148,10 @@ impl<'a> Api<'a> {
                 seconds: ANSWER_TIMEOUT.as_secs(),
             };
         }
-        // The innermost cause: the outer ones only repeat the address.
-        let mut innermost: &dyn std::error::Error = error;
-        while let Some(source) = innermost.source() {
-            innermost = source;
-        }
         RabbitError::Unreachable {
             host,
             action,
-            cause: innermost.to_string(),
+            cause: innermost(error),
         }
     }
 }

@@ -68,9 +68,21 @@ impl Wanted {
     }
 }
 
-pub(crate) async fn read_view(broker: &Broker, secrets: &Secrets<'_>) -> Result<View, Error> {
+pub(crate) async fn read_view(
+    broker: &Broker,
+    kept: &mut Option<reqwest::Client>,
+    secrets: &Secrets<'_>,
+) -> Result<View, Error> {
     let (wanted, _) = &Wanted::of(broker, secrets)?;
-    let ask = |password| async move { Ok(read(&Admin::of(broker, password, secrets), wanted).await?) };
+    let client = &match kept.clone() {
+        Some(client) => client,
+        None => api::client(&broker.host, secrets.tls.as_ref())?,
+    };
+    *kept = Some(client.clone());
+    let ask = |password| async move {
+        let admin = Admin::of(broker, password, secrets);
+        Ok(read_with(client.clone(), &admin, wanted).await?)
+    };
     secrets
         .with_either(&broker.admin_password, Error::is_wrong_password, ask)
         .await
@@ -149,7 +161,11 @@ async fn ensure_all(broker: &Broker, secrets: &Secrets<'_>) -> Result<String, Er
 
 /// What is there and what is missing, within 10 s.
 pub async fn read(admin: &Admin, wanted: &Wanted) -> Result<View, RabbitError> {
-    let api = Api::new(admin)?;
+    read_with(api::client(&admin.host, admin.tls.as_ref())?, admin, wanted).await
+}
+
+async fn read_with(client: reqwest::Client, admin: &Admin, wanted: &Wanted) -> Result<View, RabbitError> {
+    let api = Api::with_client(admin, client)?;
     let seen = within(READ_TIMEOUT, admin, "reading the topology", seen::read(&api, wanted)).await?;
     let steps = topology::steps(&seen, admin, wanted);
     let leaderless = topology::leaderless(&seen);

@@ -2,7 +2,7 @@
 
 use super::api::Api;
 use super::{LEAVING, RabbitError, Wanted};
-use futures::try_join;
+use futures::join;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use shop_contract::event::{QUEUES, VHOST};
@@ -129,44 +129,53 @@ impl Seen {
     }
 }
 
+/// At most two requests are in flight, because each needs its own connection. If both fail, the error is always that of
+/// the same request, so that a lasting failure has a stable message.
 pub(super) async fn read(api: &Api<'_>, wanted: &Wanted) -> Result<Seen, RabbitError> {
-    let user_path = ["users", wanted.user.as_str()];
-    let (nodes, user, permissions, vhost, parameters) = try_join!(
+    let (nodes, vhost) = join!(
         api.get::<Vec<Node>>(&["nodes"]),
-        api.get(&user_path),
-        api.get::<Vec<Permission>>(&["permissions"]),
-        api.get::<Value>(&["vhosts", VHOST]),
-        api.get::<Vec<Value>>(&["global-parameters"]),
-    )?;
+        api.get_definition::<Value>(&["vhosts", VHOST]),
+    );
+    let (nodes, has_vhost) = (nodes?, vhost?.is_some());
+    let queues = async {
+        match has_vhost {
+            true => api.get::<Vec<Queue>>(&["queues", VHOST]).await,
+            false => Ok(None),
+        }
+    };
+    let (queues, definitions) = join!(queues, read_definitions(api, wanted, has_vhost));
+    let (queues, definitions) = (queues?, definitions?);
     let (nodes, stopped): (Vec<Node>, Vec<Node>) = nodes.into_iter().flatten().partition(|node| node.running);
-    let leaving = parameters.iter().flatten().find(|one| one["name"] == LEAVING);
     let free_space = |node: &Node| Some((node.name.clone(), node.disk_free.as_u64()?));
-    let mut seen = Seen {
+    Ok(Seen {
         free_space: nodes.iter().filter_map(free_space).collect(),
         alarms: nodes.iter().filter_map(Node::alarm).collect(),
         running_nodes: nodes.into_iter().map(|node| node.name).collect(),
         stopped_nodes: stopped.into_iter().map(|node| node.name).collect(),
+        queues: queues.unwrap_or_default(),
+        ..definitions
+    })
+}
+
+/// Everything that a node answers from its own copy of the metadata.
+async fn read_definitions(api: &Api<'_>, wanted: &Wanted, has_vhost: bool) -> Result<Seen, RabbitError> {
+    let user = api.get::<User>(&["users", wanted.user.as_str()]).await?;
+    let mut permissions = api.get::<Vec<Permission>>(&["permissions"]).await?.unwrap_or_default();
+    permissions.retain(|have| have.vhost == VHOST);
+    let parameters = api.get::<Vec<Value>>(&["global-parameters"]).await?.unwrap_or_default();
+    let leaving = parameters.iter().find(|one| one["name"] == LEAVING);
+    let mut seen = Seen {
         leaving: leaving.and_then(|one| one["value"].as_str()).map(str::to_owned),
-        vhost: vhost.is_some(),
+        vhost: has_vhost,
         user,
-        permissions: permissions
-            .unwrap_or_default()
-            .into_iter()
-            .filter(|have| have.vhost == VHOST)
-            .collect(),
+        permissions,
         ..Seen::default()
     };
-    if seen.vhost {
-        let (exchanges, queues, bindings, policies) = try_join!(
-            api.get(&["exchanges", VHOST]),
-            api.get(&["queues", VHOST]),
-            api.get(&["bindings", VHOST]),
-            api.get(&["policies", VHOST]),
-        )?;
+    if has_vhost {
+        let exchanges = api.get_definition::<Vec<Exchange>>(&["exchanges", VHOST]).await?;
         seen.exchanges = exchanges.unwrap_or_default();
-        seen.queues = queues.unwrap_or_default();
-        seen.bindings = bindings.unwrap_or_default();
-        seen.policies = policies.unwrap_or_default();
+        seen.bindings = api.get::<Vec<Binding>>(&["bindings", VHOST]).await?.unwrap_or_default();
+        seen.policies = api.get::<Vec<Policy>>(&["policies", VHOST]).await?.unwrap_or_default();
     }
     Ok(seen)
 }

@@ -8,10 +8,12 @@ use redis::{AsyncConnectionConfig, Client, Cmd, FromRedisValue, IntoConnectionIn
 use shop_plan::names::host_port;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+/// A connection that the server has closed fails sooner than this. A later failure means that the server is slow.
+const CLOSED_WITHIN: Duration = Duration::from_secs(1);
 
 pub(super) struct Link<'a> {
     server: &'a Server,
@@ -49,6 +51,29 @@ impl<'a> Link<'a> {
         }
     }
 
+    /// Sends a command that only reads. It uses the `kept` connection, or a new one if that has been closed.
+    pub async fn resume<T: FromRedisValue>(
+        server: &'a Server,
+        auth: &Auth,
+        kept: Option<MultiplexedConnection>,
+        words: &[&str],
+    ) -> Result<(Self, T), RedisError> {
+        if let Some(connection) = kept {
+            let (mut link, began) = (Self { server, connection }, Instant::now());
+            let answer = link.ask::<T>(words).await;
+            if answer.is_ok() || began.elapsed() >= CLOSED_WITHIN {
+                return answer.map(|answer| (link, answer));
+            }
+        }
+        let mut link = Self::open(server, auth).await?;
+        let answer = link.ask::<T>(words).await?;
+        Ok((link, answer))
+    }
+
+    pub fn into_connection(self) -> MultiplexedConnection {
+        self.connection
+    }
+
     /// Sends one command, given as its words.
     pub async fn ask<T: FromRedisValue>(&mut self, words: &[&str]) -> Result<T, RedisError> {
         let mut command = Cmd::new();
@@ -79,10 +104,15 @@ impl<'a> Link<'a> {
 
     pub async fn report(&mut self) -> Result<NodeReport, RedisError> {
         let info: String = self.ask(&["CLUSTER", "INFO"]).await?;
+        self.finish_report(&info).await
+    }
+
+    /// `info` is the answer to `CLUSTER INFO`.
+    async fn finish_report(&mut self, info: &str) -> Result<NodeReport, RedisError> {
         let keys: u64 = self.ask(&["DBSIZE"]).await?;
         let replication: String = self.ask(&["INFO", "replication"]).await?;
         let nodes: String = self.ask(&["CLUSTER", "NODES"]).await?;
-        seen::report(&nodes, &info, &replication, keys).map_err(|cause| RedisError::Unreadable {
+        seen::report(&nodes, info, &replication, keys).map_err(|cause| RedisError::Unreadable {
             pod: self.server.pod.clone(),
             address: address(self.server),
             action: "CLUSTER NODES".to_owned(),
@@ -91,29 +121,23 @@ impl<'a> Link<'a> {
     }
 }
 
-/// Connections that outlast one look: a handshake for each would keep a busy server from answering.
-pub(super) type Links<'a> = BTreeMap<&'a str, Link<'a>>;
+/// Connections that outlast one poll, by pod. A handshake for each poll would keep a busy server from answering.
+pub(crate) type Links = BTreeMap<String, MultiplexedConnection>;
 
 /// Asks all servers at once. A refused login is an error: it is wrong everywhere and does not mend itself.
-pub(super) async fn look<'a>(
-    servers: &'a [Server],
-    auth: &Auth,
-    links: &mut Links<'a>,
-) -> Result<Vec<Answer>, RedisError> {
+pub(super) async fn look(servers: &[Server], auth: &Auth, links: &mut Links) -> Result<Vec<Answer>, RedisError> {
     let asked = servers.iter().map(|server| {
         let kept = links.remove(server.pod.as_str());
         async move {
-            let mut link = match kept {
-                Some(link) => link,
-                None => Link::open(server, auth).await?,
-            };
-            Ok((link.report().await?, link))
+            let (mut link, info) = Link::resume::<String>(server, auth, kept, &["CLUSTER", "INFO"]).await?;
+            let report = link.finish_report(&info).await?;
+            Ok::<_, RedisError>((report, link.into_connection()))
         }
     });
     let mut seen = Vec::new();
     for (server, answer) in servers.iter().zip(join_all(asked).await) {
-        let report = answer.map(|(report, link)| {
-            links.insert(&server.pod, link);
+        let report = answer.map(|(report, connection)| {
+            links.insert(server.pod.clone(), connection);
             report
         });
         match report {

@@ -13,11 +13,12 @@ pub(crate) mod statistics;
 mod view;
 
 pub use error::RedisError;
+pub(crate) use link::Links;
 pub use shop_plan::component::redis::{Member, Server, Shape, View};
 
 use crate::{Error, Report, Secrets};
 use decide::Decision;
-use link::{Link, Links};
+use link::Link;
 use seen::Answer;
 use shop_kit_tls::Tls;
 use shop_plan::component::redis::{Cluster, MONITOR, MONITOR_PASSWORD, Task, USER};
@@ -49,9 +50,9 @@ impl Auth {
     }
 }
 
-pub(crate) async fn read_view(cluster: &Cluster, secrets: &Secrets<'_>) -> Result<View, Error> {
+pub(crate) async fn read_view(cluster: &Cluster, links: &mut Links, secrets: &Secrets<'_>) -> Result<View, Error> {
     let auth = Auth::of(&cluster.password, secrets)?;
-    Ok(read(&cluster.servers, cluster.shape, &auth).await?)
+    Ok(read_over(&cluster.servers, cluster.shape, &auth, links).await?)
 }
 
 pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
@@ -97,14 +98,18 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
 
 /// What the servers say of themselves and each other, within 10 s. An error only when none can be asked.
 pub async fn read(servers: &[Server], shape: Shape, auth: &Auth) -> Result<View, RedisError> {
+    read_over(servers, shape, auth, &mut Links::new()).await
+}
+
+async fn read_over(servers: &[Server], shape: Shape, auth: &Auth, links: &mut Links) -> Result<View, RedisError> {
     check(servers, shape)?;
     if let Some(server) = single(servers, shape) {
         return Ok(view::single(
             &server.pod,
-            ping(server, auth).await.map_err(|error| error.to_string()),
+            ping(server, auth, links).await.map_err(|error| error.to_string()),
         ));
     }
-    let seen = look(servers, auth, &mut Links::new()).await?;
+    let seen = look(servers, auth, links).await?;
     let decision = decide::decide(&seen, shape, false);
     Ok(view::cluster(&seen, decision))
 }
@@ -115,7 +120,7 @@ pub async fn read(servers: &[Server], shape: Shape, auth: &Auth) -> Result<View,
 pub async fn ensure(servers: &[Server], shape: Shape, auth: &Auth) -> Result<Report, RedisError> {
     check(servers, shape)?;
     if let Some(server) = single(servers, shape) {
-        return ping(server, auth).await.map(|()| Report::default());
+        return ping(server, auth, &mut Links::new()).await.map(|()| Report::default());
     }
     let start = Instant::now();
     let mut report = Report::default();
@@ -159,7 +164,7 @@ pub async fn failover(primary: &Server, replica: &Server, auth: &Auth) -> Result
     act::fail_over(primary, replica, auth).await
 }
 
-async fn look<'a>(servers: &'a [Server], auth: &Auth, links: &mut Links<'a>) -> Result<Vec<Answer>, RedisError> {
+async fn look(servers: &[Server], auth: &Auth, links: &mut Links) -> Result<Vec<Answer>, RedisError> {
     let seen = link::look(servers, auth, links).await?;
     match seen.iter().all(|answer| answer.report.is_err()) {
         true => Err(RedisError::NoneAnswered {
@@ -173,8 +178,11 @@ async fn look<'a>(servers: &'a [Server], auth: &Auth, links: &mut Links<'a>) -> 
     }
 }
 
-async fn ping(server: &Server, auth: &Auth) -> Result<(), RedisError> {
-    Link::open(server, auth).await?.ask(&["PING"]).await
+async fn ping(server: &Server, auth: &Auth, links: &mut Links) -> Result<(), RedisError> {
+    let kept = links.remove(&server.pod);
+    let (link, ()) = Link::resume::<()>(server, auth, kept, &["PING"]).await?;
+    links.insert(server.pod.clone(), link.into_connection());
+    Ok(())
 }
 
 fn single(servers: &[Server], shape: Shape) -> Option<&Server> {

@@ -1,9 +1,10 @@
-//! The statistics of one server, from `INFO`. A login is cheap, so no connection is kept.
+//! The statistics of one server, from `INFO`. The connection is kept, because a TLS handshake costs more than a
+//! reading.
 
 use super::link::Link;
 use super::{Auth, RedisError, Server};
 use crate::Secrets;
-use crate::statistics::{Failure, Instance, Sample, Statistics};
+use crate::statistics::{Failure, Instance, Sample, Session, Statistics};
 use shop_plan::component::redis::{MONITOR, MONITOR_PASSWORD, PORT};
 
 /// Metrics that are a field of `INFO` as it is.
@@ -22,7 +23,7 @@ const FLAGS: [(&str, &str, &str); 2] = [
     ("redis_master_link_up", "master_link_status", "up"),
 ];
 
-pub async fn read(instance: &Instance, secrets: &Secrets<'_>) -> Statistics {
+pub async fn read(instance: &Instance, session: &mut Session, secrets: &Secrets<'_>) -> Statistics {
     let Some(&port) = instance.ports.get(PORT) else {
         return Statistics::default();
     };
@@ -38,7 +39,9 @@ pub async fn read(instance: &Instance, secrets: &Secrets<'_>) -> Statistics {
             password: instance.password(MONITOR_PASSWORD, secrets)?,
             tls: secrets.tls.clone(),
         };
-        let info: String = Link::open(&server, &auth).await?.ask(&["INFO"]).await?;
+        let kept = session.redis.take();
+        let (link, info) = Link::resume::<String>(&server, &auth, kept, &["INFO"]).await?;
+        session.redis = Some(link.into_connection());
         Ok(Statistics {
             samples: samples(&info),
             ..Statistics::default()

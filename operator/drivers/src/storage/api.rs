@@ -1,10 +1,11 @@
 //! Signed HTTP calls to an S3 endpoint, in clear text or with TLS.
 
 use super::{AccessKey, StorageError, sign};
-use crate::https::{Client, innermost};
+use crate::cause::innermost;
 use http::{Method, Request, StatusCode};
-use http_body_util::BodyExt;
 use jiff::Timestamp;
+use reqwest::Client;
+use std::error::Error;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -13,7 +14,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(8);
 pub(super) struct Api {
     endpoint: String,
     region: String,
-    client: Client<String>,
+    client: Client,
 }
 
 /// One call as data.
@@ -54,7 +55,7 @@ impl Call {
 }
 
 impl Api {
-    pub fn new(endpoint: &str, region: &str, client: Client<String>) -> Self {
+    pub fn new(endpoint: &str, region: &str, client: Client) -> Self {
         Self {
             endpoint: endpoint.to_owned(),
             region: region.to_owned(),
@@ -65,13 +66,13 @@ impl Api {
     pub async fn ask(&self, key: &AccessKey, call: Call, action: &str) -> Result<Answer, StorageError> {
         let request = self.request(key, call).map_err(|error| StorageError::Invalid {
             endpoint: self.endpoint.clone(),
-            cause: error.to_string(),
+            cause: innermost(&*error),
         })?;
         let answer = async {
-            let answer = self.client.request(request).await.map_err(|error| innermost(&error))?;
+            let answer = self.client.execute(request).await.map_err(|error| innermost(&error))?;
             let status = answer.status();
-            let body = answer.into_body().collect().await.map_err(|error| innermost(&error))?;
-            let words = words(&String::from_utf8_lossy(&body.to_bytes()));
+            let body = answer.bytes().await.map_err(|error| innermost(&error))?;
+            let words = words(&String::from_utf8_lossy(&body));
             Ok::<_, String>(Answer { status, words })
         };
         let (endpoint, action) = (self.endpoint.clone(), action.to_owned());
@@ -102,7 +103,7 @@ impl Api {
         })
     }
 
-    fn request(&self, key: &AccessKey, call: Call) -> Result<Request<String>, http::Error> {
+    fn request(&self, key: &AccessKey, call: Call) -> Result<reqwest::Request, Box<dyn Error + Send + Sync>> {
         let uri = format!("{}{}", self.endpoint, call.path);
         let mut request = Request::builder().method(call.method).uri(uri);
         if let Some((name, value)) = call.header {
@@ -110,7 +111,7 @@ impl Api {
         }
         let mut request = request.body(call.body)?;
         sign::sign(&mut request, key, &self.region, Timestamp::now())?;
-        Ok(request)
+        Ok(reqwest::Request::try_from(request)?)
     }
 }
 

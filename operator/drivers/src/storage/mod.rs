@@ -7,13 +7,18 @@ mod accounts;
 mod api;
 mod error;
 mod sign;
+#[cfg(test)]
+mod tests;
 
 pub use error::StorageError;
 
+use crate::cause::innermost;
 use crate::statistics::{Instance, Statistics};
-use crate::{Error, Secrets, https};
+use crate::{Error, Secrets};
 use api::{Answer, Api, Call, element};
 use http::{Method, StatusCode};
+use reqwest::{Client, redirect};
+use shop_kit_tls::{http_client, public_http_client};
 use shop_plan::component::storage::{ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Store, Task, View, secret_key};
 use shop_plan::task::SecretRef;
 
@@ -26,8 +31,13 @@ struct AccessKey {
 }
 
 /// Which buckets do not open with their key.
-pub(crate) async fn read_view(store: &Store, secrets: &Secrets<'_>) -> Result<View, Error> {
-    let api = connect(store, secrets)?;
+pub(crate) async fn read_view(store: &Store, kept: &mut Option<Client>, secrets: &Secrets<'_>) -> Result<View, Error> {
+    let client = match kept.clone() {
+        Some(client) => client,
+        None => client(store, secrets)?,
+    };
+    *kept = Some(client.clone());
+    let api = Api::new(&store.endpoint, &store.region, client);
     let mut missing = Vec::new();
     for bucket in &store.buckets {
         let answer = look(&api, &key_of(store, bucket, secrets)?, bucket).await?;
@@ -45,7 +55,7 @@ pub(crate) async fn read_statistics(instance: &Instance) -> Statistics {
 
 pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
     let Task::EnsureBuckets(store) = task;
-    let api = connect(store, secrets)?;
+    let api = Api::new(&store.endpoint, &store.region, client(store, secrets)?);
     let mut made = Vec::new();
     for bucket in &store.buckets {
         let key = key_of(store, bucket, secrets)?;
@@ -86,17 +96,22 @@ async fn create(api: &Api, key: &AccessKey, bucket: &str, region: &str) -> Resul
     api.succeeded(api.ask(key, call, &action).await?, &action)
 }
 
-fn connect(store: &Store, secrets: &Secrets<'_>) -> Result<Api, StorageError> {
-    let client = match (&store.keys, &secrets.tls) {
-        (Keys::Generated { .. }, Some(tls)) => Ok(https::client_with(tls.client_config())),
-        (Keys::Generated { .. }, None) => https::client(None),
-        (Keys::External { secret }, _) => https::client(secrets.get(&of(secret, AUTHORITY)).ok().as_deref()),
+/// Requests to an external store use the proxy in `HTTPS_PROXY`, if there is one. Requests to the shop's own store never do.
+fn client(store: &Store, secrets: &Secrets<'_>) -> Result<Client, StorageError> {
+    let client = match &store.keys {
+        Keys::Generated { .. } => {
+            let client = http_client(secrets.tls.as_ref()).redirect(redirect::Policy::none());
+            client.build().map_err(|error| innermost(&error))
+        }
+        Keys::External { secret } => {
+            let authority = secrets.get(&of(secret, AUTHORITY)).unwrap_or_default();
+            public_http_client(&authority).map_err(|error| innermost(&error))
+        }
     };
-    let client = client.map_err(|error| StorageError::Invalid {
+    client.map_err(|cause| StorageError::Invalid {
         endpoint: store.endpoint.clone(),
-        cause: error.to_string(),
-    })?;
-    Ok(Api::new(&store.endpoint, &store.region, client))
+        cause,
+    })
 }
 
 /// What a bucket is used with.

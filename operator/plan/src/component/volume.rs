@@ -63,6 +63,11 @@ impl<'a> Volume<'a> {
 
     /// `free`: in bytes.
     pub fn free_percent(&self, free: u64) -> u64 {
-        free.saturating_mul(100) / self.capacity.0.clamp(1, LARGEST_COUNTED)
+        free.saturating_mul(100) / self.counted_bytes()
+    }
+
+    /// The number of bytes that count as 100 %. It is never zero.
+    pub fn counted_bytes(&self) -> u64 {
+        self.capacity.0.clamp(1, LARGEST_COUNTED)
     }
 }

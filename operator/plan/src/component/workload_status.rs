@@ -114,8 +114,19 @@ pub fn wanted(shop: &ValidatedShop, seen: &Observed, component: &str, name: &str
 }
 
 fn is_young(pod: &Pod, now: Timestamp) -> bool {
-    let made = pod.metadata.creation_timestamp.as_ref();
-    made.is_some_and(|made| now.duration_since(made.0) < SignedDuration::from_mins(2))
+    expected_at(pod).is_some_and(|expected| now < expected)
+}
+
+/// The time from which a pod that an autoscaler has added counts as missing if it is not ready.
+fn expected_at(pod: &Pod) -> Option<Timestamp> {
+    let made = pod.metadata.creation_timestamp.as_ref()?;
+    made.0.checked_add(SignedDuration::from_mins(2)).ok()
+}
+
+/// The times at which [`wanted`] can change.
+pub fn deadlines(seen: &Observed) -> Vec<Timestamp> {
+    let pods = seen.pods.known().into_iter().flatten();
+    pods.filter(|pod| !pod::is_ready(pod)).filter_map(expected_at).collect()
 }
 
 /// Which they do once every datastore has served.

@@ -60,6 +60,18 @@ pub fn next_opening(windows: &[MaintenanceWindow], now: Timestamp) -> Option<Str
     Some(next?.strftime("%a %Y-%m-%d %H:%M %Q").to_string())
 }
 
+/// The times at which the windows open and close, for at least the next week.
+pub fn deadlines(windows: &[MaintenanceWindow], now: Timestamp) -> Vec<Timestamp> {
+    let mut all = Vec::new();
+    for window in windows {
+        for opening in openings(window, now).unwrap_or_default() {
+            all.push(opening.timestamp());
+            all.extend(duration(window).map(|duration| opening.timestamp() + duration));
+        }
+    }
+    all
+}
+
 fn openings(window: &MaintenanceWindow, now: Timestamp) -> Option<Vec<Zoned>> {
     let (start, time_zone) = (start(window)?, time_zone(window)?);
     let yesterday = now.to_zoned(time_zone.clone()).date().yesterday().ok()?;

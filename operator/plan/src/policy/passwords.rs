@@ -187,6 +187,18 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     plan.passwords = Some(wanted);
 }
 
+/// The times at which the current round of a rotation stops waiting for files and for tokens.
+pub fn deadlines(seen: &Observed) -> Vec<Timestamp> {
+    let Some(found) = seen.passwords.known().filter(|found| found.step > Step(0)) else {
+        return Vec::new();
+    };
+    let after = |wait: SignedDuration| found.updated.checked_add(wait).ok();
+    [FILES_ARRIVE_WITHIN, TOKENS_END_WITHIN]
+        .into_iter()
+        .filter_map(after)
+        .collect()
+}
+
 fn is_asked(shop: &ValidatedShop, found: &Passwords, name: &str) -> bool {
     let is_token_key = [key::TOKEN_SEED, key::TOKEN_PUBLIC_KEY].contains(&name);
     let what = if is_token_key {

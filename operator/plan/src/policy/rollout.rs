@@ -77,6 +77,17 @@ pub fn member_away(seen: &Observed, now: Timestamp) -> Option<String> {
     })
 }
 
+/// The times after which [`member_away`] no longer waits for a pod.
+pub fn deadlines(seen: &Observed) -> Vec<Timestamp> {
+    let pods = seen.pods.known().into_iter().flatten();
+    let mut all = Vec::new();
+    for pod in pods.filter(|pod| component::is_of_datastore(pod) && !pod::is_ready(pod)) {
+        all.extend(pod::ready_changed_at(pod).and_then(|since| since.checked_add(AWAY_AT_MOST).ok()));
+        all.extend(pod::grace_ends_at(pod).and_then(|end| end.checked_add(OVERDUE_AFTER).ok()));
+    }
+    all
+}
+
 pub fn next_step(shop: &ValidatedShop, rollouts: &[Rollout], objects: &[Object], turn: Turn, seen: &Observed) -> Step {
     let planned = |rollout| PlannedSet::of(shop, rollout, objects, seen);
     let sets: Vec<PlannedSet> = rollouts.iter().filter_map(planned).collect();

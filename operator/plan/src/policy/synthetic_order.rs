@@ -25,10 +25,15 @@ const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(15);
 
 /// By the age of its pods: a shop that is resumed was created long ago.
 pub fn is_overdue(seen: &Observed, now: Timestamp) -> bool {
+    overdue_after(seen).is_some_and(|deadline| now > deadline)
+}
+
+/// The time after which the first order is placed even if components are still starting.
+pub fn overdue_after(seen: &Observed) -> Option<Timestamp> {
     let pods = seen.pods.known().into_iter().flatten();
     let staying = pods.filter(|pod| !pod::is_terminating(pod));
-    let mut created = staying.filter_map(|pod| pod.metadata.creation_timestamp.as_ref());
-    created.any(|created| now.duration_since(created.0) > STARTS_WITHIN)
+    let created = staying.filter_map(|pod| Some(pod.metadata.creation_timestamp.as_ref()?.0));
+    created.min()?.checked_add(STARTS_WITHIN).ok()
 }
 
 pub fn plan_synthetic_order(shop: &ValidatedShop, health: &BTreeMap<ComponentId, Health>) -> Option<Task> {

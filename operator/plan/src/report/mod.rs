@@ -32,6 +32,7 @@ pub use edit::explain_edit;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+pub(crate) use ready::stale_after;
 use shop_api::condition::{READY, RECOVERABLE, VALID};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 

@@ -115,6 +115,12 @@ fn is_old(order: &SyntheticOrder, now: Timestamp) -> bool {
     at.is_some_and(|at| now.duration_since(at).unsigned_abs() > STALE_AFTER)
 }
 
+/// The time after which the last synthetic order no longer decides the `Ready` condition.
+pub fn stale_after(seen: &Observed) -> Option<Timestamp> {
+    let at: Timestamp = seen.synthetic_order.known()?.at.parse().ok()?;
+    at.checked_add(STALE_AFTER).ok()
+}
+
 fn failure(facts: &Facts, order: &SyntheticOrder) -> String {
     let part = order.tier.as_deref().unwrap_or("an unknown component");
     let down = facts.outage().map_or(String::new(), |down| format!("; {down}"));

@@ -1,6 +1,8 @@
-//! The HTTP calls to Patroni. Asks all members at once and takes the first good answer, so that a dead one costs nothing.
+//! The HTTP calls to Patroni. Patroni closes each connection after one response, so every request costs it a TLS
+//! handshake. A read therefore goes to one member, and to all others only if that member fails or is slow.
 
 use super::{Patroni, PostgresError};
+use crate::cause::innermost;
 use futures::future::{FutureExt, join_all, select_ok};
 use serde_json::{Value, json};
 use shop_kit_tls::{Tls, http_client, scheme};
@@ -10,6 +12,8 @@ use std::time::Duration;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+/// A read goes to the other members too if the first one has not answered within this time.
+const HEAD_START: Duration = Duration::from_millis(250);
 /// Patroni answers a switchover when it is over.
 const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(40);
 /// Of an answer that is not a success, what is kept for the message.
@@ -46,6 +50,14 @@ pub(super) async fn get(
         }
         .boxed()
     });
+    let mut asked = Vec::from_iter(asked);
+    let early = tokio::time::timeout(HEAD_START, &mut asked[0]).await;
+    match early {
+        Ok(Ok(answer)) => return Ok(answer),
+        Ok(Err(error)) if members.len() == 1 => return Err(none(members, action, error.to_string())),
+        Ok(Err(_)) => drop(asked.remove(0)),
+        Err(_) => {}
+    }
     match select_ok(asked).await {
         Ok((answer, slower)) => {
             // Patroni logs a traceback for each client that hangs up.
@@ -134,7 +146,7 @@ async fn send(
             PostgresError::Unreachable {
                 host: host.clone(),
                 action,
-                cause: cause(&error),
+                cause: innermost(&error),
             }
         }
     };
@@ -173,15 +185,6 @@ fn client(tls: Option<&Tls>, answer: Duration, action: &'static str) -> Result<r
 
 fn url(member: &Patroni, tls: Option<&Tls>, path: &str) -> String {
     format!("{}://{}{path}", scheme(tls), host_port(&member.ip, member.port))
-}
-
-/// The innermost cause: the outer ones only repeat the member.
-fn cause(error: &reqwest::Error) -> String {
-    let mut innermost: &dyn std::error::Error = error;
-    while let Some(source) = innermost.source() {
-        innermost = source;
-    }
-    innermost.to_string()
 }
 
 fn none(members: &[Patroni], action: &'static str, cause: String) -> PostgresError {

@@ -30,6 +30,10 @@ impl Floor {
         self.pods.clamp(bounds.min, bounds.max)
     }
 
+    pub fn is_raised(&self) -> bool {
+        self.pods > 0
+    }
+
     /// It is not lowered for another step's time.
     pub fn held(self) -> Self {
         Self {

@@ -30,9 +30,14 @@ pub enum Hold {
 }
 
 pub fn is_drilled(shop: &ShopDeployment, now: Timestamp) -> bool {
+    drill_deadline(shop).is_some_and(|deadline| now < deadline)
+}
+
+/// The time from which no drill counts as running, whatever the status says.
+pub fn drill_deadline(shop: &ShopDeployment) -> Option<Timestamp> {
     let drills = shop.status.iter().flat_map(|status| &status.drills);
-    let mut begun = drills.filter_map(|drill| drill.running_since.as_ref()?.parse().ok());
-    begun.any(|at| now.duration_since(at) < LONGEST_DRILL)
+    let begun = drills.filter_map(|drill| drill.running_since.as_ref()?.parse::<Timestamp>().ok());
+    begun.max()?.checked_add(LONGEST_DRILL).ok()
 }
 
 impl Hold {

@@ -20,8 +20,8 @@ use crate::validate::ALL_IN_ONE;
 use crate::{capacity, names, pod};
 use floor::Floor;
 use hold::Hold;
-pub use hold::is_drilled;
-use jiff::SignedDuration;
+pub use hold::{drill_deadline, is_drilled};
+use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -48,6 +48,35 @@ pub struct Report {
 struct State {
     floor: Floor,
     hold: Option<Hold>,
+}
+
+impl State {
+    fn of(autoscaler: &HorizontalPodAutoscaler) -> Self {
+        let noted = annotation(&autoscaler.metadata, names::AUTOSCALING_ANNOTATION);
+        noted
+            .and_then(|text| serde_json::from_str(text).ok())
+            .unwrap_or_default()
+    }
+}
+
+/// Whether a backlog has raised the minimum of any autoscaler. Lowering it depends on the clock and on message rates.
+pub fn has_raised_minimum(seen: &Observed) -> bool {
+    let mut autoscalers = seen.autoscalers.known().into_iter().flatten();
+    autoscalers.any(|autoscaler| State::of(autoscaler).floor.is_raised())
+}
+
+/// The times at which an autoscaler may scale down again, or has been inactive for too long.
+pub fn deadlines(seen: &Observed) -> Vec<Timestamp> {
+    let mut all = Vec::new();
+    for autoscaler in seen.autoscalers.known().into_iter().flatten() {
+        if let Some(Hold::Until(end)) = State::of(autoscaler).hold {
+            all.push(end);
+        }
+        let conditions = autoscaler.status.iter().flat_map(|it| it.conditions.iter().flatten());
+        let inactive = conditions.filter(|it| it.type_ == "ScalingActive" && it.status == "False");
+        all.extend(inactive.filter_map(|it| it.last_transition_time.as_ref()?.0.checked_add(INACTIVE_AFTER).ok()));
+    }
+    all
 }
 
 /// One Deployment.
@@ -237,12 +266,7 @@ impl Subject<'_> {
 
     fn state(&self, wanted: &Autoscaler, health: &BTreeMap<ComponentId, Health>) -> State {
         let Self { shop, seen, name, .. } = self;
-        let noted = self
-            .live()
-            .and_then(|live| annotation(&live.metadata, names::AUTOSCALING_ANNOTATION));
-        let before: State = noted
-            .and_then(|text| serde_json::from_str(text).ok())
-            .unwrap_or_default();
+        let before = self.live().map(State::of).unwrap_or_default();
         // The shop or the operator has just started, or the plan is only explained.
         if seen.datastores.known().is_none() || seen.synthetic_order.known().is_none() {
             return before;

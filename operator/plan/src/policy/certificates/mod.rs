@@ -16,7 +16,7 @@ use crate::contract::{Component, Holder};
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 use crate::{names, pod};
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use shop_api::spec::IssuerRef;
 use std::collections::{BTreeMap, BTreeSet};
@@ -152,14 +152,9 @@ fn secret(shop: &ValidatedShop, found: &Certificates, name: &str, hosts: BTreeSe
     let (signer, issued) = (signer(shop, found), found.issued.get(name));
     let is_fresh = |issued: &Issued, signer: &Signer| {
         let is_asked = |what| rotate::is_asked(shop, what, &issued.rotate);
-        let end = issued
-            .certificate
-            .not_after
-            .min(issued.certificate.chain_ends())
-            .min(signer.root.not_after);
         issued.signer == signer.id()
             && issued.certificate.hosts == hosts
-            && shop.now < issued.updated + end.duration_since(issued.updated) / 3
+            && shop.now < renewal_time(issued, signer)
             // Only a new certificate tells whether an issuer has another root by now.
             && !(is_asked(rotate::CERTIFICATES) || signer.issuer.is_some() && is_asked(rotate::AUTHORITY))
     };
@@ -181,6 +176,34 @@ fn secret(shop: &ValidatedShop, found: &Certificates, name: &str, hosts: BTreeSe
         request,
         public,
     }
+}
+
+fn renewal_time(issued: &Issued, signer: &Signer) -> Timestamp {
+    let certificate = &issued.certificate;
+    let end = certificate
+        .not_after
+        .min(certificate.chain_ends())
+        .min(signer.root.not_after);
+    issued.updated + end.duration_since(issued.updated) / 3
+}
+
+/// The times at which a certificate is renewed, the CA or its rotation advances, or a problem is reported.
+pub fn deadlines(shop: &ValidatedShop, seen: &Observed) -> Vec<Timestamp> {
+    let Some(found) = seen.certificates.known().filter(|_| shop.is_encrypted) else {
+        return Vec::new();
+    };
+    let mut all = problems::deadlines(found, seen);
+    if let Some(signer) = signer(shop, found) {
+        all.extend([signer.root.not_after, signer.root.not_after - REPLACED_BEFORE]);
+        all.extend(found.issued.values().map(|issued| renewal_time(issued, signer)));
+    }
+    let is_rotating = |authority: &Authority| authority.has_next || authority.trusted.len() > 1;
+    if found.authority.as_ref().is_some_and(is_rotating) {
+        for issued in found.issued.values() {
+            all.extend([issued.updated + FILES_ARRIVE_WITHIN, issued.updated + UNSEEN_WITHIN]);
+        }
+    }
+    all
 }
 
 fn issuer(shop: &ValidatedShop) -> Option<String> {

@@ -31,7 +31,7 @@ pub fn problems(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
         Some(Err(why)) => problems.push(format!(
             "{secret} is not used, and the gateway keeps its current certificate: {why}"
         )),
-        Some(Ok(given)) if expires_soon(given, shop.now) => {
+        Some(Ok(given)) if shop.now >= warning_time(given) => {
             problems.push(format!("the certificate in {secret} expires at {}", given.not_after));
         }
         Some(Ok(given)) => {
@@ -88,14 +88,29 @@ fn of_issuer(shop: &ValidatedShop, found: &Certificates) -> Option<String> {
     if end < own.certificate.not_after && shop.now >= end - INTERMEDIATE_EXPIRES_SOON {
         return Some(format!("an intermediate of {issuer} of spec.tls expires at {end}"));
     }
-    expires_soon(root, shop.now).then(|| format!("the root of {issuer} of spec.tls expires at {}", root.not_after))
+    (shop.now >= warning_time(root)).then(|| format!("the root of {issuer} of spec.tls expires at {}", root.not_after))
 }
 
-fn expires_soon(
-    Certificate {
-        not_before, not_after, ..
-    }: &Certificate,
-    now: Timestamp,
-) -> bool {
-    now >= *not_after - EXPIRES_SOON.min(not_after.duration_since(*not_before) / 6)
+/// The times at which [`problems`] can change, including the validity period of the user's certificate.
+pub(super) fn deadlines(found: &Certificates, seen: &Observed) -> Vec<Timestamp> {
+    let mut all = Vec::new();
+    for given in found.given.values().flatten() {
+        all.extend([given.not_before, warning_time(given), given.not_after]);
+    }
+    let signer = found.authority.as_ref().and_then(|authority| authority.signer.as_ref());
+    all.extend(signer.map(|signer| warning_time(&signer.root)));
+    for issued in found.issued.values() {
+        all.push(issued.certificate.chain_ends() - INTERMEDIATE_EXPIRES_SOON);
+    }
+    for server in found.unconfirmed(seen) {
+        let updated = found.issued[&server.secret].updated;
+        all.extend([updated + LOADED_WITHIN, updated + STUCK_AFTER]);
+    }
+    all
+}
+
+/// From this time on, the status reports that the certificate expires soon.
+fn warning_time(certificate: &Certificate) -> Timestamp {
+    let lifetime = certificate.not_after.duration_since(certificate.not_before);
+    certificate.not_after - EXPIRES_SOON.min(lifetime / 6)
 }
