@@ -375,7 +375,7 @@ groups:
             http://localhost:3000/d/shop-checkout?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopPaymentProviderFails.md
 
-      # Whatever the cause. Synthetic orders pass when only some messages are stuck. Each worker counts all shards.
+      # Whatever the cause. Synthetic orders pass when only some messages are stuck. One worker counts each shard.
       - alert: ShopOrdersStuck
         expr: |
           sum by (namespace, shop) (max by (namespace, shop, shard, age) (shop_orders_placed{age!="under_1m"})) > 10

@@ -26,7 +26,14 @@ impl Silence {
     /// The same for an observer that knows how long ago the event happened, if it happened since the last look.
     pub fn look_back(&mut self, now: Instant, ago: Option<Duration>) -> Duration {
         let step = self.looked.replace(now).map_or(Duration::ZERO, |before| now - before);
-        let step = step.min(LONGEST_STEP.max(std::mem::take(&mut self.pause)));
+        let pause = std::mem::take(&mut self.pause);
+        // An observer that overslept may have stood still for most of the pause as well.
+        let counted = if step > pause + LONGEST_STEP {
+            LONGEST_STEP
+        } else {
+            LONGEST_STEP.max(pause)
+        };
+        let step = step.min(counted);
         self.lasted = ago.map_or(self.lasted + step, |ago| ago.min(step));
         self.lasted
     }
@@ -53,8 +60,10 @@ mod tests {
         let (mut silence, begun, ms) = (Silence::default(), Instant::now(), Duration::from_millis);
         silence.look(begun, true);
         silence.expect_pause(ms(1000));
-        assert_eq!(silence.look(begun + ms(5000), false), ms(1000));
-        assert_eq!(silence.look(begun + ms(6000), false), ms(1300));
+        assert_eq!(silence.look(begun + ms(1100), false), ms(1000));
+        assert_eq!(silence.look(begun + ms(2100), false), ms(1300));
+        silence.expect_pause(ms(1000));
+        assert_eq!(silence.look(begun + ms(6000), false), ms(1600), "it overslept");
         for (at, ago, lasted) in [(7000, 700, 700), (8000, 60_000, 1000)] {
             silence.expect_pause(ms(1000));
             assert_eq!(silence.look_back(begun + ms(at), Some(ms(ago))), ms(lasted));

@@ -1,6 +1,6 @@
 """Test equipment: the embedded cluster's network knows no NetworkPolicy. As root, with kubectl on the PATH.
 
-enforce FILE   has every node enforce the ingress rules for TCP, until it is ended; creates FILE once they are in force
+enforce FILE   has every node enforce the ingress rules for TCP and UDP, until it is ended; creates FILE once they are in force
 probe          tries every port of every part of the shop from every other, and compares the result with allowed.txt
 """
 
@@ -50,7 +50,8 @@ def address(pod):
 
 
 def port_range(port):
-    return f"{port['port']}-{port['endPort']}" if "endPort" in port else port["port"]
+    numbers = f"{port['port']}-{port['endPort']}" if "endPort" in port else port["port"]
+    return f"{port.get('protocol', 'TCP').lower()} dport {numbers}"
 
 
 def rules(pods, namespaces, policies):
@@ -75,13 +76,13 @@ def rules(pods, namespaces, policies):
             callers = [one for peer in rule.get("from", []) for one in addresses(peer, own)]
             conditions = [among(f"{IP} daddr", callees)]
             conditions += [among(f"{IP} saddr", callers)] if rule.get("from") else []
-            conditions += [among("tcp dport", map(port_range, rule["ports"]))] if rule.get("ports") else []
             if callers or not rule.get("from"):
-                yield f"{' '.join(conditions)} accept"
+                for ports in map(port_range, rule["ports"]) if rule.get("ports") else [""]:
+                    yield f"{' '.join(conditions)} {ports} accept"
     if isolated:
         # A pod may reach itself, also through a Service.
         yield among(f"{IP} saddr . {IP} daddr", [f"{one} . {one}" for one in isolated]) + " accept"
-        yield among(f"{IP} daddr", isolated) + f" add @denied {{ {IP} saddr . {IP} daddr . tcp dport }} drop"
+        yield among(f"{IP} daddr", isolated) + f" meta l4proto {{ tcp, udp }} add @denied {{ {IP} saddr . {IP} daddr . th dport }} drop"
 
 
 def enforce(ready):

@@ -74,7 +74,9 @@ const ALLOWED: [(&str, &[&str]); 14] = [
 const BACKOFF: &str = "shop-kit-backoff";
 
 /// What would let `plan` do something.
-const IMPURE: [&str; 9] = [BACKOFF, "tokio", "sqlx", "redis", "lapin", "reqwest", "rand", "tracing", "axum"];
+const IMPURE: [&str; 9] = [
+    BACKOFF, "tokio", "sqlx", "redis", "lapin", "reqwest", "rand", "tracing", "axum",
+];
 
 pub fn metadata() -> Value {
     let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".into());

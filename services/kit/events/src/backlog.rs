@@ -50,7 +50,12 @@ pub(crate) async fn any_due_for(pool: &Pool, tables: &Tables, time: Duration) ->
 
 /// Reads the oldest due rows without locking them. Returns none while a restore point is made, so every row that it does
 /// return was committed before that point, or is published after all databases have it.
-pub(crate) async fn read_due(pool: &Pool, tables: &Tables, except: &[Uuid], limit: i64) -> Result<Vec<Due>, StoreError> {
+pub(crate) async fn read_due(
+    pool: &Pool,
+    tables: &Tables,
+    except: &[Uuid],
+    limit: i64,
+) -> Result<Vec<Due>, StoreError> {
     let statement = format!(
         "select id, kind, payload, retry_at <= now() - interval '{} milliseconds' as is_overdue from {} \
          where published_at is null and retry_at <= now() and id <> all($1) \

@@ -122,7 +122,9 @@ impl<H: Handler> Consumer<H> {
 
     /// One subscription's life. At its end every batch under way is finished; RabbitMQ takes back what was not begun.
     async fn read(&self, mut subscription: Subscription) -> Result<Option<Subscription>, BrokerError> {
-        let ended = self.read_until_replaced(&mut subscription).await;
+        // Dropped last, because lapin reports an error if a channel is dropped while its connection is closing.
+        let publisher = Publisher::new(subscription.connection());
+        let ended = self.read_until_replaced(&mut subscription, &publisher).await;
         match &ended {
             Ok(Some(successor)) => subscription.close_for(successor).await,
             _ => subscription.close().await,
@@ -132,8 +134,11 @@ impl<H: Handler> Consumer<H> {
 
     /// Until told to stop, until the connection is lost, or until another subscription takes over. The old one is read
     /// to its end first: what is given back too often counts as undeliverable.
-    async fn read_until_replaced(&self, current: &mut Subscription) -> Result<Option<Subscription>, BrokerError> {
-        let publisher = Publisher::new(current.connection());
+    async fn read_until_replaced(
+        &self,
+        current: &mut Subscription,
+        publisher: &Publisher,
+    ) -> Result<Option<Subscription>, BrokerError> {
         let (mut successor, mut next) = (JoinSet::new(), None);
         let received = Arc::new(Notify::new());
         successor.spawn(subscribe_again(
@@ -160,7 +165,7 @@ impl<H: Handler> Consumer<H> {
             received.notify_one();
             let (batch, failure) = self.gather(first, &mut current.deliveries).await;
             if !batch.is_empty() {
-                self.handler.deliver(&publisher, batch, &self.stop).await;
+                self.handler.deliver(publisher, batch, &self.stop).await;
             }
             match failure {
                 None => {}

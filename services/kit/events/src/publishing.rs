@@ -33,7 +33,13 @@ pub(crate) struct Publishing<'a> {
 }
 
 impl<'a> Publishing<'a> {
-    pub fn new(tables: &'a Tables, broker: &'a Broker, metrics: &'a OutboxMetrics, turns: Turns, refill: Refill) -> Self {
+    pub fn new(
+        tables: &'a Tables,
+        broker: &'a Broker,
+        metrics: &'a OutboxMetrics,
+        turns: Turns,
+        refill: Refill,
+    ) -> Self {
         Self {
             tables,
             broker,

@@ -98,7 +98,12 @@ impl Relay {
         let stream = async {
             if let Some(stream) = &self.broker.stream {
                 stream
-                    .relay(self.tables.outbox, || self.pool(), Turns::new(self.alarm()), self.metrics.stream())
+                    .relay(
+                        self.tables.outbox,
+                        || self.pool(),
+                        Turns::new(self.alarm()),
+                        self.metrics.stream(),
+                    )
                     .await;
             }
         };

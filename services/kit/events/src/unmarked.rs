@@ -51,7 +51,9 @@ impl Unmarked {
             self.mark_at.get_or_insert(Instant::now() + MARK_AFTER);
         }
         backlog::postpone_unlocked(pool, tables, &published.refused).await?;
-        published.counts().map(|(confirmed, refused)| Outcome::Relayed(confirmed, refused))
+        published
+            .counts()
+            .map(|(confirmed, refused)| Outcome::Relayed(confirmed, refused))
     }
 
     /// When [`Unmarked::mark`] should be called, if there are rows to mark.

@@ -190,11 +190,7 @@ impl Connections {
         loop {
             tokio::time::sleep(KEPT).await;
             let mut idle = self.idle();
-            let cold = idle
-                .warm
-                .iter()
-                .take_while(|warm| warm.since.elapsed() >= KEPT)
-                .count();
+            let cold = idle.warm.iter().take_while(|warm| warm.since.elapsed() >= KEPT).count();
             idle.warm.drain(..cold);
             if idle.warm.is_empty() {
                 idle.watched = false;

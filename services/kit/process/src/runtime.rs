@@ -31,7 +31,10 @@ mod tests {
     #[test]
     fn threads_follow_the_request_up_to_the_available_cores() {
         let on_64_cores = |request| threads(request, 64);
-        assert_eq!([Some(5), Some(500), Some(501), Some(2000)].map(on_64_cores), [1, 1, 2, 4]);
+        assert_eq!(
+            [Some(5), Some(500), Some(501), Some(2000)].map(on_64_cores),
+            [1, 1, 2, 4]
+        );
         assert_eq!([None, Some(0), Some(48_000)].map(on_64_cores), [64; 3]);
     }
 }

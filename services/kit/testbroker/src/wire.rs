@@ -29,12 +29,7 @@ pub(crate) struct Counts {
 }
 
 /// Returns the address the wire begins at; it listens already.
-pub(crate) async fn lay(
-    host: &str,
-    port: u16,
-    state: watch::Receiver<Wire>,
-    counts: Arc<Counts>,
-) -> HostPort {
+pub(crate) async fn lay(host: &str, port: u16, state: watch::Receiver<Wire>, counts: Arc<Counts>) -> HostPort {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let at = listener.local_addr().expect("its address");
     let host = host.to_owned();
@@ -60,7 +55,9 @@ async fn carry(client: TcpStream, server: TcpStream, mut state: watch::Receiver<
     let ((from_client, to_client), (from_server, to_server)) = (client.into_split(), server.into_split());
     let answers = state.clone();
     let count = |bytes: &[u8]| {
-        let found = bytes.windows(BASIC_CONSUME.len()).filter(|bytes| *bytes == BASIC_CONSUME);
+        let found = bytes
+            .windows(BASIC_CONSUME.len())
+            .filter(|bytes| *bytes == BASIC_CONSUME);
         counts.subscriptions.fetch_add(found.count(), Ordering::Relaxed);
         true
     };

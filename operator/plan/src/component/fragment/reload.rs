@@ -6,7 +6,6 @@ use shop_contract::tls;
 
 const CHECK_SECONDS: u8 = 10;
 
-
 /// The file that changes with a pod's certificate, if it has one.
 pub fn certificate(shop: &ValidatedShop) -> Option<String> {
     shop.is_encrypted.then(|| tls::path(tls::UPDATED))

@@ -27,6 +27,9 @@ pub fn files(shop: &ValidatedShop) -> [(&'static str, String); 5] {
     ]
 }
 
+/// The management API keeps an idle connection for this long, so that the operator's next poll can reuse it.
+const KEEP_ALIVE_MS: u32 = 45_000;
+
 /// The same for any number of nodes, so that a change of it restarts none.
 pub fn file(shop: &ValidatedShop) -> String {
     let sized = [
@@ -49,7 +52,7 @@ pub fn file(shop: &ValidatedShop) -> String {
 fn listeners(shop: &ValidatedShop) -> String {
     let Ports { amqp, management } = Ports::of(shop.is_encrypted);
     if !shop.is_encrypted {
-        return format!("listeners.tcp.default = {amqp}\n");
+        return format!("listeners.tcp.default = {amqp}\nmanagement.tcp.request_timeout = {KEEP_ALIVE_MS}\n");
     }
     let options = ["ssl_options", "management.ssl"].map(|of| {
         let lines = tls_options().map(|(name, value)| format!("{of}.{name} = {}\n", value.trim_matches('"')));
@@ -57,7 +60,7 @@ fn listeners(shop: &ValidatedShop) -> String {
     });
     format!(
         "listeners.tcp = none\nlisteners.ssl.default = {amqp}\nmanagement.tcp.ip = $(LOOPBACK)\n\
-         management.ssl.port = {management}\n{}",
+         management.ssl.port = {management}\nmanagement.ssl.request_timeout = {KEEP_ALIVE_MS}\n{}",
         options.concat()
     )
 }

@@ -129,6 +129,7 @@ impl Component for RabbitMq {
             Listener {
                 pods: NAME.into(),
                 ports: TOOL_PORTS,
+                protocol: "TCP",
                 callers: vec![Caller::Own(NAME.into())],
             },
         ]

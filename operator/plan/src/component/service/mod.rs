@@ -79,7 +79,9 @@ impl Component for Service {
         );
         let admin = |program: Program<'_>| Listener::new(&program.label(), SERVICE_ADMIN, [Caller::Monitoring]);
         let scraped = programs(shop, service).into_iter().filter(|_| self.built_in.is_some());
-        let woken = programs(shop, service).into_iter().filter_map(|program| wake::listener(&program));
+        let woken = programs(shop, service)
+            .into_iter()
+            .filter_map(|program| wake::listener(&program));
         scraped.map(admin).chain([api]).chain(woken).collect()
     }
 

@@ -70,12 +70,14 @@ fn container(program: &Program<'_>, volumes: &PodVolumes) -> Container {
         ),
         None => (vec![(scheme, port)], ProbeAction::Tcp(port), ProbeAction::Tcp(port)),
     };
+    // A built-in service may be running a long migration, which must not be interrupted.
+    let minutes_to_start = program.service.built_in.map_or(2, |_| 24 * 60);
     Container {
         name: program.label(),
         args: arguments(program, program.worker.unwrap_or(SERVE)),
         ports: ports(if program.worker.is_some() { &named[1..] } else { &named }),
-        // Notices a new pod sooner than the readiness probe does. It waits a day, because a migration must not be interrupted.
-        startup_probe: Some(startup(&is_ready, 24 * 60)),
+        // Notices a new pod sooner than the readiness probe does.
+        startup_probe: Some(startup(&is_ready, minutes_to_start)),
         readiness_probe: Some(ready(&is_ready)),
         liveness_probe: Some(live(&is_live)),
         image: Some(program.service.image.clone()),

@@ -53,7 +53,13 @@ struct Relay<'a> {
 
 impl Stream {
     /// Until there is no pool any more.
-    pub(crate) async fn relay(&self, outbox: &'static str, pool: impl Fn() -> Option<Pool>, mut turns: Turns, metrics: &StreamMetrics) {
+    pub(crate) async fn relay(
+        &self,
+        outbox: &'static str,
+        pool: impl Fn() -> Option<Pool>,
+        mut turns: Turns,
+        metrics: &StreamMetrics,
+    ) {
         let anew = || Relay {
             stream: self,
             outbox,

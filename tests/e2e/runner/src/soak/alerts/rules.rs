@@ -53,6 +53,11 @@ fn expression(text: &str) -> Result<String> {
     if text.contains("shop_container_restarts_total") {
         return Ok(text.to_owned());
     }
+    // An idle reconciliation worker rests for two minutes, which must not look like a stale check.
+    let text = &match text.contains("shop_reconciliation_checked_timestamp_seconds") {
+        true => text.replace("> 15 * 60", "> 150"),
+        false => text.to_owned(),
+    };
     let text = Regex::new(r"\[([0-9]+)([mhd])")?.replace_all(text, |range: &Captures<'_>| {
         let unit = match &range[2] {
             "m" => 60,
