@@ -47,6 +47,8 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
     report.add_cpu("checkout, whole saga", &used, confirmed as f64);
     report.add("checkouts acknowledged /s", placed as f64 / front);
     report.add("confirmed checkouts /s", confirmed as f64 / all);
+    // The deprecated name of the same figure, which scripts may read.
+    report.add("saga drained orders/s", confirmed as f64 / all);
     report.add("bare SQL orders/s", sql::orders_per_second(setup).await?);
     Ok(())
 }

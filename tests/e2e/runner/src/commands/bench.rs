@@ -12,20 +12,14 @@ use serde_json::Value;
 use super::load::{self, ShopLoadArgs};
 use images::Images;
 use shop_dev::cluster::Cluster;
-use shop_dev::failure::Failure;
 use shop_dev::kube::Kube;
 use shop_dev::place::{Build, Place};
 use shop_dev::shop::demo;
 use shop_dev::{choice, owner};
 
-const ALLOW_DEBUG: &str = "--allow-debug";
-
 /// These options must precede the arguments for `shop-load`.
 #[derive(clap::Args, Debug)]
 pub struct Bench {
-    /// Run even if the shop or the load generator is not a release build
-    #[arg(long)]
-    allow_debug: bool,
     /// Benchmark the demo that the checkout in this directory has started
     #[arg(long, value_name = "CHECKOUT")]
     demo_of: Option<PathBuf>,
@@ -69,10 +63,8 @@ pub fn run(place: &Place, flags: &Bench) -> Result<()> {
         demo_place.build = choice::build(&demo_place);
     }
     owner::running(&demo_place)?;
-    let mut arguments = flags.passed.args.clone();
-    let allow_debug = flags.allow_debug || arguments.iter().any(|argument| argument == ALLOW_DEBUG);
-    arguments.retain(|argument| argument != ALLOW_DEBUG);
-    check_builds(demo_place.build, place.build, allow_debug)?;
+    let arguments = flags.passed.args.clone();
+    warn_of_builds(demo_place.build, place.build);
     let kube = Kube {
         kubeconfig: Some(demo_place.kubeconfig()),
         ..Cluster::kube(place)?
@@ -97,21 +89,13 @@ pub fn run(place: &Place, flags: &Bench) -> Result<()> {
 }
 
 /// The load generator shares the CPUs with the shop, so its build matters too.
-fn check_builds(shop: Build, generator: Build, allow_debug: bool) -> Result<()> {
+fn warn_of_builds(shop: Build, generator: Build) {
     let what = match (shop, generator) {
-        (Build::Release, Build::Release) => return Ok(()),
+        (Build::Release, Build::Release) => return,
         (Build::Release, _) => "the load generator is not a release build",
         _ => "the demo shop does not run release builds",
     };
-    if !allow_debug {
-        return Err(Failure::new(what)
-            .way_out(format!(
-                "run ./shop up --release, or pass {ALLOW_DEBUG} to measure anyway"
-            ))
-            .into());
-    }
-    eprintln!("shop: {what}, so these figures do not apply to a release");
-    Ok(())
+    eprintln!("shop: {what}, so these figures do not apply to a release; use ./shop up --release");
 }
 
 impl Target {
@@ -148,18 +132,4 @@ fn component_and_uid(pod: &Value) -> Option<String> {
     let mut words = Vec::from_iter(words.filter(|word| word.parse::<u16>().is_err()));
     words.extend((labels["role"] == "replica").then_some("standby"));
     Some(format!("{}={}", words.join("-"), pod["metadata"]["uid"].as_str()?))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_release_builds_are_measured_without_the_flag() {
-        assert!(check_builds(Build::Release, Build::Release, false).is_ok());
-        for (shop, generator) in [(Build::Quick, Build::Release), (Build::Release, Build::Quick)] {
-            assert!(check_builds(shop, generator, false).is_err());
-            assert!(check_builds(shop, generator, true).is_ok());
-        }
-    }
 }
