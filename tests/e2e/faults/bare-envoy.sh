@@ -10,7 +10,7 @@ configuration="static_resources:
   - name: edge
     load_assignment:
       cluster_name: edge
-      endpoints: [lb_endpoints: [endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: 9903}}}]]
+      endpoints: [lb_endpoints: [endpoint: {address: {pipe: {path: '@shop-edge'}}}]]
   listeners:
   - address: {socket_address: {address: '$address', port_value: 18080}}
     filter_chains:
@@ -23,8 +23,9 @@ configuration="static_resources:
           route_config:
             request_headers_to_add: [header: {key: x-edge-service, value: product}, header: {key: x-edge-cache, value: anonymous}]
             virtual_hosts: [{name: all, domains: ['*'], routes: [{match: {prefix: /}, route: {cluster: edge}}]}]"
-start='timeout 1h envoy --concurrency 2 --disable-hot-restart --config-yaml "$0" > /dev/null 2>&1 & echo $!'
-id=$(k exec "$(pod gateway)" -- sh -c "$start" "$configuration")
+workers=$(k get pod "$(pod gateway)" -o 'jsonpath={.spec.containers[0].args[1]}')
+start='timeout 1h envoy --concurrency "$1" --disable-hot-restart --config-yaml "$0" > /dev/null 2>&1 & echo $!'
+id=$(k exec "$(pod gateway)" -- sh -c "$start" "$configuration" "$workers")
 defer k exec "$(pod gateway)" -- sh -c "kill $id"
 api=http://$(authority "$address" 18080)/api/v1 token=''
 eventually call GET categories

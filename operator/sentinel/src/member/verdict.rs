@@ -44,9 +44,6 @@ pub struct Judge {
     silence: Silence,
     deletion: Option<Instant>,
     pause: Option<Duration>,
-    /// The part of a primary's silence that was inferred from the age of a statement. It can be too long, so it must not
-    /// shorten the standby's head start.
-    backdated: Duration,
 }
 
 impl Judge {
@@ -129,14 +126,11 @@ impl Judge {
             Role::Primary { flushed, .. } => {
                 let keeps_up = seen.position.is_some_and(|confirmed| has_moved || confirmed >= flushed);
                 let stalled = self.silence.look_back(now, keeps_up.then_some(seen.age));
-                if keeps_up {
-                    self.backdated = stalled;
-                }
                 self.pause = (keeps_up && stalled < SLOW_COMMIT).then_some(pause);
                 // A connection that has ended need not be waited for.
                 let limit = seen.position.map_or(Duration::ZERO, |_| policy.detection_time());
                 let limit = if seen.votes.len() + 1 < policy.voters {
-                    limit + HEAD_START + self.backdated
+                    limit + HEAD_START
                 } else {
                     limit
                 };

@@ -19,6 +19,9 @@ const BACKUP: Intervals = Intervals {
 /// After events were found that nobody announced, the outbox is polled for this long. This is longer than the interval
 /// between synthetic orders, so a shop whose network drops all announcements keeps polling.
 const POLL_FOR: Duration = Duration::from_secs(120);
+/// A restore point that is being made hides events for up to two seconds. An announcement that led to no event is therefore
+/// followed by reads after these delays, the last first.
+const RECHECKS: [Duration; 2] = [Duration::from_secs(2), Duration::from_millis(500)];
 /// After overdue events were found, several workers may be relaying for this long.
 const SHARE_FOR: Duration = Duration::from_secs(15);
 
@@ -35,6 +38,7 @@ pub(crate) enum Role {
 pub(crate) struct Turns {
     alarm: Alarm,
     is_announced: bool,
+    rechecks: Vec<Duration>,
     poll_until: Instant,
     share_until: Instant,
 }
@@ -44,6 +48,7 @@ impl Turns {
         Self {
             alarm,
             is_announced: false,
+            rechecks: Vec::new(),
             poll_until: Instant::now(),
             share_until: Instant::now(),
         }
@@ -78,12 +83,16 @@ impl Turns {
         if found_events && !was_announced && !self.alarm.is_announced() {
             self.keep_polling();
         }
+        if found_events {
+            self.rechecks.clear();
+        } else if was_announced {
+            self.rechecks = RECHECKS.to_vec();
+        }
+        let recheck = self.rechecks.pop().unwrap_or(Duration::MAX);
         match self.role() {
             Role::Backup => self.alarm.interval(BACKUP),
-            // A restore point that is being made hides the announced events for a moment.
-            _ if was_announced && !found_events => OWNER.poll,
             _ if Instant::now() < self.poll_until => OWNER.poll,
-            _ => self.alarm.interval(OWNER),
+            _ => self.alarm.interval(OWNER).min(recheck),
         }
     }
 

@@ -10,13 +10,16 @@ const WEBHOOK: &str = "/api/v1/users/me/webhook";
 
 async fn notify(shop: &Shop, user: Uuid, count: usize) {
     let new = (0..count).map(|_| NewNotification {
+        event_id: Uuid::now_v7(),
         user_id: user,
         kind: "order.placed".to_owned(),
         order_id: Uuid::now_v7(),
+        body: "{}".to_owned(),
+        endpoints: Vec::new(),
+        cause: None,
     });
-    let mut transaction = shop.pools.of_user(user).unwrap().pool.begin().await.unwrap();
-    add(&mut transaction, &new.collect::<Vec<_>>()).await.unwrap();
-    transaction.commit().await.unwrap();
+    let pool = shop.pools.of_user(user).unwrap().pool;
+    add(&pool, &new.collect::<Vec<_>>()).await.unwrap();
 }
 
 #[tokio::test]

@@ -285,8 +285,10 @@ fn a_successor_waits_until_its_volume_is_free() {
             panic!("a StatefulSet is applied")
         };
         let command = &body["spec"]["template"]["spec"]["containers"][0]["command"];
-        assert_eq!(command[8], "/usr/bin/flock", "{command}");
-        assert!(command[10].as_str().unwrap().starts_with(config::DATA), "{command}");
+        let words = command.as_array().unwrap().iter();
+        let mut locking = words.skip_while(|word| *word != "/usr/bin/flock");
+        let file = locking.nth(2).and_then(|word| word.as_str()).unwrap_or_default();
+        assert!(file.starts_with(config::DATA), "{command}");
     }
 }
 

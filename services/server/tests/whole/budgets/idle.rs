@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 /// Other tests run meanwhile. A job with a longer interval counts either not at all or too much.
 const WINDOW: Duration = Duration::from_secs(30);
 /// Pings count. The preparation of a statement does not, because it happens only once on each connection.
-const MAX_ROUND_TRIPS_PER_MINUTE: f64 = 400.0;
+const MAX_ROUND_TRIPS_PER_MINUTE: f64 = 300.0;
 /// In the whole window. A pool opens another connection when two jobs coincide, or when a busy server answers slowly.
 const MAX_POSTGRES_CONNECTIONS: usize = 10;
 const MAX_RABBITMQ_CONNECTIONS: usize = 3;
