@@ -3,9 +3,10 @@
 //! See docs/decisions/migrations.md.
 
 use crate::database::shard_tier;
-use crate::migration_session::attempt;
+use crate::migration_session::{Attempt, attempt};
 use crate::{Credentials, OrdersSettings, ShardedPool, ShardsError, StoreError, Timeouts};
-use shop_contract::shard_map::Address;
+use shop_contract::gate::Note;
+use shop_contract::shard_map::{Address, Shard};
 use sqlx::migrate::Migrator;
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +19,8 @@ pub(crate) const UNREACHABLE: Duration = Duration::from_secs(45);
 /// One attempt at what was left out; a change of the shard map is seen after it.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Migrates one database. `table` keeps the versions of services apart that share a database.
+/// Migrates one database, or the servers that have replaced it in a move. `table` keeps the versions of services apart
+/// that share a database.
 pub async fn migrate(
     tier: &str,
     primary: &Address,
@@ -33,7 +35,7 @@ pub async fn migrate(
     migrator.set_ignore_missing(true);
     let tier: Arc<str> = tier.into();
     loop {
-        let error = match attempt(primary, credentials, timeouts, &migrator, table).await {
+        let error = match attempt_where_served(primary, credentials, timeouts, &migrator, table).await {
             Ok(()) => {
                 tracing::info!(tier = &*tier, "migrated");
                 return Ok(());
@@ -46,6 +48,39 @@ pub async fn migrate(
         tracing::info!("{error}; trying again");
         tokio::time::sleep(PAUSE).await;
     }
+}
+
+/// Follows the notes of closed databases, as the pools do. During a cutover the notes lead back to a closed database, which
+/// then counts as unavailable.
+async fn attempt_where_served(
+    primary: &Address,
+    credentials: &Credentials,
+    timeouts: Timeouts,
+    migrator: &Migrator,
+    table: &str,
+) -> sqlx::Result<()> {
+    let (mut pending, mut closed) = (vec![primary.clone()], Vec::new());
+    while let Some(at) = pending.pop() {
+        let outcome = Box::pin(attempt(&at, credentials, timeouts, migrator, table)).await?;
+        let Attempt::Closed(note) = outcome else {
+            continue;
+        };
+        closed.push(at);
+        let next = successors(note);
+        if next.is_empty() || next.iter().any(|it| closed.contains(it)) {
+            return Err(std::io::Error::other("it is closed for a move").into());
+        }
+        pending.extend(next);
+    }
+    Ok(())
+}
+
+/// The primaries that serve the buckets of a closed database.
+fn successors(note: Note) -> Vec<Address> {
+    let (first, last) = note.buckets.unwrap_or((0, u16::MAX));
+    let overlaps = |shard: &Shard| shard.buckets.iter().any(|&(from, to)| from <= last && first <= to);
+    let shards = note.map.into_iter().flat_map(|map| map.shards);
+    shards.filter(overlaps).map(|shard| shard.primary).collect()
 }
 
 /// Migrates every shard of `orders`, all of them at the same time. Once one is done, this waits for the others for as

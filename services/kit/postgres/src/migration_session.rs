@@ -2,11 +2,13 @@
 //! would not pass on. The time that a migration takes is no reason to end it, because the next attempt would begin
 //! anew. It ends with its client, and when the server is lost.
 
+use crate::error::may_be_closed;
 use crate::pool::{connect_options, within};
 use crate::{Credentials, Timeouts};
+use shop_contract::gate::{ENTER, NOTE, Note};
 use shop_contract::shard_map::Address;
 use sqlx::migrate::{Migrate, MigrateError, Migration, Migrator};
-use sqlx::{ConnectOptions, Connection, PgConnection};
+use sqlx::{AssertSqlSafe, ConnectOptions, Connection, PgConnection};
 use std::io;
 use std::time::Duration;
 
@@ -30,6 +32,12 @@ const LIMITS: &str = "do $$ declare statement text; begin
     loop execute statement; end loop;
 end $$";
 
+pub(crate) enum Attempt {
+    Migrated,
+    /// A move has closed the database to services.
+    Closed(Note),
+}
+
 /// `table` is the migrator's.
 pub(crate) async fn attempt(
     primary: &Address,
@@ -37,9 +45,20 @@ pub(crate) async fn attempt(
     timeouts: Timeouts,
     migrator: &Migrator,
     table: &str,
-) -> Result<(), sqlx::Error> {
+) -> Result<Attempt, sqlx::Error> {
     let mut connection = within(ANSWER_TIMEOUT, connect_options(primary, credentials).connect()).await?;
-    let (process, applied) = within(ANSWER_TIMEOUT, prepare(&mut connection, migrator, table)).await?;
+    let prepared = within(ANSWER_TIMEOUT, prepare(&mut connection, migrator, table)).await;
+    // A closed database hides its tables, so it looks like one that was never migrated.
+    let note = match &prepared {
+        Ok((_, true)) => None,
+        Err(error) if !may_be_closed(error) => None,
+        _ => within(ANSWER_TIMEOUT, note_if_closed(&mut connection)).await?,
+    };
+    if let Some(note) = note {
+        connection.close().await?;
+        return Ok(Attempt::Closed(note));
+    }
+    let (process, applied) = prepared?;
     if !applied {
         tokio::select! {
             done = run(&mut connection, migrator) => done.map_err(migration_error)?,
@@ -47,7 +66,14 @@ pub(crate) async fn attempt(
         }
     }
     within(ANSWER_TIMEOUT, limit(&mut connection, timeouts)).await?;
-    connection.close().await
+    connection.close().await?;
+    Ok(Attempt::Migrated)
+}
+
+async fn note_if_closed(connection: &mut PgConnection) -> sqlx::Result<Option<Note>> {
+    let select = sqlx::query_scalar(AssertSqlSafe(format!("select {NOTE} where not ({ENTER})")));
+    let comment: Option<Option<String>> = select.fetch_optional(connection).await?;
+    Ok(comment.map(|it| Note::parse(it.as_deref())))
 }
 
 /// Whoever waits for a table's lock has everybody else waiting behind, so that is given up soon and tried again. Not sooner

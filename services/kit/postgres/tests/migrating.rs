@@ -1,10 +1,12 @@
 //! Neither a shard that is away nor a later release holds up anybody, and the shard is migrated when it is back.
 
-use serde_json::Value;
-use shop_kit_postgres::{Pool, ShardedPool, StoreError, migrate, migrate_remaining, migrate_shards};
+use serde_json::{Value, json};
+use shop_contract::gate::Note;
+use shop_contract::shard_map::{Address, ShardMap};
+use shop_kit_postgres::{DatabaseSettings, Pool, ShardedPool, StoreError, migrate, migrate_remaining, migrate_shards};
 use shop_kit_testshards::{OneDatabase, TIMEOUT, TwoShards};
-use sqlx::SqlSafeStr;
 use sqlx::migrate::{Migration, MigrationType, Migrator};
+use sqlx::{AssertSqlSafe, SqlSafeStr};
 use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::time::Instant;
@@ -157,4 +159,47 @@ async fn a_migration_that_waits_for_a_lock_lets_others_pass() {
     pool.execute("table busy").await.unwrap();
     forgotten.commit().await.unwrap();
     migration.await.unwrap().unwrap();
+}
+
+/// The two servers stand for the old and the new primary of a database without shards.
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_pod_with_the_address_of_a_closed_primary_starts_on_its_successor() {
+    let two = TwoShards::start(&[(migrator, TABLE)]).await.unwrap();
+    let map = ShardedPool::read_map(&two.settings.shard_map).unwrap();
+    let (old, new) = (&map.shards[0].primary, &map.shards[1].primary);
+    let settings = DatabaseSettings {
+        credentials: two.settings.credentials.clone(),
+        pooler: old.clone(),
+        primary: old.clone(),
+        replica: None,
+        timeouts: two.settings.timeouts,
+    };
+    let closed = Pool::lazy("test", old, &settings.credentials, settings.timeouts);
+    let point_to = |serving: &Address| {
+        let note = json!(Note {
+            buckets: None,
+            map: Some(ShardMap::even(1, 1, |_| (serving.clone(), serving.clone()))),
+        });
+        let database = &settings.credentials.database;
+        AssertSqlSafe(format!("comment on database {database} is '{note}'"))
+    };
+
+    // The cutover has begun, and no server is open.
+    closed.execute(point_to(old)).await.unwrap();
+    let close = "revoke usage on schema public from public, pg_database_owner";
+    closed.execute(close).await.unwrap();
+    let error = settings.migrate(migrator(), TABLE, Instant::now()).await.unwrap_err();
+    assert!(error.is_unavailable(), "{error}");
+
+    closed.execute(point_to(new)).await.unwrap();
+    settings.migrate(migrator(), TABLE, Instant::now()).await.unwrap();
+    settings.pool().execute("table shop_test").await.unwrap();
+
+    // A pending migration runs on the new primary.
+    let sql = "create table added ()".into_sql_str();
+    let added = Migration::new(2, "add".into(), MigrationType::Simple, sql, false);
+    let next = Migrator::with_migrations(migrator().iter().cloned().chain([added]).collect());
+    settings.migrate(next, TABLE, Instant::now()).await.unwrap();
+    settings.pool().execute("table added").await.unwrap();
 }
