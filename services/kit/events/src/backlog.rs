@@ -13,6 +13,9 @@ use uuid::Uuid;
 const MAX_COUNTED: i64 = 100_000;
 /// Rows that are published again are changed so many at a time.
 const BATCH: i64 = 5_000;
+/// The `published_at` of a row that is past its retention for RabbitMQ and is kept only for the stream. The restore in
+/// `operator/sentinel/src/backup/sql/events.sql` uses the same value. See docs/decisions/broker-refill.md.
+const EXPIRED: &str = "timestamptz 'epoch'";
 const PUBLISHED: &str = "published_at = now(), attempts = attempts + 1";
 /// Puts rows that RabbitMQ refused behind the others, by up to a minute each time.
 const POSTPONED: &str =
@@ -130,15 +133,16 @@ async fn change_unlocked_rows(pool: &Pool, tables: &Tables, change: &str, ids: &
     pool.execute(query).await.map(drop)
 }
 
-/// Makes everything due that was published before this moment; returns how many events.
+/// Makes everything due that was published before this moment and has not expired; returns how many events.
 pub(crate) async fn mark_unpublished(pool: &Pool, tables: &Tables) -> Result<u64, StoreError> {
     let now: Time = pool
         .fetch_one(sqlx::query("select now()"), |row| row.try_get(0))
         .await?;
     let outbox = tables.outbox;
+    let retained = format!("published_at > {EXPIRED} and published_at <= $1");
     let statement = format!(
-        "update {outbox} set published_at = null where published_at <= $1 \
-         and id = any(array(select id from {outbox} where published_at <= $1 limit {BATCH}))"
+        "update {outbox} set published_at = null where {retained} \
+         and id = any(array(select id from {outbox} where {retained} limit {BATCH}))"
     );
     let mut events = 0;
     loop {
@@ -214,7 +218,21 @@ pub async fn purge(pool: &Pool, tables: &Tables, has_stream: bool) -> Result<(),
     } else if unstreamed_for(pool, tables).await? < 60.0 {
         let done = "published_at < now() - interval '1 hour' and stream_offset is not null";
         shop_kit_postgres::purge(pool, tables.outbox, done).await?;
+    } else {
+        expire(pool, tables).await?;
     }
     shop_kit_postgres::purge(pool, tables.inbox, "handled_at < now() - interval '7 days'").await?;
+    Ok(())
+}
+
+/// Marks the rows that [`purge`] would remove if the stream did not need them, so that RabbitMQ never gets them again.
+async fn expire(pool: &Pool, tables: &Tables) -> Result<(), StoreError> {
+    let outbox = tables.outbox;
+    let statement = format!(
+        "update {outbox} set published_at = {EXPIRED} where id = any(array(select id from {outbox} \
+         where published_at > {EXPIRED} and published_at < now() - interval '1 hour' \
+         limit {BATCH} for update skip locked))"
+    );
+    while pool.execute(sqlx::query(AssertSqlSafe(statement.clone()))).await? == BATCH.unsigned_abs() {}
     Ok(())
 }

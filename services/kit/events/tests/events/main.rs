@@ -7,3 +7,4 @@ mod dead_letters;
 mod ownership;
 mod place;
 mod relaying;
+mod republishing;
