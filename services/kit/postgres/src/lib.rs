@@ -8,6 +8,7 @@ mod database;
 pub mod embedded;
 mod error;
 mod executor;
+mod former;
 mod map_file;
 mod migrate;
 mod migration_session;
@@ -25,6 +26,7 @@ mod time;
 mod transaction;
 
 pub use error::{ShardsError, StoreError, Unanswered};
+pub use former::erase_in_former_schemas;
 pub use migrate::{migrate, migrate_remaining, migrate_shards};
 pub use pool::Pool;
 pub use purge::purge;

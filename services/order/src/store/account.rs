@@ -1,12 +1,18 @@
 //! What becomes of carts and orders with their account. See docs/accounts.md.
 
 use shop_contract::event::AccountEvent;
-use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction};
+use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction, erase_in_former_schemas};
 use sqlx::Row;
 use uuid::Uuid;
 
 /// Accounts that one statement erases.
 const BATCH: i64 = 200;
+/// An order in the schema that a restore has left is never shipped from there, so an open one loses its address too.
+const ERASE_FORMER: [&str; 3] = [
+    "delete from FORMER.carts where user_id = $1[1]::uuid",
+    "delete from FORMER.order_idempotency where owner = $1[1]::uuid",
+    "update FORMER.orders set ship_to = null, payment_token = '' where user_id = $1[1]::uuid",
+];
 
 /// Reads the table of `user`, so that a checkout needs no pod of that service.
 pub async fn is_logged_in(shards: ShardedPool, user: Uuid, session: Uuid) -> Result<bool, StoreError> {
@@ -27,7 +33,8 @@ pub async fn merge(transaction: &mut Transaction, event: &AccountEvent) -> Resul
 
 pub async fn note_deleted(transaction: &mut Transaction, user: Uuid) -> Result<(), StoreError> {
     let query = sqlx::query("insert into order_erasures (user_id) values ($1) on conflict do nothing");
-    transaction.execute(query.bind(user)).await.map(drop)
+    transaction.execute(query.bind(user)).await?;
+    erase_in_former_schemas(transaction, &ERASE_FORMER, &[user.to_string()]).await
 }
 
 /// An order keeps its address until it has been shipped. Each account is looked at again after an hour, for those orders

@@ -6,10 +6,16 @@ use crate::purchases::PurchaseCounts;
 use crate::store::{analytics, purchases, recent, viewed};
 use shop_contract::event::{AccountEvent, OrderEvent, USER_DELETED};
 use shop_kit_events::{HandleError, Handler, Message};
-use shop_kit_postgres::Pool;
+use shop_kit_postgres::{Pool, erase_in_former_schemas};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use uuid::Uuid;
+
+/// The history of a deleted account in the schemas that restores have left.
+const ERASE_FORMER: [&str; 2] = [
+    "delete from FORMER.recommendation_recent where user_id = $1[1]::uuid",
+    "delete from FORMER.recommendation_viewed where user_id = $1[1]::uuid",
+];
 
 /// Products that gained pairs since they were last pruned. Cloning shares them.
 #[derive(Clone, Default)]
@@ -42,6 +48,7 @@ impl Handler for PurchaseHandler {
             let mut transaction = self.pool.begin().await?;
             analytics::lock(&mut transaction).await?;
             viewed::forget(&mut transaction, user).await?;
+            erase_in_former_schemas(&mut transaction, &ERASE_FORMER, &[user.to_string()]).await?;
             transaction.commit().await?;
         }
         Ok(())

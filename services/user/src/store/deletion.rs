@@ -4,7 +4,7 @@
 
 use crate::password::{NO_HASH, is_hash};
 use crate::store::guest::{self, Which};
-use crate::store::{directory, event, session, user};
+use crate::store::{directory, event, former, session, user};
 use crate::{IDEMPOTENCY, TABLES};
 use shop_contract::event::USER_DELETED;
 use shop_kit_events::{Outgoing, append_all};
@@ -70,7 +70,7 @@ async fn delete_parted_guests(shards: &ShardedPool, id: Uuid) -> Result<(), Stor
     Ok(())
 }
 
-/// With the guests that were merged into them.
+/// With the guests that were merged into them. A restore repeats this in `operator/sentinel/src/backup/sql/accounts.sql`.
 pub async fn anonymise(transaction: &mut Transaction, users: &[Uuid]) -> Result<(), StoreError> {
     let anonymise = sqlx::query(
         "update users set email = id::text || '@' || $2, name = 'deleted', password_hash = $3, role = 'customer', \
@@ -80,6 +80,7 @@ pub async fn anonymise(transaction: &mut Transaction, users: &[Uuid]) -> Result<
     let anonymise = anonymise.bind(users).bind(DELETED_DOMAIN).bind(NO_HASH);
     let users: Vec<Uuid> = transaction.fetch_all(anonymise, |row| row.try_get(0)).await?;
     remove_owned(transaction, &users).await?;
+    former::anonymise(transaction, &users).await?;
     let events = users
         .into_iter()
         .map(event)

@@ -3,6 +3,7 @@
 //! `user_emails_to_release` which entries may be wrong, and from when on.
 
 use crate::email::Email;
+use crate::store::former;
 use shop_contract::api::user::Account;
 use shop_contract::bucket::{bucket_of, bucket_of_key};
 use shop_kit_postgres::{Pool, ShardedPool, StoreError, Transaction};
@@ -87,7 +88,11 @@ pub async fn settle(shards: &ShardedPool, accounts: &Pool) -> Result<(), StoreEr
             true => "insert into user_emails (email, user_id) values ($1, $2) on conflict do nothing",
             false => "delete from user_emails where email = $1 and user_id = $2",
         });
-        if let Err(error) = shard.pool.execute(change.bind(&email).bind(user)).await {
+        let changed = match shard.pool.execute(change.bind(&email).bind(user)).await {
+            Ok(_) if !is_in_use => former::release(&shard.pool, &email, user).await,
+            other => other.map(drop),
+        };
+        if let Err(error) = changed {
             lost.push(shard.index);
             outcome = Err(error);
             continue;

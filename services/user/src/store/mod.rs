@@ -3,6 +3,7 @@
 pub mod address;
 pub mod deletion;
 pub mod directory;
+mod former;
 pub mod guest;
 pub mod link;
 pub mod mail;

@@ -7,6 +7,7 @@ mod credentials;
 mod input;
 mod notifications;
 mod registration;
+mod restores;
 mod roles;
 mod sessions;
 mod shop;
