@@ -8,8 +8,7 @@ use serde_json::{Value, json};
 
 use shop_dev::place::{Build, Place};
 use shop_dev::tools::{self, list};
-use shop_dev::workspace::Workspace;
-use shop_dev::{command, user};
+use shop_dev::{command, images, user};
 
 #[derive(clap::Args, Debug)]
 pub struct Fleet {
@@ -84,13 +83,13 @@ pub fn run(place: &Place, flags: &Fleet) -> Result<()> {
     Ok(())
 }
 
-/// Optimised as for a release, without the other programs.
+/// The same binary as in a release's image.
 fn operator(place: &Place) -> Result<PathBuf> {
-    let workspace = Workspace::of(&place.checkout, &place.cache)?;
-    screen_line!("building shop-operator");
-    let arguments = ["build", "--release", "--locked", "--package", "shop-controller"];
-    command::logged(workspace.cargo().args(arguments), &place.log("fleet"))?;
-    Ok(workspace.built(Build::Release, "shop-operator"))
+    let release = Place {
+        build: Build::Release,
+        ..place.clone()
+    };
+    images::program(&release, "shop-operator", &place.log("fleet"))
 }
 
 /// Its source and its program.
