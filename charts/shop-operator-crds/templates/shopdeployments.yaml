@@ -3581,8 +3581,8 @@ spec:
                       hold:
                         default: false
                         description: |-
-                          If true, a move copies and verifies the data but does not cut over to the new servers. It does not delay undoing
-                          a move. Defaults to false.
+                          If true, a move copies and verifies the data but does not cut over to the new servers. It also holds the cutover
+                          back to the old servers when a move is undone. Defaults to false.
                         type: boolean
                       maxPause:
                         description: |-
@@ -3600,7 +3600,8 @@ spec:
                       undoWindow:
                         description: |-
                           How long the old servers keep replicating from the new ones after the cutover, so that the move can be undone.
-                          The range is `2m` to `720h`. Afterwards, the old servers and their volumes are deleted. Defaults to `24h`.
+                          The range is `2m` to `720h`. Afterwards, the old servers are deleted. Their volumes are deleted once the new
+                          servers have their standbys and backups. Defaults to `24h`.
                         maxLength: 12
                         minLength: 2
                         pattern: >-
@@ -6626,7 +6627,7 @@ spec:
                     description: The currency of `monthlyCents`.
                     type: string
                   kept:
-                    description: The sizes that keep the value with which the shop was created.
+                    description: The sizes that keep an earlier value until you set them explicitly.
                     items:
                       type: string
                     type: array
@@ -7036,6 +7037,9 @@ spec:
                       default: ""
                       description: The name of the database.
                       type: string
+                    hasCutOver:
+                      description: True if the move has cut over at least once, even if it has been undone since.
+                      type: boolean
                     isStuck:
                       default: false
                       description: True if a problem blocks the move. `message` describes the problem.
@@ -7134,6 +7138,47 @@ spec:
                 description: The `metadata.generation` that this status describes.
                 format: int64
                 type: integer
+              operations:
+                description: The long-running operations that are in progress, are waiting or were refused.
+                items:
+                  description: A long-running operation that is in progress, is waiting or was refused.
+                  properties:
+                    cancel:
+                      description: >-
+                        Instructions for cancelling the operation. They are absent if it cannot be
+                        cancelled.
+                      type: string
+                    kind:
+                      default: ""
+                      description: |-
+                        The kind of operation: `Move`, `Restore`, `Upgrade`, `Restart`, `PasswordRotation` or `Drill`. Later releases
+                        can add kinds.
+                      type: string
+                    message:
+                      default: ""
+                      description: >-
+                        A human-readable description of the progress, or of what the operation waits
+                        for.
+                      type: string
+                    phase:
+                      description: The phase of a move or a restore that has started.
+                      type: string
+                    state:
+                      default: Running
+                      description: |-
+                        The state of the operation. `Running` means that it has started. `Waiting` means that it continues automatically
+                        when the condition in `message` is met. `Refused` means that it does not start without your action.
+                      enum:
+                      - Waiting
+                      - Refused
+                      - Running
+                      type: string
+                    target:
+                      default: ""
+                      description: "What the operation acts on: a component such as `postgres/orders`, the name of a drill, or `shop`."
+                      type: string
+                  type: object
+                type: array
               policies:
                 description: The state of each traffic policy in `spec.policies`.
                 items:
@@ -7209,6 +7254,11 @@ spec:
                     description: The `metadata.generation` of the spec that requested the restore.
                     format: int64
                     type: integer
+                  isPartlyRestored:
+                    description: |-
+                      True if an earlier restore was interrupted after only some databases had switched. The shop stays closed until
+                      a restore has finished. `point` is empty while `spec.backup.restoreTo` is not set.
+                    type: boolean
                   lastPoint:
                     description: |-
                       The restore point that was created after the shop stopped serving, if creating it succeeded. Restoring to it

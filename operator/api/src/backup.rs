@@ -137,6 +137,10 @@ pub struct RestoreStatus {
     /// undoes this restore.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_point: Option<String>,
+    /// True if an earlier restore was interrupted after only some databases had switched. The shop stays closed until
+    /// a restore has finished. `point` is empty while `spec.backup.restoreTo` is not set.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_partly_restored: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -11,6 +11,7 @@ mod integration;
 pub mod maintenance;
 pub mod moves;
 pub mod network;
+pub mod operation;
 pub mod policy;
 pub mod quantity;
 pub mod rule;

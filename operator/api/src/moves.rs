@@ -19,8 +19,8 @@ pub const MAX_PAUSE: [&str; 2] = ["50ms", "3s"];
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Moves {
-    /// If true, a move copies and verifies the data but does not cut over to the new servers. It does not delay undoing
-    /// a move. Defaults to false.
+    /// If true, a move copies and verifies the data but does not cut over to the new servers. It also holds the cutover
+    /// back to the old servers when a move is undone. Defaults to false.
     pub hold: bool,
     /// How long a cutover may take to pause the database and drain its open transactions, from `50ms` to `3s`. An
     /// attempt that takes longer is aborted and retried. Clients can wait longer than this, because resuming also takes
@@ -30,7 +30,8 @@ pub struct Moves {
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(MAX_PAUSE)]))]
     pub max_pause: Option<String>,
     /// How long the old servers keep replicating from the new ones after the cutover, so that the move can be undone.
-    /// The range is `2m` to `720h`. Afterwards, the old servers and their volumes are deleted. Defaults to `24h`.
+    /// The range is `2m` to `720h`. Afterwards, the old servers are deleted. Their volumes are deleted once the new
+    /// servers have their standbys and backups. Defaults to `24h`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     #[schemars(extend("x-kubernetes-validations" = [rule::lasts(UNDO_WINDOW)]))]
@@ -56,6 +57,9 @@ pub struct MoveStatus {
     pub is_stuck: bool,
     /// True if the new servers are serving traffic.
     pub is_switched: bool,
+    /// True if the move has cut over at least once, even if it has been undone since.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_cut_over: bool,
     /// The percentage of the data that has been copied, estimated from its size in bytes.
     pub copied_percent: u8,
     /// The number of rows that were checked in the last comparison of the old and new servers.

@@ -75,6 +75,9 @@ pub struct ShopDeploymentStatus {
     /// major version upgrade.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<crate::moves::MoveStatus>,
+    /// The long-running operations that are in progress, are waiting or were refused.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub operations: Vec<crate::operation::OperationStatus>,
     /// The address of the gateway inside the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,
@@ -158,7 +161,7 @@ pub struct CapacityStatus {
     /// value that the audience alone would give.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub overridden: Vec<String>,
-    /// The sizes that keep the value with which the shop was created.
+    /// The sizes that keep an earlier value until you set them explicitly.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub kept: Vec<String>,
     /// The effect of the last spec change on cost and pod restarts. `kubectl shop plan` previews this effect before a

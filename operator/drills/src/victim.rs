@@ -8,6 +8,7 @@ use shop_api::condition::{DEGRADED, READY, RECONCILING, REDUNDANT, STALLED};
 use shop_api::drill::{Action, FailoverDrillSpec, Target};
 use shop_contract::database::ORDERS;
 use shop_plan::component::postgres::records::{Role, Shard};
+use shop_plan::operation::{self, Operation, Stage};
 use shop_plan::policy::maintenance;
 use shop_plan::{names, pod};
 
@@ -173,11 +174,8 @@ pub fn is_well(world: &World) -> Result<()> {
         status.observed_generation == world.generation,
         "the operator has not seen the last edit of {name} yet"
     );
-    if let Some(it) = status.moves.iter().find(|it| !it.phase.has_ended()) {
-        anyhow::bail!(
-            "{} of {name} is moving, and would have to be copied again after a failover",
-            it.database
-        );
+    if let Some(other) = Operation::of_shop(Stage::Drill).blocker(&operation::in_status(status)) {
+        anyhow::bail!("{name} is busy with {other}");
     }
     for (kind, wanted) in [
         (READY, "True"),

@@ -298,7 +298,7 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
             // What was edited meanwhile restarts now.
             let work = holding(RECONCILING)
                 .filter(|it| ["Waiting", "Updating"].contains(&it.reason.as_str()))
-                .filter(|it| holding(STALLED).is_none() && !it.message.contains(rollout::IN_THE_WINDOW));
+                .filter(|it| holding(STALLED).is_none() && !rollout::is_deferred(&it.message));
             sells.set(true);
             return Ok(work.map(|it| format!("the shop accepts orders; {}", it.message)));
         }

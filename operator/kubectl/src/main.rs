@@ -10,6 +10,7 @@ mod database;
 mod drill;
 mod logs;
 mod moves;
+mod operations;
 mod order;
 mod report;
 mod request;
@@ -86,6 +87,13 @@ enum Command {
     Shards(shards::Arguments),
     /// Show the progress of resharding, storage migrations and major version upgrades
     Moves {
+        #[command(flatten)]
+        named: Named,
+        #[command(flatten)]
+        format: Format,
+    },
+    /// List the long-running operations, what they wait for, and how to cancel them
+    Operations {
         #[command(flatten)]
         named: Named,
         #[command(flatten)]
@@ -214,6 +222,7 @@ async fn run(
         Command::Capacity { named, format } => capacity::show(&find(&named.name).await?, format).await?,
         Command::Shards(it) => shards::show(&find(&it.named.name).await?, &it).await?.into(),
         Command::Moves { named, format } => moves::show(&find(&named.name).await?, format),
+        Command::Operations { named, format } => operations::show(&find(&named.name).await?, format),
         Command::Order(it) => order::show(&find(&None).await?, &it).await?,
         Command::Logs(it) => logs::logs(&find(&None).await?, it).await?.into(),
         Command::Trace(it) => logs::trace(&find(&None).await?, it.id).await?.into(),

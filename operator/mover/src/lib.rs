@@ -234,6 +234,7 @@ impl Mover {
             is_stuck: failure.is_some() || matches!(step, Step::Wait(_)),
             message: failure.unwrap_or(message),
             is_switched: state.is_switched(),
+            has_cut_over: state.switches > 0,
             copied_percent,
             verified_rows: state.verified_rows,
             pause_milliseconds: state.pause_milliseconds,

@@ -3,6 +3,7 @@
 //! in: a spec to keep, or the ConfigMap as it was found. Goes out: the text to keep, or the spec. Must never reach the
 //! user's own resource.
 
+use crate::component::postgres::floor::Floors;
 use crate::observed::Seen;
 use k8s_openapi::api::core::v1::ConfigMap;
 use serde::{Deserialize, Serialize};
@@ -12,6 +13,8 @@ use shop_api::ShopDeploymentSpec;
 pub const FILE: &str = "spec.json";
 /// That of the release.
 pub const RELEASE: &str = "release";
+/// That of the standbys and the memory that databases keep from a larger audience.
+pub const FLOORS: &str = "kept.json";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AcceptedSpec {
@@ -20,6 +23,8 @@ pub struct AcceptedSpec {
     pub spec: ShopDeploymentSpec,
     /// `None`: by an operator that did not record it.
     pub release: Option<String>,
+    #[serde(default)]
+    pub floors: Floors,
 }
 
 pub fn text(spec: &ShopDeploymentSpec) -> String {
@@ -42,6 +47,10 @@ fn parse(map: &ConfigMap) -> Option<AcceptedSpec> {
         shop: owners.find(|owner| owner.controller == Some(true))?.uid.clone(),
         spec: serde_json::from_str(data.get(FILE)?).ok()?,
         release: data.get(RELEASE).cloned(),
+        floors: data
+            .get(FLOORS)
+            .and_then(|it| serde_json::from_str(it).ok())
+            .unwrap_or_default(),
     })
 }
 
@@ -68,6 +77,7 @@ mod tests {
             shop: "u1".into(),
             spec: spec.clone(),
             release: Some("0.1.0+1a2b3c4d".into()),
+            floors: Default::default(),
         };
         assert_eq!(read(&found(&text(&spec))), Seen::Known(wanted));
     }

@@ -10,6 +10,7 @@ use crate::health::{Health, State};
 use crate::names;
 use crate::object::{Body, ComponentId, Object, Plan, Waiting, Wave};
 use crate::observed::{Observed, Seen};
+use crate::operation::{Operation, Stage};
 use crate::policy::{
     autoscale, certificates, former_pods, isolation, lost_volume, migrate_from_single_process, passwords, rollout,
     synthetic_order, template, volumes,
@@ -53,7 +54,7 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
                 .extend(lost_volume::replace(&id, &part.rollouts, health, seen));
             left_out = former_pods::wait_for(&id, &mut part, health, seen);
         }
-        let is_stopped = shop.suspend || backup::in_place::stops(shop, &id);
+        let is_stopped = shop.suspend || backup::in_place::stops(shop, &id, seen);
         if !is_stopped {
             plan.autoscaling
                 .extend(autoscale::plan(shop, &mut part.objects, &health, seen));
@@ -192,7 +193,10 @@ fn plan_rollout(
 ) -> Option<String> {
     let engine = id.0.split('/').next().unwrap_or_default().to_owned();
     let serves = !component::only_watches(&id.0);
+    let database = shop.datastores.databases.iter().find(|it| it.component() == *id);
+    let blocker = database.and_then(|it| shop.blocker_of(&Operation::of_database(Stage::Restart, &it.name)));
     let turn = rollout::Turn {
+        blocker: blocker.as_ref(),
         before: turns.first.get(&engine),
         disruption: turns.disruption.as_deref().filter(|_| serves),
     };
@@ -207,6 +211,11 @@ fn plan_rollout(
         .filter(|task| serves && seen.failure_of(task).is_none());
     if let Some(disruption) = promising.find_map(Task::disruption) {
         turns.disruption.get_or_insert(disruption.description);
+    }
+    if step.is_restart_due {
+        let doing = || step.tasks.iter().find_map(|it| Some(it.disruption()?.description));
+        let message = step.waiting.clone().or_else(doing).unwrap_or_default();
+        plan.restarts.insert(id.clone(), message);
     }
     plan.tasks.extend(step.tasks);
     for mut object in step.objects {

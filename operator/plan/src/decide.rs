@@ -35,9 +35,31 @@ pub fn validated(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Res
     if let Some(problem) = unreadable::problem(shop) {
         return Err(Refused::Invalid(vec![problem]));
     }
-    let shape = ImmutableShape::of(seen).map_err(Refused::Blocked)?;
+    let mut shape = ImmutableShape::of(seen).map_err(Refused::Blocked)?;
+    shape.floors = postgres::floor::of(shop, &shape, seen);
+    let valid = validated_with(shop, inputs, &shape, seen)?;
+    // Only a plan shows whether the edit that starts a move also restarts the database.
+    let starting = postgres::moves::starting(&valid, seen);
+    if starting.is_empty() {
+        return Ok(valid);
+    }
+    let Planned { shop: valid, plan } = planned(valid, seen)?;
+    let restarts = |name: &String| plan.restarts.contains_key(&postgres::component(name));
+    shape.restarting = starting.into_iter().filter(restarts).collect();
+    if shape.restarting.is_empty() {
+        return Ok(valid);
+    }
+    validated_with(shop, inputs, &shape, seen)
+}
+
+fn validated_with(
+    shop: &ShopDeployment,
+    inputs: &Inputs,
+    shape: &ImmutableShape,
+    seen: &Observed,
+) -> Result<ValidatedShop, Refused> {
     let release = upgrade::release(shop, inputs, seen).map_err(Refused::Blocked)?;
-    let valid = validate(shop, inputs, &shape).map_err(Refused::Invalid)?;
+    let valid = validate(shop, inputs, shape).map_err(Refused::Invalid)?;
     let mut problems = Problems::default();
     postgres::backup::settings::check_edit(&valid, seen, &mut problems);
     if !problems.0.is_empty() {
@@ -134,6 +156,7 @@ mod tests {
                 shop: edited.metadata.uid.clone().expect("a uid"),
                 spec: accepted.spec.clone(),
                 release: None,
+                floors: Default::default(),
             }),
             ..empty_world()
         };
@@ -160,6 +183,7 @@ mod tests {
                 shop: accepted.metadata.uid.clone().expect("a uid"),
                 spec: accepted.spec,
                 release: None,
+                floors: Default::default(),
             }),
             ..empty_world()
         };
@@ -176,6 +200,7 @@ mod tests {
                 shop: "another".into(),
                 spec: deployment("{}").spec,
                 release: None,
+                floors: Default::default(),
             }),
             ..empty_world()
         };

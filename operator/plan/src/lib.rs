@@ -24,6 +24,7 @@ pub mod installation;
 pub mod names;
 pub mod object;
 pub mod observed;
+pub mod operation;
 pub mod pod;
 pub mod policy;
 pub mod quantity;

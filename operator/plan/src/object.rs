@@ -99,6 +99,12 @@ pub struct Plan {
     pub capacity: Capacity,
     #[serde(skip)]
     pub autoscaling: Vec<autoscale::Report>,
+    /// The datastores that have pods to restart, each with its progress.
+    #[serde(skip)]
+    pub restarts: BTreeMap<ComponentId, String>,
+    /// The progress of a password rotation.
+    #[serde(skip)]
+    pub rotation: Option<String>,
 }
 
 impl Plan {

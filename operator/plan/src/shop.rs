@@ -4,6 +4,7 @@
 use crate::capacity::Prices;
 use crate::component::{Database, Datastores, gateway};
 use crate::object::ComponentId;
+use crate::operation::{Operation, Stage};
 use crate::policy::passwords::Step;
 use crate::validate::sections;
 use jiff::SignedDuration;
@@ -37,6 +38,9 @@ pub struct ValidatedShop {
     pub prices: Result<Prices, String>,
     /// By which it is carried out.
     pub release: Release,
+    /// The operations in progress, except for restarts and password rotation, which only a plan reveals.
+    #[serde(skip)]
+    pub operations: Vec<Operation>,
     /// When its next maintenance window opens; `None`: its datastores may be restarted now.
     pub next_window: Option<String>,
     /// All workloads are scaled to zero (done once, by `plan()`, for every component).
@@ -252,6 +256,14 @@ impl Replicas {
 }
 
 impl ValidatedShop {
+    /// The operation that keeps another from starting.
+    pub fn blocker_of(&self, wanted: &Operation) -> Option<Operation> {
+        let pending = [Operation::of_shop(Stage::PendingUpgrade)];
+        let pending = wanted
+            .blocker(&pending)
+            .filter(|_| self.release.upgrade_blocker.is_some());
+        pending.or(wanted.blocker(&self.operations)).cloned()
+    }
     /// By its label `name`.
     pub fn scaled(&self, part: &str) -> Option<Scaled<'_>> {
         let named = |name| self.services.iter().find(|service| service.name == name);

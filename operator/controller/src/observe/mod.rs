@@ -164,8 +164,13 @@ mod tests {
     #[test]
     fn an_accepted_spec_outlives_its_config_map() {
         let (shop, spec) = ("uid".to_owned(), shop_api::ShopDeploymentSpec::default());
-        let release = None;
-        let (found, mut last) = (Seen::Known(AcceptedSpec { shop, spec, release }), None);
+        let accepted = AcceptedSpec {
+            shop,
+            spec,
+            release: None,
+            floors: Default::default(),
+        };
+        let (found, mut last) = (Seen::Known(accepted), None);
         for (read, known) in [
             (Seen::Absent, Seen::Absent),
             (found.clone(), found.clone()),

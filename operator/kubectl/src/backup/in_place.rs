@@ -46,6 +46,9 @@ pub async fn cancel(shop: &Shop) -> Result<String> {
         Some(Phase::Switching | Phase::Done) => Err(refuse(
             "too late to cancel; to undo the restore, restore a later point from kubectl shop backup list",
         )),
+        _ if shop.status.restore.as_ref().is_some_and(|it| it.is_partly_restored) => Err(refuse(
+            "an interrupted restore switched only some databases, so the shop stays closed until a restore has finished",
+        )),
         _ if shop.spec()["backup"]["restoreTo"].is_null() => Ok("no restore is in progress\n".into()),
         _ => withdraw(shop)
             .await
@@ -57,7 +60,10 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
     is_accepted(shop)?;
     needs_operator(shop).await?;
     let asked = shop.spec()["backup"]["restoreTo"].as_str();
-    if let Some(other) = asked.filter(|it| *it != point && phase(shop) != Some(Phase::Done)) {
+    // The restore of a partly restored shop cannot be cancelled, so another point may take its place.
+    let is_replaceable =
+        |it: &RestoreStatus| it.phase == Phase::Done || (it.is_partly_restored && it.phase == Phase::Loading);
+    if let Some(other) = asked.filter(|it| *it != point && !shop.status.restore.as_ref().is_some_and(is_replaceable)) {
         return Err(refuse(format!(
             "a restore to {other} is in progress; use --cancel to cancel it"
         )));
@@ -112,8 +118,7 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
     wait(wanted.timeout, async || {
         let status = shop.again().await?.status;
         let holding = |kind| status.condition(kind).filter(|it| it.status == "True");
-        let starts =
-            holding(RECONCILING).is_some_and(|it| !it.message.contains(shop_plan::policy::rollout::IN_THE_WINDOW));
+        let starts = holding(RECONCILING).is_some_and(|it| !shop_plan::policy::rollout::is_deferred(&it.message));
         Ok((starts || holding(READY).is_none())
             .then(|| "the shop is starting; see kubectl shop status for details".into()))
     })

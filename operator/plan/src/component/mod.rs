@@ -154,6 +154,8 @@ impl Datastores {
             [
                 (format!("{field}.shards"), database.shards.to_string()),
                 (format!("{field}.storage.size"), database.storage.size.to_string()),
+                (format!("{field}.replicas"), database.replicas.to_string()),
+                (format!("{field}.resources.limits.memory"), database.memory.to_string()),
             ]
         };
         let mut sizes: Vec<(String, String)> = self.databases.iter().flat_map(of_database).collect();

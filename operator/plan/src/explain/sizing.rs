@@ -179,7 +179,7 @@ impl Display for Sizing {
             "set in the spec (and the value derived from the audience)",
             &self.overridden,
         )?;
-        list(f, "kept from creation (until you set another value)", &self.kept)?;
+        list(f, "kept from earlier (until you set another value)", &self.kept)?;
         list(f, "connections", &capacity.connections)?;
         let losses = Vec::from_iter(self.lost_redundancy().into_iter().chain(self.lost_parts()));
         list(

@@ -8,6 +8,7 @@ use crate::health::State;
 use crate::names::{self, key};
 use crate::object::{Body, GeneratedKey, Plan, Waiting};
 use crate::observed::{Observed, Seen};
+use crate::operation::{Operation, Stage};
 use crate::pod;
 use crate::shop::ValidatedShop;
 use jiff::{SignedDuration, Timestamp};
@@ -181,6 +182,7 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
         {
             reason = Some(format!("old passwords may still be accepted: {task}"));
         }
+        plan.rotation.clone_from(&reason);
         let component = PREREQUISITES.into();
         plan.waiting.extend(reason.map(|reason| Waiting { component, reason }));
     }
@@ -221,8 +223,8 @@ fn refusal<'a>(shop: &ValidatedShop, found: &'a Passwords, name: &str) -> Option
 
 /// Who has not followed the present step.
 fn waits_for(shop: &ValidatedShop, found: &Passwords, seen: &Observed, plan: &Plan) -> Option<String> {
-    if shop.release.upgrade_blocker.is_some() {
-        return Some("the shop's upgrade".into());
+    if let Some(other) = shop.blocker_of(&Operation::of_shop(Stage::PasswordRotation)) {
+        return Some(other.to_string());
     }
     let mut datastores = plan
         .health

@@ -15,6 +15,7 @@ use super::template;
 use crate::contract::Rollout;
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
+use crate::operation::Operation;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
 use crate::{component, names, pod};
@@ -27,8 +28,9 @@ const AWAY_AT_MOST: SignedDuration = SignedDuration::from_mins(5);
 /// So long after its grace period a pod that is still there is not stopping, but held, such as by a finalizer.
 const OVERDUE_AFTER: SignedDuration = SignedDuration::from_secs(10);
 
-/// Begins the message of a wait that may take days.
-pub const IN_THE_WINDOW: &str = "pods are restarted in the maintenance window";
+/// These begin the messages of waits that may take days.
+const IN_THE_WINDOW: &str = "pods are restarted in the maintenance window";
+const AFTER_THE_MOVE: &str = "pods are restarted when a move has ended";
 
 /// The next step of a component; at most one.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -40,6 +42,8 @@ pub struct Step {
     pub goes_live: Option<String>,
     /// Some pod has not its template, or is not ready.
     pub unfinished: bool,
+    /// Some pod has yet to restart.
+    pub is_restart_due: bool,
 }
 
 /// Whom a component has to let go first.
@@ -49,6 +53,20 @@ pub struct Turn<'a> {
     pub before: Option<&'a ComponentId>,
     /// What is being taken from the shop already, in words.
     pub disruption: Option<&'a str>,
+    /// An operation during which only broken pods and those that somebody asked for are restarted.
+    pub blocker: Option<&'a Operation>,
+}
+
+/// Whether a message is that of restarts which may wait for days.
+pub fn is_deferred(message: &str) -> bool {
+    [IN_THE_WINDOW, AFTER_THE_MOVE].iter().any(|it| message.contains(it))
+}
+
+fn deferral(shop: &ValidatedShop, turn: Turn) -> Option<String> {
+    let after_the_move = turn.blocker.map(|other| {
+        format!("{AFTER_THE_MOVE}: they wait for {other}, which spec.postgres.moves.undoWindow can shorten")
+    });
+    after_the_move.or_else(|| Some(format!("{IN_THE_WINDOW} of {}", shop.next_window.as_ref()?)))
 }
 
 /// A member of any datastore that is on its way out or back. Not one for which waiting does not help, or has not helped.
@@ -98,28 +116,29 @@ pub fn next_step(shop: &ValidatedShop, rollouts: &[Rollout], objects: &[Object],
         };
     }
     // Other databases need not wait for one that waits for a maintenance window itself.
-    let goes_on = shop.next_window.is_none() || sets.iter().any(PlannedSet::is_restart_requested);
+    let goes_on = deferral(shop, turn).is_none() || sets.iter().any(PlannedSet::is_restart_requested);
     Step {
         unfinished: goes_on || !sets.iter().all(PlannedSet::is_ready),
+        is_restart_due: true,
         ..step_of(shop, &sets, turn, seen)
     }
 }
 
 fn step_of(shop: &ValidatedShop, sets: &[PlannedSet], turn: Turn, seen: &Observed) -> Step {
-    let Turn { before, disruption } = turn;
+    let (Turn { before, disruption, .. }, deferral) = (turn, deferral(shop, turn));
     if let Some(broken) = sets.iter().find_map(PlannedSet::broken) {
         return restart(broken, "it is broken and its template has changed");
     }
     // A pod that does not get ready may need the new template for it, or was only evicted from its node.
-    let is_its_turn = before.is_none() && shop.next_window.is_none();
+    let is_its_turn = before.is_none() && deferral.is_none();
     let ahead = |set: &&PlannedSet| set.is_proven() || set.is_stuck() || (is_its_turn && !set.is_ready());
     if let Some(set) = sets.iter().filter(|set| set.is_changed()).find(ahead) {
         return set.change(shop, seen);
     }
-    let may_restart = |set: &&PlannedSet| shop.next_window.is_none() || set.is_restart_requested();
+    let may_restart = |set: &&PlannedSet| deferral.is_none() || set.is_restart_requested();
     let outdated = sets.iter().filter(may_restart).find(|set| set.is_outdated());
-    if let (None, Some(opens)) = (outdated, &shop.next_window) {
-        return wait(format!("{IN_THE_WINDOW} of {opens}"));
+    if let (None, Some(why)) = (outdated, deferral) {
+        return wait(why);
     }
     if let Some(before) = before {
         return wait(format!(

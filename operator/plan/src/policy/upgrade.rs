@@ -11,6 +11,7 @@ use crate::inputs::Inputs;
 use crate::names;
 use crate::object::{ComponentId, Object, Plan};
 use crate::observed::{Observed, Seen};
+use crate::operation::{self, Operation, Stage};
 use crate::pod;
 use crate::shop::{Release, Replicas, ValidatedShop};
 use crate::unreadable;
@@ -35,6 +36,8 @@ pub struct Peer {
     has_sold: bool,
     has_problem: bool,
     only_lacks_node: bool,
+    /// An operation of the shop that its upgrade waits for.
+    blocker: Option<Operation>,
 }
 
 impl Peer {
@@ -57,8 +60,15 @@ impl Peer {
             has_sold: status.is_some_and(ShopDeploymentStatus::has_sold),
             has_problem: status.is_some_and(|it| !is_well(it)),
             only_lacks_node: status.is_some_and(only_lacks_node),
+            blocker: status.and_then(blocking_operation),
         }
     }
+}
+
+/// It is read from the status, which reports a cutover only after a plan has given the services the new addresses.
+fn blocking_operation(status: &ShopDeploymentStatus) -> Option<Operation> {
+    let running = operation::in_status(status);
+    Operation::of_shop(Stage::Upgrade).blocker(&running).cloned()
 }
 
 /// `Err`: nobody knows which one the shop was given last.
@@ -72,7 +82,9 @@ pub fn release(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Resul
     let given = accepted.release.as_ref().unwrap_or(&status.version);
     let goes_on = *given == newest || is_broken(status);
     let has_failed = |other: &Arc<Peer>| has_failed(other, &newest);
-    let is_needed = restarts_pods(&accepted.spec, &shop.spec) && !seen.others.iter().any(has_failed);
+    let is_needed = restarts_pods(&accepted.spec, &shop.spec)
+        && !seen.others.iter().any(has_failed)
+        && (blocking_operation(status).is_none() || !is_well(status));
     if goes_on || !status.has_sold() || is_needed {
         return Ok(Release::new(newest));
     }
@@ -155,6 +167,9 @@ fn without_harmless(spec: &ShopDeploymentSpec) -> ShopDeploymentSpec {
 }
 
 fn blocker(shop: &Peer, newest: &str, now: Timestamp, seen: &Observed) -> Option<String> {
+    if let Some(other) = &shop.blocker {
+        return Some(format!("the upgrade to {newest} waits for {other}"));
+    }
     if let Some(opens) = maintenance::next_opening(&shop.windows, now) {
         return Some(format!(
             "the upgrade to {newest} waits for the maintenance window of {opens}"
@@ -207,12 +222,12 @@ fn is_true(status: &ShopDeploymentStatus, condition: &str) -> bool {
 }
 
 /// Whether `shop` has to wait for another one. Nobody waits for one that has never sold, that only waits for a
-/// maintenance window or a lost node, or that had a problem before its upgrade, which may never end.
+/// maintenance window, a move or a lost node, or that had a problem before its upgrade, which may never end.
 fn is_ahead(other: &Peer, shop: &Peer, newest: &str, now: Timestamp) -> bool {
     if !other.has_sold || !other.is_readable {
         return false;
     }
-    let is_open = maintenance::next_opening(&other.windows, now).is_none();
+    let is_open = maintenance::next_opening(&other.windows, now).is_none() && other.blocker.is_none();
     if is_canary(other, newest) {
         return has_failed(other, newest) || (is_open && !other.only_lacks_node);
     }

@@ -45,7 +45,7 @@ pub fn fill(
     match pending {
         Some((reason, message)) => {
             conditions.set(RESTORED, "False", &reason, &message);
-            if in_place::is_closed(shop) {
+            if in_place::is_closed(shop, seen) {
                 status.message = format!("closed for a restore: {message}");
             }
         }

@@ -46,6 +46,12 @@ impl<'a> Conditions<'a> {
         }
     }
 
+    /// As it has been set so far; empty if there is no such condition.
+    pub fn message(&self, kind: &str) -> &str {
+        let found = self.after.iter().find(|condition| condition.kind == kind);
+        found.map_or("", |condition| &condition.message)
+    }
+
     pub fn remove(&mut self, kind: &str) {
         self.after.retain(|it| it.kind != kind);
     }

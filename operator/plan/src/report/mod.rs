@@ -13,6 +13,7 @@ mod conditions;
 mod degraded;
 mod edit;
 mod encrypted;
+mod operations;
 mod policies;
 mod programmed;
 mod ready;
@@ -88,6 +89,7 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
             components::fill(&mut status, running, seen);
             capacity::fill(&mut status, running);
             backup::fill(&mut status, &mut conditions, shop, running, seen);
+            status.operations = operations::of(&status, running, &conditions);
             status.degradations = gateway::degradations(running.shop, seen);
         }
         (None, Some(refused)) if informed => {

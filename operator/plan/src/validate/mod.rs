@@ -23,12 +23,15 @@ pub use shape::{ImmutableShape, Shape, Volume};
 
 use crate::capacity::Demand;
 use crate::component::Datastores;
+use crate::component::postgres::moves;
 use crate::inputs::Inputs;
 use crate::names;
+use crate::operation::{Operation, Stage};
 use crate::policy::{autoscale, maintenance, template};
 use crate::shop::{Release, ValidatedShop};
 use crate::topology::connections;
 use crate::topology::sizing::{self, Compute, Sizes, Tier};
+use shop_api::backup::Phase;
 use shop_api::spec::{Audience, Count};
 use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
 
@@ -50,6 +53,23 @@ pub(crate) struct Context<'a> {
 impl Context<'_> {
     fn is_encrypted(&self) -> bool {
         self.shape.is_encrypted.unwrap_or(self.spec.tls.enabled)
+    }
+
+    /// The upgrade, the restore and the known restarts that are in progress or requested.
+    pub fn operations(&self) -> Vec<Operation> {
+        let Some(status) = self.status else { return Vec::new() };
+        let point = self.spec.backup.as_ref().and_then(|it| it.restore_to.as_ref());
+        let is_restoring = status.restore.as_ref().map_or(point.is_some(), |it| {
+            it.phase != Phase::Done || point.is_some_and(|point| *point != it.point)
+        });
+        let is_upgrading = status.version != self.inputs.release() || status.upgrading_to.is_some();
+        let restarts = self.shape.restarting.iter();
+        [(is_upgrading, Stage::Upgrade), (is_restoring, Stage::Restore)]
+            .into_iter()
+            .filter(|(is_so, _)| *is_so)
+            .map(|(_, stage)| Operation::of_shop(stage))
+            .chain(restarts.map(|database| Operation::of_database(Stage::Restart, database)))
+            .collect()
     }
 
     /// `least`, with the CPU for the audience's peak when so many pods share the work of a part.
@@ -102,6 +122,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         is_drilled: autoscale::is_drilled(shop, inputs.now),
         prices: inputs.prices.clone(),
         release: Release::new(inputs.release()),
+        operations: context.operations(),
         // Customers of a shop that has sold nothing yet lose nothing.
         next_window: has_sold
             .then(|| maintenance::next_opening(&shop.spec.maintenance_windows, inputs.now))
@@ -129,6 +150,9 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         spec: shop.spec.clone(),
         name,
     };
+    validated
+        .operations
+        .extend(moves::in_progress(&validated.datastores.databases));
     crate::component::postgres::backup::settings::check(&validated, &mut problems);
     if problems.0.is_empty() {
         replicas::fit_connection_budget(&mut validated);

@@ -4,6 +4,7 @@
 //! made again over them gets its old shape.
 //! See docs/decisions/immutable-fields.md.
 
+use crate::component::postgres::floor::Floors;
 use crate::component::postgres::moves::Journal;
 use crate::component::{CLAIM, View};
 use crate::observed::{Observed, Seen};
@@ -31,6 +32,10 @@ pub struct ImmutableShape {
     pub bytes: BTreeMap<String, Option<u64>>,
     /// The datastores were asked.
     pub is_asked: bool,
+    /// The databases that must restart before they move. The caller fills this in.
+    pub restarting: BTreeSet<String>,
+    /// What the databases keep from a larger audience. The caller fills this in.
+    pub floors: Floors,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -84,6 +89,7 @@ impl ImmutableShape {
             is_asked: seen.datastores.known().is_some(),
             is_encrypted: certificates::are_in_use(seen),
             mapped_shards: mapped.and_then(|map| u16::try_from(map.shards.len()).ok()),
+            ..Self::default()
         })
     }
 

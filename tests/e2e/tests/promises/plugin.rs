@@ -44,6 +44,7 @@ async fn the_plugin_works_with_the_rights_of_its_page() {
             capacity.contains("size small") && capacity.contains("cost: unknown"),
             "{capacity}"
         );
+        assert!(parsed(&said("operations", &["-o", "json"]).await).is_array());
         assert!(said("version", &[]).await.contains("(demo)"));
 
         let found = parsed(&said("order", &[&id, "-o", "json"]).await);

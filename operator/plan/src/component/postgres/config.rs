@@ -50,6 +50,9 @@ pub const READ_ONLY: &str = "default_transaction_read_only";
 /// Percent of a volume that must be free for writes, and that must be free again once they were refused.
 pub const LEAST_SPACE: u64 = 5;
 pub const ENOUGH_SPACE: u64 = 10;
+/// With a lower percentage free, the replication slots of a move retain no additional WAL. PostgreSQL drops them at its
+/// next checkpoint, so this leaves room for the WAL between two checkpoints.
+pub const SPACE_FOR_A_MOVE: u64 = 15;
 
 /// The first line is for whoever is in the pod, Patroni included: that needs no password and no certificate.
 const PLAIN_ACCESS: &[&str] = &[

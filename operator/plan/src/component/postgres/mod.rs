@@ -7,6 +7,7 @@ mod client;
 mod config;
 mod credentials;
 mod engine;
+pub mod floor;
 mod handover;
 mod health;
 mod instances;

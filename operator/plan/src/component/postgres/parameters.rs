@@ -13,6 +13,7 @@ const GIB: u64 = 1 << 30;
 
 /// Read when Postgres starts, and filled in the end whatever runs.
 pub const SHARED_BUFFERS: &str = "shared_buffers";
+pub const SLOT_LIMIT: &str = "max_slot_wal_keep_size";
 
 /// `memory` and `disk`: what an instance may count on.
 pub fn parameters(database: &Database, memory: Bytes, disk: Bytes) -> BTreeMap<String, String> {
@@ -73,7 +74,7 @@ fn sized(database: &Database, Bytes(memory): Bytes, Bytes(disk): Bytes) -> Vec<(
         // A former primary is rewound to where its last checkpoint began, which may be so long ago. Else it is cloned.
         ("wal_keep_size", wal),
         // A standby that stays away must not fill the primary's disk; when it returns it is cloned again.
-        ("max_slot_wal_keep_size", megabytes((disk / 4).max(128 * MIB))),
+        (SLOT_LIMIT, megabytes((disk / 4).max(128 * MIB))),
     ]
 }
 

@@ -33,7 +33,7 @@ pub fn rollout(scope: &str, version: u16, instances: u32, synchronous: bool, see
     }
 }
 
-fn restart_blocker(scope: &str, instances: u32, synchronous: bool, view: &Seen<&View>) -> Option<String> {
+pub(super) fn restart_blocker(scope: &str, instances: u32, synchronous: bool, view: &Seen<&View>) -> Option<String> {
     let view = match view {
         Seen::Known(view) => view,
         Seen::Absent => return Some(format!("{scope} has not answered yet")),

@@ -1,5 +1,6 @@
 //! The section `spec.postgres`, validated: what the user wrote over what the audience asks for.
 
+use super::floor::Floor;
 use super::moves::{Move, Pending, Wish, image_name};
 use super::size::{Size, sizes};
 use super::{names, pg_settings, sentinel};
@@ -35,6 +36,8 @@ pub struct Database {
     pub moving: Option<Box<Move>>,
     #[serde(skip)]
     pub pending: Option<Pending>,
+    #[serde(skip)]
+    pub floor: Floor,
     /// Standbys beside the primary, per shard.
     pub replicas: u16,
     pub storage: Storage,
@@ -144,7 +147,7 @@ pub(in crate::component) fn databases(context: &Context, problems: &mut Problems
     databases
 }
 
-fn database(wish: &Wish, layout: Layout, storage: Storage, size: Size, problems: &mut Problems) -> Database {
+fn database(wish: &Wish, layout: Layout, storage: Storage, mut size: Size, problems: &mut Problems) -> Database {
     let (
         Wish {
             context, name, spec, ..
@@ -158,6 +161,8 @@ fn database(wish: &Wish, layout: Layout, storage: Storage, size: Size, problems:
     ) = (*wish, layout);
     let field = format!("spec.postgres.{name}");
     let at = |part: &str| format!("{field}.{part}");
+    let floor = context.shape.floors.get(name).copied().unwrap_or_default();
+    let floor = floor.raise(&mut size, spec);
     let replicas = problems.between(&at("replicas"), spec.replicas, size.replicas, (0, MOST_STANDBYS));
     if spec.synchronous == Some(true) && replicas == 0 {
         let rule = "needs replicas of at least 1: a commit waits for a standby";
@@ -181,6 +186,7 @@ fn database(wish: &Wish, layout: Layout, storage: Storage, size: Size, problems:
         revision,
         moving: None,
         pending: None,
+        floor,
         replicas,
         storage,
         resources,

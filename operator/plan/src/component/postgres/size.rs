@@ -58,7 +58,7 @@ fn for_demand(context: &Context, name: &str, least: Size) -> Size {
     }
 }
 
-fn table(tier: Tier) -> [Size; 3] {
+pub(super) fn table(tier: Tier) -> [Size; 3] {
     // Shards of orders; then standbys and GiB of catalog, orders and payments.
     let (shards, replicas, gi) = match tier {
         Tier::Tiny => (1, [0, 0, 0], [1, 2, 1]),

@@ -1,6 +1,7 @@
 //! Work on one shard: its settings in Patroni, once it has a primary its database with the role that owns it, and a new
 //! copy for a standby that cannot catch up.
 
+use super::parameters::SLOT_LIMIT;
 use super::view::Patroni;
 use super::{Shard, config, credentials};
 use crate::component::Volume;
@@ -11,10 +12,8 @@ use crate::object::Waiting;
 use crate::observed::Observed;
 use crate::pod;
 use crate::policy::passwords::{Round, Step};
-use crate::quantity;
 use crate::shop::Bytes;
 use crate::task::{Disruption, SecretRef, Summary};
-use k8s_openapi::api::core::v1::Pod;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -184,6 +183,11 @@ fn settings(shard: &Shard<'_>, members: Vec<Patroni>, seen: &Observed) -> Task {
     if is_nearly_full(shard, seen) {
         config["postgresql"]["parameters"][config::READ_ONLY] = "on".into();
     }
+    // A move that loses its slots copies again, whereas a full volume stops the shard's customers from buying.
+    let is_short = free_percent(shard, seen).is_some_and(|free| free < config::SPACE_FOR_A_MOVE);
+    if is_short && shard.is_moving() && !shard.database.parameters.contains_key(SLOT_LIMIT) {
+        config["postgresql"]["parameters"][SLOT_LIMIT] = "128MB".into();
+    }
     Task::EnsureConfig {
         scope: shard.scope(),
         members,
@@ -197,29 +201,27 @@ fn settings(shard: &Shard<'_>, members: Vec<Patroni>, seen: &Observed) -> Task {
 fn is_nearly_full(shard: &Shard<'_>, seen: &Observed) -> bool {
     let view = shard.view(seen);
     let Some(view) = view.known() else { return false };
-    let free = view
-        .free_space()
-        .and_then(|(pod, bytes)| Some(Volume::of(seen, pod)?.free_percent(bytes)));
     let needed = if view.read_only {
         config::ENOUGH_SPACE
     } else {
         config::LEAST_SPACE
     };
-    free.map_or(view.read_only, |free| free < needed)
+    free_percent(shard, seen).map_or(view.read_only, |free| free < needed)
+}
+
+/// Of the primary's volume.
+fn free_percent(shard: &Shard<'_>, seen: &Observed) -> Option<u64> {
+    let view = *shard.view(seen).known()?;
+    let (pod, bytes) = view.free_space()?;
+    Some(Volume::of(seen, pod)?.free_percent(bytes))
 }
 
 /// All members get the same settings at once, so these have to fit the smallest: a pod that waits for its restart still
 /// has the memory it had.
 fn memory(shard: &Shard<'_>, seen: &Observed) -> Bytes {
-    let of = |pod: &Pod| {
-        let containers = &pod.spec.as_ref()?.containers;
-        let postgres = containers.iter().find(|one| one.name == super::pod::CONTAINER)?;
-        let resources = postgres.resources.as_ref()?;
-        let mut given = [&resources.limits, &resources.requests].into_iter().flatten();
-        quantity::bytes(&given.find_map(|given| given.get("memory"))?.0).ok()
-    };
     let pods = pod::of_stateful_set(seen, &shard.scope()).into_iter();
-    pods.filter_map(of).fold(shard.database.memory, Ord::min)
+    pods.filter_map(super::floor::memory_of)
+        .fold(shard.database.memory, Ord::min)
 }
 
 /// A volume that cannot grow, or has not yet, is as large as it is.

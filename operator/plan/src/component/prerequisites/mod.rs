@@ -117,5 +117,7 @@ fn map_object(owner: &Owner<'_>, map: &ShardMap) -> Object {
 fn accepted_spec(owner: &Owner<'_>) -> Object {
     let (shop, name) = (owner.shop, names::accepted_spec(&owner.shop.name));
     let (spec, release) = (accepted::text(&shop.spec), shop.release.version.clone());
-    owner.config_map(&name, &[(accepted::FILE, spec), (accepted::RELEASE, release)])
+    let mut files = vec![(accepted::FILE, spec), (accepted::RELEASE, release)];
+    files.extend(crate::component::postgres::floor::record(shop).map(|text| (accepted::FLOORS, text)));
+    owner.config_map(&name, &files)
 }

@@ -119,6 +119,7 @@ fn the_server_is_asked_for_the_buckets_of_the_accepted_spec() {
         shop: String::new(),
         spec: deployment(OWN).spec,
         release: None,
+        floors: Default::default(),
     });
     let targets = component::targets("demo", &seen);
     let Some(Target::Storage(store)) = targets.get("demo-storage") else {

@@ -69,6 +69,7 @@ fn waits_with(shop: &ShopDeployment, given: &str, spec: &ShopDeploymentSpec, oth
         shop: String::new(),
         spec: spec.clone(),
         release: Some(given.into()),
+        floors: Default::default(),
     };
     let seen = Observed {
         accepted_spec: Seen::Known(accepted),

@@ -16,6 +16,8 @@ use shop_api::condition::RESTORING;
 
 /// Whoever writes, or remembers what was read.
 const STOPPED: [&str; 2] = [service::NAME, gateway::NAME];
+const PARTLY_RESTORED: &str = "an interrupted restore switched only some databases, so the shop stays closed: set \
+    spec.backup.restoreTo to restore all of them";
 
 /// Of the agent beside a primary.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,19 +44,25 @@ fn is_live(shard: &Shard<'_>, id: &str, seen: &Observed) -> bool {
     report(shard, seen).is_some_and(|it| it.live.as_deref() == Some(id))
 }
 
-pub fn is_closed(shop: &ValidatedShop) -> bool {
-    shop.restore
-        .as_ref()
-        .is_some_and(|it| matches!(it.phase, Phase::Stopping | Phase::Switching))
+/// Whether one database still has a load that another has switched to. The databases tell this even without a status.
+fn is_half_switched(shop: &ValidatedShop, seen: &Observed) -> bool {
+    if shop.spec.backup.is_none() {
+        return false;
+    }
+    let reports = Vec::from_iter(shards(shop).iter().filter_map(|it| report(it, seen)));
+    let mut waiting = reports.iter().filter(|it| it.loaded.is_some() && it.loaded != it.live);
+    waiting.any(|it| reports.iter().any(|other| other.live == it.loaded))
 }
 
-pub fn stops(shop: &ValidatedShop, component: &ComponentId) -> bool {
-    is_closed(shop)
-        && component
-            .0
-            .split('/')
-            .next()
-            .is_some_and(|kind| STOPPED.contains(&kind))
+pub fn is_closed(shop: &ValidatedShop, seen: &Observed) -> bool {
+    let is_closed =
+        |it: &RestoreStatus| it.is_partly_restored || matches!(it.phase, Phase::Stopping | Phase::Switching);
+    shop.restore.as_ref().is_some_and(is_closed) || is_half_switched(shop, seen)
+}
+
+pub fn stops(shop: &ValidatedShop, component: &ComponentId, seen: &Observed) -> bool {
+    let kind = component.0.split('/').next();
+    kind.is_some_and(|kind| STOPPED.contains(&kind)) && is_closed(shop, seen)
 }
 
 /// In words.
@@ -105,21 +113,29 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
         let lacks_it = |shard: &&Shard<'_>| report(shard, seen).is_some_and(|it| it.order != order && is_meant(it));
         Vec::from_iter(shards(shop).iter().filter(lacks_it).map(|shard| task(shard, order)))
     };
-    let Some(it @ RestoreStatus { point, phase, .. }) = &shop.restore else {
-        return plan
-            .tasks
-            .extend(orders("discard", |it| it.loaded.is_some() || !it.order.is_empty()));
-    };
-    let id = id(shop, it);
-    if is_closed(shop) {
-        let (component, reason) = (
-            NAME.into(),
-            format!("the shop is closed while it is restored to {point}"),
-        );
+    if is_closed(shop, seen) {
+        let reason = match shop.restore.as_ref().filter(|it| !it.point.is_empty()) {
+            Some(it) => format!("the shop is closed while it is restored to {}", it.point),
+            None => PARTLY_RESTORED.into(),
+        };
+        let component = NAME.into();
         plan.waiting.insert(0, Waiting { component, reason });
     }
+    // An earlier load is the only evidence of an interrupted switch, so it stays until the status has recorded that.
+    let may_replace_load = shop.restore.as_ref().is_some_and(|it| it.is_partly_restored)
+        || (shards(shop).iter().all(|it| report(it, seen).is_some()) && !is_half_switched(shop, seen));
+    let Some(it @ RestoreStatus { point, phase, .. }) = &shop.restore else {
+        if may_replace_load {
+            plan.tasks
+                .extend(orders("discard", |it| it.loaded.is_some() || !it.order.is_empty()));
+        }
+        return;
+    };
+    let id = id(shop, it);
     plan.tasks.extend(match phase {
-        Phase::Loading => orders(&format!("load {point} {id}"), |_| true),
+        Phase::Loading if point.is_empty() => Vec::new(),
+        Phase::Loading if may_replace_load => orders(&format!("load {point} {id}"), |_| true),
+        Phase::Loading => orders(&format!("load {point} {id}"), |it| it.loaded.is_none()),
         Phase::Done => Vec::new(),
         _ if still_running(seen).is_some() => Vec::new(),
         Phase::Stopping => Vec::from_iter(last_point(shop, seen)),
@@ -137,19 +153,33 @@ pub fn advance(
     seen: &Observed,
 ) -> Option<(RestoreStatus, Option<Pending>)> {
     let wanted = shop.spec.backup.as_ref().and_then(|it| it.restore_to.as_ref());
+    let is_partly_restored =
+        shop.restore.as_ref().is_some_and(|it| it.is_partly_restored) || is_half_switched(shop, seen);
     let mut it = match shop.restore.clone() {
         Some(it) if it.phase == Phase::Switching || Some(&it.point) == wanted => it,
+        _ if wanted.is_none() && is_partly_restored => {
+            let it = RestoreStatus {
+                is_partly_restored,
+                ..RestoreStatus::default()
+            };
+            return Some((it, Some(("PartlyRestored".into(), PARTLY_RESTORED.into()))));
+        }
         _ => RestoreStatus {
             point: wanted?.clone(),
             generation: shop.generation,
             ..RestoreStatus::default()
         },
     };
+    if it.phase == Phase::Done && is_partly_restored {
+        // A failover to an asynchronous standby has lost the switch of one database.
+        it.phase = Phase::Switching;
+    }
+    it.is_partly_restored |= is_partly_restored && it.phase != Phase::Switching;
     it.confirmation = None;
     let (id, mut left) = (id(shop, &it), shards(shop));
     left.retain(|shard| !is_live(shard, &id, seen));
     if left.is_empty() {
-        it.phase = Phase::Done;
+        (it.phase, it.is_partly_restored) = (Phase::Done, false);
     }
     let is_unloaded = |shard: &Shard<'_>| report(shard, seen).is_some_and(|it| it.loaded.as_ref() != Some(&id));
     if it.phase == Phase::Stopping && (confirmed != Some(&id) || left.iter().any(is_unloaded)) {

@@ -117,7 +117,7 @@ pub fn deadlines(shop: &ValidatedShop, status: Option<&BackupStatus>) -> Vec<Tim
 }
 
 pub fn restore_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
-    due_point(shop, seen).filter(|_| !in_place::is_closed(shop))
+    due_point(shop, seen).filter(|_| !in_place::is_closed(shop, seen))
 }
 
 /// Not while the store is away or a volume nearly full: each try ends a file of WAL.

@@ -6,6 +6,7 @@ use crate::component::storage::{self, ACCESS_KEY, AUTHORITY, SECRET_KEY};
 use crate::component::{kafka, postgres, rabbitmq, redis};
 use crate::names::COMPONENT;
 use crate::observed::Observed;
+use crate::operation::{Operation, Stage};
 use crate::shop::ValidatedShop;
 use crate::validate::Problems;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
@@ -144,16 +145,18 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
     }
     let is_done = |point: &String| shop.restore.as_ref().is_some_and(|it| it.point == *point);
     if let Some(point) = backup.restore_to.as_ref().filter(|it| !is_done(it))
-        && let Some(it) = shop.datastores.databases.iter().find(|it| it.moving.is_some())
+        && let Some(other) = shop.blocker_of(&Operation::of_shop(Stage::Restore))
     {
-        problems.add(
-            "spec.backup.restoreTo",
-            point,
-            format!(
-                "cannot be set while {} is moving: finish or cancel the move first, or restore into a new shop",
-                it.name
-            ),
+        let way_out = if other.stage == Stage::UndoWindow {
+            "For a point before the cutover, revert the edit that started the move; for a later point, set \
+             spec.postgres.moves.undoWindow to 2m"
+        } else {
+            "Revert the edit that started the move, which keeps all restore points"
+        };
+        let rule = format!(
+            "cannot be set during {other}. {way_out}. Set restoreTo after the move has ended, or restore into a new shop"
         );
+        problems.add("spec.backup.restoreTo", point, rule);
     }
     problems.between("spec.backup.retentionDays", backup.retention_days, 1, (1, 90));
 }

@@ -93,6 +93,7 @@ fn what_would_mix_or_lose_backups_is_refused() {
             shop: shop.metadata.uid.clone().unwrap(),
             spec: deployment(before).spec,
             release: None,
+            floors: Default::default(),
         };
         let seen = Observed {
             accepted_spec: Seen::Known(accepted),

@@ -4,9 +4,9 @@
 use super::super::{ShardId, names};
 use super::{MOVER, Move, Pending};
 use crate::component::Database;
+use crate::operation::{Operation, Stage};
 use crate::shop::{Bytes, Storage};
 use crate::validate::{Context, Problems, Shape, Volume, immutable};
-use shop_api::backup::Phase;
 use shop_api::moves::{Layout, VERSIONS};
 use shop_api::spec;
 use shop_contract::database::ORDERS;
@@ -186,29 +186,18 @@ impl Wish<'_> {
             .or(lacks_mover.then(|| format!("needs images.{MOVER} in the operator's chart")))
     }
 
-    fn delay(&self, from: Layout) -> Option<&'static str> {
+    fn delay(&self, from: Layout) -> Option<String> {
         let Context {
-            status,
-            spec,
-            shape,
-            inputs,
-            ..
+            status, spec, shape, ..
         } = self.context;
-        let status = (*status)?;
-        let point = spec.backup.as_ref().and_then(|it| it.restore_to.as_ref());
-        let is_restoring = status.restore.as_ref().map_or(point.is_some(), |it| {
-            it.phase != Phase::Done || point.is_some_and(|point| *point != it.point)
-        });
+        if spec.suspend || !(*status)?.has_sold() {
+            return Some("when the shop accepts orders".into());
+        }
+        if let Some(other) = Operation::of_database(Stage::Copy, self.name).blocker(&self.context.operations()) {
+            return Some(format!("after {other}"));
+        }
         let is_measured = shape.is_asked && self.scopes(from).all(|it| shape.bytes.get(&it) != Some(&None));
-        Some(match () {
-            () if spec.suspend || !status.has_sold() => "when the shop accepts orders",
-            () if status.version != inputs.release() || status.upgrading_to.is_some() => {
-                "after the upgrade, with its migrations"
-            }
-            () if is_restoring => "after the restore",
-            () if !is_measured => "when all primaries answer",
-            () => return None,
-        })
+        (!is_measured).then(|| "when all primaries answer".into())
     }
 
     fn lacking_image(&self, version: u16) -> Option<String> {

@@ -4,19 +4,16 @@
 mod layout;
 mod mover;
 mod provenance;
+mod retire;
 #[cfg(test)]
 mod tests;
 
-use super::{Database, NAME, Postgres, backup, health, names, shards};
-use crate::component::{claim_of, service};
+use super::{Database, NAME, Postgres, backup, health};
 use crate::health::State;
-use crate::names::TEMPLATE_ANNOTATION;
-use crate::object::{Object, Plan, Waiting};
+use crate::object::{Plan, Waiting};
 use crate::observed::Observed;
-use crate::pod;
-use crate::policy::template;
+use crate::operation::{Operation, Stage};
 use crate::shop::ValidatedShop;
-use crate::task::Task;
 use k8s_openapi::api::core::v1::ConfigMap;
 pub(super) use layout::Wish;
 pub use layout::image_name;
@@ -121,20 +118,37 @@ impl Move {
     }
 }
 
-/// What the switch waits for. The way back waits for nothing.
+/// What the cutover waits for. Undoing a move is the way out of every other wait, so only an explicit hold delays it.
 fn hold(shop: &ValidatedShop, moving: &Move, seen: &Observed) -> Option<String> {
     let new = Postgres::of(&moving.other).shards_of(shop, &moving.other);
+    let blocker = shop.blocker_of(&Operation::of_database(Stage::Cutover, &moving.other.name));
     Some(match () {
-        () if moving.undo => return None,
         () if moving.is_rehearsal => "nothing: this is a rehearsal".into(),
         () if shop.spec.postgres.moves.as_ref().is_some_and(|it| it.hold) => {
             "spec.postgres.moves.hold to be taken out".into()
         }
+        () if moving.undo => return None,
         () if shop.next_window.is_some() => format!("the maintenance window of {}", shop.next_window.as_ref()?),
-        () if shop.release.upgrade_blocker.is_some() => "the shop's upgrade".into(),
+        () if blocker.is_some() => format!(
+            "{}; if the upgrade has a schema migration, undo the move and start it again afterwards",
+            blocker?
+        ),
         () if !moving.is_other_ready(shop, seen) => "the new servers, with their standbys and poolers".into(),
         () => new.iter().find_map(|it| backup::lacking_backup(it, seen))?,
     })
+}
+
+pub fn in_progress(databases: &[Database]) -> Vec<Operation> {
+    let of = |it: &Database| Operation::of_move(&it.name, &it.moving.as_ref()?.report.status);
+    databases.iter().filter_map(of).collect()
+}
+
+/// The databases whose move would create its first objects with this plan.
+pub fn starting(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
+    let starts =
+        |it: &&Database| it.moving.as_ref().is_some_and(|it| !it.is_adopted) && !seen.moves.contains_key(&it.name);
+    let databases = shop.datastores.databases.iter().filter(starts);
+    databases.map(|it| it.name.clone()).collect()
 }
 
 /// A database whose servers that do not serve could miss a change.
@@ -152,7 +166,7 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     for database in shop.datastores.databases.iter().filter(|_| !shop.suspend) {
         let reason = match (&database.pending, database.moving.as_deref()) {
             (Some(it), _) => format!("the move has not begun: {}", it.why),
-            (_, Some(it)) if it.has_ended() => retire(shop, &it.other, seen, plan),
+            (_, Some(it)) if it.has_ended() => retire::retire(shop, &it.other, seen, plan),
             // For a day there is only the way back.
             (_, Some(it)) if it.report.status.phase == Phase::Switched && !it.report.status.is_stuck && !it.undo => {
                 continue;
@@ -178,52 +192,6 @@ fn message(moving: &Move) -> &str {
     Some(&*moving.report.status.message)
         .filter(|it| !it.is_empty())
         .unwrap_or("its mover has not reported yet")
-}
-
-/// Their objects are no longer planned. Returns what is being waited for.
-fn retire(shop: &ValidatedShop, servers: &Database, seen: &Observed, plan: &mut Plan) -> String {
-    // A pod that was started with their addresses may not have asked them since the switch.
-    let is_outdated = |object: &&Object| {
-        let workload = object
-            .applied()
-            .filter(|_| object.kind() == "Deployment" && object.component.0.starts_with(service::NAME));
-        workload.is_some_and(|body| {
-            let (planned, pods) = (
-                template::digest(&body["spec"]["template"]),
-                pod::of_workload(seen, body),
-            );
-            let mut running = pods
-                .known()
-                .into_iter()
-                .flatten()
-                .filter(|it| !pod::is_stranded(it) && !pod::is_replaced(it));
-            running.any(|it| template::annotation(&it.metadata, TEMPLATE_ANNOTATION) != planned)
-        })
-    };
-    if let Some(name) = plan.objects.iter().find(is_outdated).map(|it| it.name().to_owned()) {
-        plan.keep.push(servers.component());
-        return format!("the servers that the move no longer needs are deleted once all pods of {name} are replaced");
-    }
-    let scopes = shards::ids(servers).map(|it| names::scope(&shop.name, &it));
-    let gone = Vec::from_iter(
-        scopes
-            .filter(|it| template::live(seen, it).is_none())
-            .map(|it| claim_of(&it)),
-    );
-    let is_safe = plan.health.get(&servers.component()).is_some_and(|it| {
-        it.shards.iter().filter(|it| it.primary.is_some()).count() == usize::from(shop.database(&servers.name).shards)
-    });
-    let claims = seen.claims.known().into_iter().flatten().map(|it| &it.metadata);
-    plan.tasks.extend(
-        claims
-            .filter(|it| is_safe && it.deletion_timestamp.is_none())
-            .filter_map(|it| {
-                let (claim, uid) = (it.name.clone()?, it.uid.clone()?);
-                gone.contains(&pod::ordinal(&claim)?.0.to_owned())
-                    .then_some(Task::DeleteVolume { claim, uid })
-            }),
-    );
-    "the servers that the move no longer needs are being deleted, with their volumes".into()
 }
 
 /// For whoever asks what an edit would do.

@@ -49,7 +49,8 @@ fn order(shop: &ValidatedShop, database: &Database, moving: &Move, seen: &Observ
     let [from, to] = moving.sides(database);
     let written = shop.spec.postgres.moves.clone().unwrap_or_default();
     let duration = |text: Option<&str>| text?.parse::<SignedDuration>().ok();
-    let window = if moving.undo {
+    // An undone move ends soon, unless the servers that it returns to are at risk.
+    let window = if moving.undo && super::retire::risk(shop, from, seen).is_none() {
         Some(UNDO_WINDOW[0])
     } else {
         written.undo_window.as_deref()

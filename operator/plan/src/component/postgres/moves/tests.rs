@@ -1,7 +1,10 @@
+mod overlaps;
+
 use super::*;
 use crate::decide::{self, Refused};
 use crate::fixtures::{datastores, deployment, empty_world, inputs};
-use crate::{Seen, component};
+use crate::object::Object;
+use crate::{Seen, Task, component};
 use serde_json::{Value, from_value, json};
 use shop_contract::shard_map::{FILE, ShardMap};
 
@@ -26,7 +29,11 @@ impl World {
     }
 
     fn pass(&mut self, postgres: &str) -> Result<ValidatedShop, Refused> {
-        let mut shop = deployment(&format!("postgres: {postgres}"));
+        self.apply(&format!("postgres: {postgres}"))
+    }
+
+    fn apply(&mut self, spec: &str) -> Result<ValidatedShop, Refused> {
+        let mut shop = deployment(spec);
         shop.status = from_value(self.status.clone()).unwrap();
         let planned = decide::planned(decide::validated(&shop, &inputs(), &self.seen)?, &self.seen)?;
         let planned = decide::checked(planned, &self.seen)?;
@@ -236,7 +243,7 @@ fn what_cannot_be_is_told_and_touches_nothing() {
             .plan
             .waiting
             .iter()
-            .any(|it| it.reason.contains("with its migrations"))
+            .any(|it| it.reason.contains("after the shop's upgrade"))
     );
 }
 

@@ -133,3 +133,53 @@ fn databases_switch_only_when_nothing_runs_and_nothing_is_queued_and_then_all_do
     world.tell(.., &live);
     assert_eq!(world.next(id.as_deref()), Some(Phase::Done));
 }
+
+#[test]
+fn a_shop_that_lost_its_status_in_the_switch_stays_closed_until_a_restore_has_finished() {
+    let mut world = World::new();
+    let report = |loaded: Option<String>, live: Option<String>| Report {
+        loaded,
+        live,
+        ..Report::default()
+    };
+    let interrupted = world.id();
+    world.tell(..1, &report(interrupted.clone(), None));
+    world.tell(1.., &report(None, interrupted.clone()));
+    (world.shop.restore, world.shop.generation) = (None, 9);
+    let wanted = world.shop.spec.backup.clone();
+    world.withdraw();
+    let is_closed = |world: &World| stops(&world.shop, &"service/order".into(), &world.seen);
+    for _ in 0..2 {
+        assert!(is_closed(&world));
+        assert_eq!(world.work(true), [""; 0], "the load is not discarded");
+        world.next(None);
+    }
+
+    world.shop.spec.backup = wanted;
+    assert_eq!(world.next(None), Some(Phase::Loading));
+    assert_eq!(world.work(true), ["restore"]);
+    let id = world.id();
+    world.tell(..1, &report(id.clone(), None));
+    world.tell(1.., &report(id.clone(), interrupted));
+    world.next(None);
+    assert!(is_closed(&world), "the new load has replaced the evidence");
+    world.tell(.., &report(None, id));
+    assert_eq!(world.next(None), Some(Phase::Done));
+    assert!(!is_closed(&world));
+}
+
+#[test]
+fn a_load_is_not_discarded_while_another_database_may_have_switched_to_it() {
+    let mut world = World::new();
+    let loaded = Report {
+        loaded: world.id(),
+        ..Report::default()
+    };
+    world.tell(.., &loaded);
+    world.withdraw();
+    (world.shop.restore, world.shop.has_sold) = (None, false);
+    let silent = datastores(&mut world.seen).remove("demo-catalog-0").unwrap();
+    assert_eq!(world.work(true), [""; 0]);
+    datastores(&mut world.seen).insert("demo-catalog-0".into(), silent);
+    assert_eq!(world.work(true), ["restore"]);
+}

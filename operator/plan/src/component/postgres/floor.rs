@@ -1,0 +1,96 @@
+//! The standbys and the memory that a database keeps when the audience is lowered, until they are set explicitly. They
+//! are recorded with the accepted spec, so the record and the edit take effect in one write.
+//! See docs/decisions/immutable-fields.md.
+
+use super::size::{Size, table};
+use super::{CONTAINER, Database};
+use crate::observed::Observed;
+use crate::shop::{Bytes, ValidatedShop};
+use crate::topology::sizing::tier;
+use crate::validate::ImmutableShape;
+use crate::{pod, quantity};
+use k8s_openapi::api::core::v1::Pod;
+use serde::{Deserialize, Serialize};
+use shop_api::{ShopDeployment, spec};
+use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use std::collections::BTreeMap;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Floor {
+    pub standbys: Option<u16>,
+    pub memory_bytes: Option<u64>,
+}
+
+/// By the name of the database.
+pub type Floors = BTreeMap<String, Floor>;
+
+/// What was recorded, and what the edit since the accepted spec would take away. Nothing is kept that a database never
+/// had, so a mistaken increase can be reverted.
+pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Floors {
+    let accepted = seen.accepted_spec.known();
+    let Some(accepted) = accepted.filter(|it| shop.metadata.uid.as_ref() == Some(&it.shop)) else {
+        return Floors::new();
+    };
+    let mut floors = accepted.floors.clone();
+    let before = tier(&accepted.spec.audience);
+    if before <= tier(&shop.spec.audience) {
+        return floors;
+    }
+    for (name, size) in [CATALOG, ORDERS, PAYMENTS].into_iter().zip(table(before)) {
+        let prefix = format!("{}-{name}-", shop.metadata.name.as_deref().unwrap_or_default());
+        let sets = || shape.stateful_sets.iter().filter(|(set, _)| set.starts_with(&prefix));
+        let standbys = sets().filter_map(|(_, it)| it.replicas?.checked_sub(1)).max();
+        let pods = sets().flat_map(|(set, _)| pod::of_stateful_set(seen, set));
+        let memory = pods.filter(|it| !pod::is_unschedulable(it)).filter_map(memory_of).max();
+        // A suspended shop has no pods to ask.
+        let has_data = shape.bytes.keys().any(|it| it.starts_with(&prefix)) || accepted.spec.suspend;
+        let memory = memory.or(has_data.then_some(size.compute.memory_limit));
+        let floor = floors.entry(name.into()).or_default();
+        floor.standbys = floor.standbys.max(standbys.map(|it| it.min(size.replicas)));
+        floor.memory_bytes = floor
+            .memory_bytes
+            .max(memory.map(|it| it.min(size.compute.memory_limit).0));
+    }
+    floors
+}
+
+/// What the database server in a pod may use.
+pub(super) fn memory_of(pod: &Pod) -> Option<Bytes> {
+    let containers = &pod.spec.as_ref()?.containers;
+    let resources = containers.iter().find(|it| it.name == CONTAINER)?.resources.as_ref()?;
+    let mut given = [&resources.limits, &resources.requests].into_iter().flatten();
+    quantity::bytes(&given.find_map(|it| it.get("memory"))?.0).ok()
+}
+
+impl Floor {
+    /// Raises the defaults to this floor, and returns the part of the floor that still has an effect.
+    pub(super) fn raise(self, size: &mut Size, written: &spec::Database) -> Self {
+        let resources = &written.resources;
+        let has_memory = resources.limits.memory.is_some() || resources.requests.memory.is_some();
+        let floor = Self {
+            standbys: self
+                .standbys
+                .filter(|it| *it > size.replicas && written.replicas.is_none()),
+            memory_bytes: self
+                .memory_bytes
+                .filter(|it| *it > size.compute.memory_limit.0 && !has_memory),
+        };
+        size.replicas = floor.standbys.unwrap_or(size.replicas);
+        if let Some(memory) = floor.memory_bytes.map(Bytes) {
+            (size.compute.memory, size.compute.memory_limit) = (memory, memory);
+        }
+        floor
+    }
+}
+
+/// The record for the accepted spec, unless nothing is kept.
+pub fn record(shop: &ValidatedShop) -> Option<String> {
+    let keeps = |it: &&Database| it.floor != Floor::default();
+    let databases = shop.datastores.databases.iter().filter(keeps);
+    let floors = Floors::from_iter(databases.map(|it| (it.name.clone(), it.floor)));
+    (!floors.is_empty()).then(|| serde_json::json!(floors).to_string())
+}
+
+#[cfg(test)]
+mod tests;

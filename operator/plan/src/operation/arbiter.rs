@@ -1,0 +1,54 @@
+//! Whether a stage may start while another is in progress on the same data. No arm has a wildcard, so a new stage does
+//! not compile until every pair with it has been decided.
+
+use super::Stage;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    Run,
+    /// It starts automatically when the other has ended.
+    Wait,
+    /// The request is rejected.
+    Refuse,
+}
+
+pub fn verdict(wanted: Stage, running: Stage) -> Verdict {
+    use Stage::{Copy, Cutover, Drill, PasswordRotation, PendingUpgrade, Restart, Restore, UndoWindow, Upgrade};
+    use Verdict::{Refuse, Run, Wait};
+    match wanted {
+        // A copy blocks schema migrations, and starts again after every change of primary.
+        Copy => match running {
+            Copy | Cutover | UndoWindow => Refuse,
+            Restore | PendingUpgrade | Upgrade | Restart => Wait,
+            PasswordRotation | Drill => Run,
+        },
+        // After a cutover, the services must be able to start pods with the new addresses.
+        Cutover => match running {
+            PendingUpgrade | Upgrade => Wait,
+            Copy | Cutover | UndoWindow | Restore | Restart | PasswordRotation | Drill => Run,
+        },
+        // A restore would replace the tables of one side only.
+        Restore => match running {
+            Copy | Cutover | UndoWindow => Refuse,
+            Restore | PendingUpgrade | Upgrade | Restart | PasswordRotation | Drill => Run,
+        },
+        // In the undo window, a change of primary empties the servers that a move can be undone to. Before the cutover,
+        // it only repeats the copy, and the cutover may itself need the restart or the new release.
+        Upgrade | Restart => match running {
+            UndoWindow => Wait,
+            Copy | Cutover | Restore | PendingUpgrade | Upgrade | Restart | PasswordRotation | Drill => Run,
+        },
+        // Each round changes pod templates.
+        PasswordRotation => match running {
+            PendingUpgrade => Wait,
+            Copy | Cutover | UndoWindow | Restore | Upgrade | Restart | PasswordRotation | Drill => Run,
+        },
+        Drill => match running {
+            Copy | Cutover | UndoWindow | Restore | Upgrade | Restart | PasswordRotation => Refuse,
+            // Drills take turns by their own lock.
+            PendingUpgrade | Drill => Run,
+        },
+        // Nobody starts these: they follow from a cutover and from a new operator.
+        UndoWindow | PendingUpgrade => Run,
+    }
+}
