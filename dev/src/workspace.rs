@@ -6,6 +6,7 @@
 //! See docs/decisions/build-once.md.
 
 use std::fs::{File, OpenOptions, TryLockError};
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -37,7 +38,8 @@ impl Workspace {
                 .canonicalize()
                 .with_context(|| format!("cannot find {}", folder.display()))
         };
-        sync(&real(checkout)?, &workspace.folder, &real(cache)?)?;
+        let checkout = real(checkout)?;
+        sync(&checkout, &workspace.folder, &checkout, &real(cache)?)?;
         Ok(workspace)
     }
 
@@ -98,11 +100,12 @@ fn lock(cache: &Path) -> Result<File> {
 }
 
 /// Makes `copy` equal to `original`, touching only what differs. The cache may lie in the checkout.
-fn sync(original: &Path, copy: &Path, cache: &Path) -> Result<()> {
+fn sync(original: &Path, copy: &Path, checkout: &Path, cache: &Path) -> Result<()> {
     user::make_folder(copy)?;
     for name in names(copy)? {
         let (path, source) = (copy.join(&name), original.join(&name));
-        if source.is_dir() != path.is_dir() || !source.exists() {
+        let is_other_link = path.read_link().ok() != inner_link(&source, checkout);
+        if is_other_link || source.is_dir() != path.is_dir() || !source.exists() {
             remove(&path)?;
         }
     }
@@ -111,14 +114,24 @@ fn sync(original: &Path, copy: &Path, cache: &Path) -> Result<()> {
         if source == cache {
             continue;
         }
-        if source.is_dir() {
-            sync(&source, &path, cache)?;
+        if let Some(target) = inner_link(&source, checkout) {
+            if !path.is_symlink() {
+                symlink(target, &path).with_context(|| format!("cannot copy {}", source.display()))?;
+            }
+        } else if source.is_dir() {
+            sync(&source, &path, checkout, cache)?;
         } else if source.is_file() && !same(&source, &path) {
             std::fs::copy(&source, &path).with_context(|| format!("cannot copy {}", source.display()))?;
             user::chown(&path)?;
         }
     }
     Ok(())
+}
+
+/// The target of a symbolic link that also resolves in the copy. Any other link is followed.
+fn inner_link(path: &Path, checkout: &Path) -> Option<PathBuf> {
+    let target = path.read_link().ok().filter(|target| target.is_relative())?;
+    path.canonicalize().ok()?.starts_with(checkout).then_some(target)
 }
 
 fn names(folder: &Path) -> Result<Vec<std::ffi::OsString>> {
@@ -211,6 +224,24 @@ mod tests {
         found.sort();
         assert_eq!(found, ["file-then-folder", "kept.rs"]);
         assert!(workspace.folder().join("file-then-folder/x.rs").is_file());
+    }
+
+    #[test]
+    fn only_links_within_the_checkout_stay_links() {
+        let [checkout, outside, cache] = [(); 3].map(|()| tempfile::tempdir().unwrap());
+        write(checkout.path(), "dashboards/a.json", "x");
+        write(outside.path(), "b.json", "y");
+        write(cache.path(), "workspace/inner/a.json", "stale");
+        symlink("dashboards", checkout.path().join("inner")).unwrap();
+        symlink(outside.path(), checkout.path().join("outer")).unwrap();
+        for _ in 0..2 {
+            let workspace = Workspace::of(checkout.path(), cache.path()).unwrap();
+            let copy = workspace.folder();
+            assert_eq!(copy.join("inner").read_link().unwrap(), Path::new("dashboards"));
+            assert_eq!(std::fs::read_to_string(copy.join("inner/a.json")).unwrap(), "x");
+            assert!(!copy.join("outer").is_symlink());
+            assert_eq!(std::fs::read_to_string(copy.join("outer/b.json")).unwrap(), "y");
+        }
     }
 
     #[test]
