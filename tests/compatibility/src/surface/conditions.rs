@@ -53,6 +53,9 @@ const FOREIGN: [&str; 17] = [
     "Utilization",
 ];
 
+/// The kinds in `status.operations`, which also look like reasons.
+const OPERATIONS: [&str; 6] = ["Drill", "Move", "PasswordRotation", "Restart", "Restore", "Upgrade"];
+
 pub fn lines() -> Result<Lines> {
     let mut lines = Lines::from(TYPES.map(|name| format!("type {name}")));
     lines.extend(reasons()?.iter().map(|name| format!("reason {name}")));
@@ -70,7 +73,7 @@ pub fn reasons() -> Result<Lines> {
 
 fn reasons_in(code: &str) -> Result<Lines> {
     let mut found = source::captured(&Regex::new(r#""((?:[A-Z][a-z]+)+)""#)?, code);
-    found.retain(|name| !FOREIGN.contains(&name.as_str()));
+    found.retain(|name| !FOREIGN.contains(&name.as_str()) && !OPERATIONS.contains(&name.as_str()));
     Ok(Lines::from_iter(found))
 }
 
