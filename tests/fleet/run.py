@@ -17,7 +17,7 @@ from pathlib import Path
 GIVEN = json.loads(sys.argv[1])
 SERVER = "https://127.0.0.1:6443"
 NODES, PODS_A_NODE = 50, 1000
-# Seconds without a write after which it has converged, and over which rest and edits are measured.
+# Seconds without a write after which it has converged.
 QUIET = 30
 EDITS = 10
 started = []
@@ -100,6 +100,8 @@ class Shops:
     version, kind, plural = "shop-operator.io/v1alpha1", "ShopDeployment", "shopdeployments"
     spec, edit = {"audience": {"dailyActiveUsers": "10k"}}, {"serviceLabels": {"edited": "yes"}}
     endless = "/events"
+    # Seconds over which rest is measured: long enough for a periodic reconcile of every resource.
+    rest = 300
 
     def start():
         install(GIVEN["crds"])
@@ -114,6 +116,7 @@ class Clusters:
     spec, edit = {"instances": 1, "storage": {"size": "1Gi"}}, {"inheritedMetadata": {"labels": {"edited": "yes"}}}
     # What it writes again and again while an instance does not answer.
     endless = "/events|/status|/rolebindings|/leases"
+    rest = 60
 
     def start():
         install(GIVEN["cloudnative-pg source"] + "/config/crd/bases")
@@ -166,15 +169,15 @@ def measure(subject):
             call(path(number), {"apiVersion": subject.version, "kind": subject.kind, "metadata": {"name": f"it{number}"}, "spec": subject.spec})
         has_converged = until("its writes end", 60 * GIVEN["minutes"], requests.are_quiet)
         took, before, cpu = requests.last_write - begun, requests.so_far(), cpu_seconds(process)
-        time.sleep(QUIET)
-        at_rest, cpu, before = requests.so_far() - before, (cpu_seconds(process) - cpu) / QUIET, requests.count.copy()
+        time.sleep(subject.rest)
+        at_rest, cpu, before = requests.so_far() - before, (cpu_seconds(process) - cpu) / subject.rest, requests.count.copy()
         print("at rest:", dict(Counter(what for _, what in at_rest.elements())), file=sys.stderr)
         edited = range(made, count)[:EDITS]
         for number in edited:
             call(f"{path(number)}/it{number}", {"spec": subject.edit}, "PATCH")
         requests.last_write = begun = time.time()
         has_ended = has_converged and until("the edits end", 300, requests.are_quiet)
-        periods = (time.time() - begun) / QUIET
+        periods = (time.time() - begun) / subject.rest
         in_edited = lambda counts: sum(namespace in [f"n{it}" for it in edited] for namespace, _ in counts.elements())
         for_edit = (in_edited(requests.so_far() - before) - periods * in_edited(at_rest)) / len(edited)
         urllib.request.urlopen("http://127.0.0.1:8080/metrics", timeout=60).read()
@@ -183,7 +186,7 @@ def measure(subject):
         pods = json.loads(call("/api/v1/pods?limit=1"))
         pods = len(pods["items"]) + pods["metadata"].get("remainingItemCount", 0)
         cells = [GIVEN["operator"], count, pods, f"{took:.0f}" if has_converged else f"> {took:.0f}", resident, peak,
-                 f"{1000 * cpu:.0f}", f"{at_rest.total() / QUIET:.1f}", f"{for_edit:.0f}" if has_ended else ""]
+                 f"{1000 * cpu:.0f}", f"{at_rest.total() / subject.rest:.1f}", f"{for_edit:.0f}" if has_ended else ""]
         print("|", " | ".join(map(str, cells)), "|", flush=True)
         made = count
 
