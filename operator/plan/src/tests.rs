@@ -253,7 +253,7 @@ fn a_small_shop_requests_what_it_needs_unless_it_is_only_tried_out() {
     assert!((5000..5500).contains(&cpu), "{cpu} m of CPU requested");
     assert!((13 << 30..14 << 30).contains(&memory.0), "{memory} requested");
     let (cpu, memory) = requested(&fixtures::shop_of("overcommit: true"));
-    assert!(cpu <= 1050, "{cpu} m of CPU requested");
+    assert!(cpu <= 1130, "{cpu} m of CPU requested");
     assert!(memory.0 < 7 << 29, "{memory} requested");
 }
 

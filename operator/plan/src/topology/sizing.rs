@@ -47,6 +47,12 @@ impl Compute {
         self.at_least(20)
     }
 
+    /// The gateway also handles every request that the services reject. With the weight of a service, requests wait
+    /// for CPU in the gateway of a saturated node, where admission control does not see them.
+    fn for_gateway(self) -> Self {
+        self.at_least(60)
+    }
+
     /// No more CPU than these can use.
     pub fn with_threads(self, threads: u64) -> Self {
         Self {
@@ -167,7 +173,7 @@ pub fn sizes(tier: Tier) -> Sizes {
         Tier::Tiny => tiny(),
         Tier::Small => Sizes {
             gateway_replicas: 2,
-            gateway: compute(100, 160, 384).for_checkouts(),
+            gateway: compute(100, 160, 384).for_gateway(),
             service_replicas: 2,
             worker_replicas: 2,
             custom_replicas: 2,
@@ -200,7 +206,7 @@ fn tiny() -> Sizes {
 fn grown(custom_replicas: u16) -> Sizes {
     Sizes {
         gateway_replicas: 3,
-        gateway: compute(250, 384, 1024).for_checkouts(),
+        gateway: compute(250, 384, 1024).for_gateway(),
         service_replicas: 3,
         worker_replicas: 2,
         side_replicas: 2,
@@ -222,6 +228,14 @@ mod tests {
         Audience {
             daily_active_users: Some(Count(users)),
             ..Audience::default()
+        }
+    }
+
+    #[test]
+    fn an_overcommitted_gateway_outweighs_the_services() {
+        for sizes in [Tier::Small, Tier::Large].map(sizes) {
+            let [gateway, service] = [sizes.gateway, sizes.service.for_checkouts()].map(|it| it.overcommitted().cpu);
+            assert!(gateway >= 3 * service, "{gateway}, {service}");
         }
     }
 
