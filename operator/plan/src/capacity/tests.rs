@@ -81,7 +81,7 @@ fn what_is_written_wins_and_is_warned_of_in_time() {
     let warnings = |pods, growth| {
         let audience = format!("{{dailyActiveUsers: 1M, ordersPerDay: 1M, growthPercentPerYear: {growth}}}");
         let spec = format!(
-            "{{audience: {audience}, services: {{order: {{replicas: {pods}, resources: {{requests: {{cpu: 200m}}}}}}}}}}"
+            "{{audience: {audience}, services: {{order: {{replicas: {pods}, resources: {{requests: {{cpu: 120m}}}}}}}}}}"
         );
         of(&shop_of(&spec)).warnings().join("\n")
     };
@@ -187,17 +187,18 @@ fn the_examples_are_enough_and_cost_what_the_documentation_says() {
 
 #[test]
 fn more_poolers_change_no_pool_and_vote_once_they_have_a_node() {
+    let busy = deployment("audience: {dailyActiveUsers: 10M, ordersPerDay: 10M, peakRequestsPerSecond: 30k}");
     let mut seen = empty_world();
     let voters = [2, 4, 7].map(|pods| {
         seen.pods = Seen::Known(vec![
             crate::fixtures::pod("demo", "postgres", "catalog-0-pooler", "a");
             pods
         ]);
-        let shop = crate::decide::validated(&deployment(DESIGN), &inputs(), &seen).unwrap();
+        let shop = crate::decide::validated(&busy, &inputs(), &seen).unwrap();
         serde_json::json!(shop.database("catalog").failover)["voters"].clone()
     });
     assert_eq!(voters, [3, 5, 7]);
-    for (orders, poolers) in [("1k", 2), ("2M", 4), ("100M", 8)] {
+    for (orders, poolers) in [("1k", 2), ("5M", 4), ("100M", 8)] {
         let shop = shop_of(&format!("audience: {{dailyActiveUsers: 1M, ordersPerDay: {orders}}}"));
         let pooler = &shop.database("payments").pooler;
         assert_eq!((pooler.replicas, pooler.pool_size), (poolers, 40));
