@@ -188,6 +188,9 @@ pub struct Bench {
     /// Directory with the `shop-server` binary, for the `cache` benchmark.
     #[arg(long, env = "SHOP_LOAD_BIN")]
     pub bin: Option<PathBuf>,
+    /// Directory with a server certificate of the shop, for the `cache` benchmark; defaults to --tls.
+    #[arg(long, env = "SHOP_LOAD_SERVER_TLS")]
+    pub server_tls: Option<PathBuf>,
     /// The shop's pods: component=uid, comma-separated.
     #[arg(long, env = "SHOP_LOAD_PODS", value_delimiter = ',')]
     pub pods: Vec<String>,

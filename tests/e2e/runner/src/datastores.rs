@@ -29,7 +29,12 @@ pub fn secrets(kube: &Kube) -> Result<BTreeMap<String, String>> {
 
 /// Copies the certificate for tools into files that only this user reads; false if the shop has none.
 pub fn copy_certificate(kube: &Kube, folder: &Path) -> Result<bool> {
-    let name = format!("{NAME}-client-certificate");
+    copy_certificate_of(kube, "client", folder)
+}
+
+/// The same for the certificate of a component.
+pub fn copy_certificate_of(kube: &Kube, component: &str, folder: &Path) -> Result<bool> {
+    let name = format!("{NAME}-{component}-certificate");
     let text = r#"go-template={{range $key, $value := .data}}{{$key}}={{$value | base64decode}};{{end}}"#;
     let text = kube.run(&[
         "-n",

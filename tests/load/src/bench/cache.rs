@@ -92,7 +92,7 @@ impl Program {
             (env::LOG, "warn"),
         ]);
         if let Some(Tls::Folder(folder)) = &credentials.tls {
-            command.env(env::TLS, folder);
+            command.env(env::TLS, bench.server_tls.as_ref().unwrap_or(folder));
         }
         if let Some(addresses) = redis {
             command.envs([

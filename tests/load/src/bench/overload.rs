@@ -60,7 +60,10 @@ async fn offer(setup: &Setup<'_>, rate: f64, onset: Duration) -> anyhow::Result<
         |which| outcomes.iter().filter(|outcome| **outcome == which).count() as f64 / lasting.as_secs_f64();
     let [good, late, refused, sold_out] =
         [Outcome::Good, Outcome::Late, Outcome::Refused, Outcome::SoldOut].map(per_second);
-    anyhow::ensure!(sold_out == 0.0, "products are sold out: add new ones with ./shop seed");
+    anyhow::ensure!(
+        sold_out == 0.0,
+        "products are sold out: add new ones with ./shop seed --products and a higher number than the shop has"
+    );
     eprintln!("    {rate:>5.0} checkouts a second: {good:.0} in time, {late:.0} late, {refused:.0} refused at once");
     saga::drained(setup).await?;
     Ok(good)

@@ -10,6 +10,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 
 use super::load::{self, ShopLoadArgs};
+use crate::datastores;
 use images::Images;
 use shop_dev::cluster::Cluster;
 use shop_dev::kube::Kube;
@@ -117,6 +118,10 @@ impl Target {
         }
         if let Some(folder) = self.server.as_ref().and_then(|server| server.parent()) {
             command.env("SHOP_LOAD_BIN", folder);
+            let certificate = load::folder(&self.place).join("server-certificate");
+            if datastores::copy_certificate_of(&self.kube, "product", &certificate)? {
+                command.env("SHOP_LOAD_SERVER_TLS", certificate);
+            }
         }
         command.env("SHOP_LOAD_MODEL", &self.model);
         command.arg("bench").args(&self.arguments);
