@@ -96,12 +96,17 @@ fn notice(owner: &Owner<'_>) -> u16 {
     if owner.shop.gateway.is_local { 45 } else { 5 }
 }
 
-/// One worker thread for each core of the CPU limit, or of the request if there is no limit. Each worker has its own timers
-/// and upstream connections.
+/// Each worker thread has its own timers and upstream connections, so a gateway with little to do has only one. A request
+/// is no upper bound: a pod uses more than it when the spec has fewer replicas than the capacity model assumes.
 pub fn workers(resources: &ResourceRequirements) -> u64 {
-    let mut lists = [&resources.limits, &resources.requests].into_iter().flatten();
-    let cpu = lists.find_map(|list| millicores(&list.get("cpu")?.0).ok());
-    cpu.map_or(THREADS, |cpu| cpu.div_ceil(ONE_THREAD).clamp(1, THREADS))
+    const SMALL_REQUEST: u64 = 250;
+    let [limit, request] =
+        [&resources.limits, &resources.requests].map(|list| millicores(&list.as_ref()?.get("cpu")?.0).ok());
+    match (limit, request) {
+        (Some(limit), _) => limit.div_ceil(ONE_THREAD).clamp(1, THREADS),
+        (None, Some(..=SMALL_REQUEST)) => 1,
+        (None, _) => THREADS,
+    }
 }
 
 fn container(owner: &Owner<'_>, volumes: &PodVolumes, made_for: &str) -> Container {

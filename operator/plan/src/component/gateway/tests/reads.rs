@@ -58,8 +58,9 @@ fn envoy_compresses_only_the_catalogue_and_only_where_the_edge_cache_does_not() 
 fn the_number_of_workers_follows_the_cpu() {
     for (resources, workers) in [
         ("requests: {cpu: 20m}", 1),
-        ("requests: {cpu: 1}", 1),
-        ("requests: {cpu: 1100m}", 2),
+        ("requests: {cpu: 250m}", 1),
+        ("requests: {cpu: 500m}", 2),
+        ("requests: {cpu: 1}, limits: {cpu: 1}", 1),
         ("requests: {cpu: 8}", 2),
         ("requests: {cpu: 20m}, limits: {cpu: 2}", 2),
     ] {
