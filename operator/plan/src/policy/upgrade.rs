@@ -133,8 +133,9 @@ pub fn keep_pod_counts(shop: &mut ValidatedShop, seen: &Observed) {
         }
     }
     for database in &mut shop.datastores.databases {
-        let pods = live(&format!("{}-{}-pooler", database.name, database.first)).unwrap_or(u16::MAX);
-        database.pooler.replicas = database.pooler.replicas.min(pods.max(2));
+        if let Some(pods) = live(&format!("{}-{}-pooler", database.name, database.first)) {
+            database.pooler.replicas = pods.max(database.pooler.replicas.min(2));
+        }
     }
 }
 

@@ -166,6 +166,22 @@ fn a_shop_whose_upgrade_waits_keeps_the_numbers_that_nobody_wrote() {
 }
 
 #[test]
+fn a_shop_whose_upgrade_waits_keeps_its_poolers() {
+    let poolers = [1, 2, 6].map(|running| {
+        let (mut shop, mut seen) = (shop_of("{}"), empty_world());
+        let deployment = json!({
+            "metadata": {"name": "demo-catalog-0-pooler"},
+            "spec": {"replicas": running, "selector": {}, "template": {}},
+        });
+        seen.deployments = Seen::Known(vec![serde_json::from_value(deployment).unwrap()]);
+        shop.release.upgrade_blocker = Some("a window".into());
+        crate::policy::upgrade::keep_pod_counts(&mut shop, &seen);
+        shop.database("catalog").pooler.replicas
+    });
+    assert_eq!(poolers, [2, 2, 6]);
+}
+
+#[test]
 fn nothing_changes_while_the_backlog_is_unknown() {
     let without_figures = Seen::Known(View::RabbitMq(Default::default()));
     for answer in [Seen::Unknown("no answer".into()), Seen::Absent, without_figures] {
