@@ -17,13 +17,15 @@ const ONSET: Duration = Duration::from_secs(10);
 /// Requests a second at first. Each step is a third more, until less than nine in ten are answered in time twice.
 const FIRST_RATE: f64 = 15.0;
 const MOST_STEPS: i32 = 20;
+/// The longest measurement of a step, which only has to find the load to compare.
+const STEP: Duration = Duration::from_secs(8);
 const PAIRS: u32 = 3;
 
 pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<()> {
-    let (mut peak, mut misses) = (1.0_f64, 0);
+    let (mut peak, mut misses, lasting) = (1.0_f64, 0, setup.bench.lasting);
     for step in 0..MOST_STEPS {
         let rate = FIRST_RATE * 1.33_f64.powi(step);
-        let goodput = offer(setup, rate, Duration::from_secs(2)).await?;
+        let goodput = offer(setup, rate, Duration::from_secs(2), lasting.min(STEP)).await?;
         peak = peak.max(goodput);
         misses += u32::from(goodput < 0.9 * rate);
         if misses == 2 {
@@ -31,18 +33,21 @@ pub async fn measure(setup: &Setup<'_>, report: &mut Report) -> anyhow::Result<(
         }
     }
     // Steps end too soon when the machine is slow for a moment.
-    peak = peak.max(offer(setup, 2.0 * peak, ONSET).await?);
+    peak = peak.max(offer(setup, 2.0 * peak, ONSET, lasting.min(STEP)).await?);
     // The best of several steps has had the machine's best seconds. So both sides are measured anew, in turn.
     report.add("goodput of the best step /s", peak);
     for _ in 0..PAIRS {
-        report.add("goodput at its peak /s", offer(setup, peak, ONSET).await?);
-        report.add("goodput at twice that load /s", offer(setup, 2.0 * peak, ONSET).await?);
+        report.add("goodput at its peak /s", offer(setup, peak, ONSET, lasting).await?);
+        report.add(
+            "goodput at twice that load /s",
+            offer(setup, 2.0 * peak, ONSET, lasting).await?,
+        );
     }
     Ok(())
 }
 
-async fn offer(setup: &Setup<'_>, rate: f64, onset: Duration) -> anyhow::Result<f64> {
-    let (lasting, mut spawner) = (setup.bench.lasting, Spawner::new(usize::MAX));
+async fn offer(setup: &Setup<'_>, rate: f64, onset: Duration, lasting: Duration) -> anyhow::Result<f64> {
+    let mut spawner = Spawner::new(usize::MAX);
     for (number, at) in even(rate, onset + lasting).enumerate() {
         let customer = setup.customers[number % setup.customers.len()]
             .client(&setup.client)
