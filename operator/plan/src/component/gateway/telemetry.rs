@@ -16,6 +16,8 @@ use shop_contract::service::{ALL, INVENTORY, PRODUCT, USER};
 pub const CHECKOUT: &str = "/api/v1/orders";
 const COLLECTOR: &str = "collector";
 const TRACEPARENT_FILTER: &str = "traceparent";
+/// Of ten thousand requests.
+const LOGGED_WHEN_SHED: u16 = 100;
 
 /// Envoy's virtual clusters, one name for each journey. The first that matches counts; the rest is called `other`.
 pub fn journeys() -> Vec<Value> {
@@ -60,9 +62,27 @@ pub fn journeys() -> Vec<Value> {
     journeys
 }
 
-/// A filter of access logs: the shop's fault, also when the client has left before the answer.
+/// A filter of access logs: the shop's fault, also when the client has left before the answer. It passes only a sample of
+/// the requests that admission control has shed, because logging them all would add to the overload.
 pub fn failed() -> Value {
-    json!({"or_filter": {"filters": [compare("status_code_filter", "GE", 500), abandoned()]}})
+    let overloaded = Degradation::Overloaded;
+    let not_shed = format!("!('{DEGRADED}' in response.headers) || response.headers['{DEGRADED}'] != '{overloaded}'");
+    let drawn = json!({"runtime_filter": {"runtime_key": "shop.shed", "percent_sampled": fraction(LOGGED_WHEN_SHED)}});
+    let error = json!({"and_filter": {"filters": [
+        compare("status_code_filter", "GE", 500),
+        {"or_filter": {"filters": [drawn, expression(&not_shed)]}},
+    ]}});
+    json!({"or_filter": {"filters": [error, abandoned()]}})
+}
+
+fn expression(cel: &str) -> Value {
+    json!({"extension_filter": {
+        "name": "envoy.access_loggers.extension_filters.cel",
+        "typed_config": {
+            "@type": "type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter",
+            "expression": cel,
+        },
+    }})
 }
 
 fn abandoned() -> Value {
@@ -93,13 +113,9 @@ pub fn count_degraded() -> Value {
     let known = Degradation::ALL
         .map(|degradation| format!("'{degradation}'"))
         .join(", ");
-    let is_degraded = json!({"extension_filter": {
-        "name": "envoy.access_loggers.extension_filters.cel",
-        "typed_config": {
-            "@type": "type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter",
-            "expression": format!("'{DEGRADED}' in response.headers && response.headers['{DEGRADED}'] in [{known}]"),
-        },
-    }});
+    let is_degraded = expression(&format!(
+        "'{DEGRADED}' in response.headers && response.headers['{DEGRADED}'] in [{known}]"
+    ));
     let tags = [
         ("tier", "%UPSTREAM_CLUSTER%"),
         ("reason", &format!("%RESP({DEGRADED})%")),
