@@ -2,6 +2,7 @@
 //! `custom_service`, whose shop it shares.
 
 use crate::gateway_admission::echo;
+use crate::gateway_log;
 use crate::gateway_policies::{EXEMPT, ask, log_in, program};
 use anyhow::{Context, Result, ensure};
 use axum::Router;
@@ -78,6 +79,9 @@ pub async fn what_is_public(shop: &Shop, origin: &Origin) {
     };
     gets("GET /mine/down", &["200 OK", "degraded: default", r#"{"off": "5 %"}"#]).await;
     gets("POST /mine/down", &["503 "]).await;
+    gateway_log::only_a_sample_of_shed_requests(shop, gateway)
+        .await
+        .expect("an overload does not flood the log");
     with(json!({"mode": "Omit", "body": null, "maxStaleness": "0s"})).await;
     origin.fails.store(true, SeqCst);
     gets(&page, &["204 ", "degraded: omitted"]).await;
@@ -85,6 +89,12 @@ pub async fn what_is_public(shop: &Shop, origin: &Origin) {
     products(shop, gateway).await;
     eventually(SOON, "customers do without the cache", || crash(shop, gateway)).await;
     gets(&new_page(PUBLIC), &[HIT]).await;
+    scheduling(shop, gateway).await.expect("Varnish does not preempt Envoy");
+}
+
+async fn scheduling(shop: &Shop, gateway: &Pod) -> Result<()> {
+    let check = "grep -lsx cache-main /proc/[0-9]*/comm | cut -d/ -f3 | xargs -n 1 chrt --pid | grep SCHED_BATCH";
+    pod::run(shop, &gateway.name_any(), &["sh", "-c", check]).await
 }
 
 fn new_page(headers: &str) -> String {

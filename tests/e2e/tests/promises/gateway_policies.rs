@@ -5,12 +5,14 @@ use crate::gateway_caches::Origin;
 use anyhow::{Context, Result, ensure};
 use axum::body::Bytes;
 use axum::http::{HeaderMap, StatusCode, Uri};
+use axum::response::IntoResponse;
 use k8s_openapi::api::core::v1::{ConfigMap, Pod};
 use kube::ResourceExt;
 use kube::api::{Api, LogParams, Patch, PatchParams};
 use serde_json::{Value, json};
 use shop_api::condition::{PROGRAMMED, RECONCILING};
 use shop_contract::api::RegisterUser;
+use shop_contract::degradation::DEGRADED;
 use shop_contract::gateway::RESOURCES;
 use shop_contract::port::GATEWAY;
 use shop_e2e::pod::address_of;
@@ -28,8 +30,8 @@ use uuid::Uuid;
 const GATEWAYS: &str = "app.kubernetes.io/name=gateway";
 pub const EXEMPT: &str = "198.51.100.1";
 
-/// Two servers on this machine in the place of a service's pods. The second fails at `/mine/half`; both do at `/mine/down`,
-/// and neither answers `/mine/hangs`.
+/// Two servers on this machine in the place of a service's pods. The second fails at `/mine/half`; both do at `/mine/down`
+/// and `/mine/shed`, and neither answers `/mine/hangs`.
 pub struct Pods {
     pub address: IpAddr,
     pub requests: Arc<AtomicU32>,
@@ -45,10 +47,11 @@ impl Pods {
             let answer = async move |uri: Uri, headers: HeaderMap, body: Bytes| {
                 requests.fetch_add(1, SeqCst);
                 match uri.path() {
-                    "/mine/half" if name == "second" => Err(StatusCode::INTERNAL_SERVER_ERROR),
-                    "/mine/down" => Err(StatusCode::SERVICE_UNAVAILABLE),
+                    "/mine/half" if name == "second" => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
+                    "/mine/down" => StatusCode::SERVICE_UNAVAILABLE.into_response(),
+                    "/mine/shed" => (StatusCode::SERVICE_UNAVAILABLE, [(DEGRADED, "overloaded")]).into_response(),
                     "/mine/hangs" => std::future::pending().await,
-                    _ => Ok(echo(headers, body).await),
+                    _ => echo(headers, body).await.into_response(),
                 }
             };
             let served = serve_as(shop, service, name, origin.router().fallback(answer)).await;

@@ -20,6 +20,7 @@ mod failed_rollouts;
 mod fenced_member;
 mod gateway_admission;
 mod gateway_caches;
+mod gateway_log;
 mod gateway_policies;
 mod gateway_shutdown;
 mod graceful_degradation;
