@@ -15,6 +15,10 @@ pub const FILE: &str = "spec.json";
 pub const RELEASE: &str = "release";
 /// That of the standbys and the memory that databases keep from a larger audience.
 pub const FLOORS: &str = "kept.json";
+/// That of the format of all records of the shop. A release writes it when an earlier one would misread them.
+const FORMAT: &str = "format";
+/// The newest format that this release understands, which is also that of records without the key.
+const KNOWN_FORMAT: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AcceptedSpec {
@@ -38,6 +42,24 @@ pub fn read(found: &Seen<ConfigMap>) -> Seen<AcceptedSpec> {
         Seen::Absent => Seen::Absent,
         Seen::Unknown(why) => Seen::Unknown(why.clone()),
     }
+}
+
+/// Why this operator must not change the shop that has this ConfigMap.
+pub fn obstacle(map: &ConfigMap) -> Option<String> {
+    let (data, name) = (map.data.as_ref()?, map.metadata.name.as_deref().unwrap_or_default());
+    let is_known = |format: &&String| format.parse().is_ok_and(|format: u32| format <= KNOWN_FORMAT);
+    if let Some(format) = data.get(FORMAT).filter(|format| !is_known(format)) {
+        let release = data.get(RELEASE).map_or("a newer release", String::as_str);
+        return Some(format!(
+            "the records of this shop have format {format:.20}, and this operator supports formats up to {KNOWN_FORMAT}, so \
+             it changes nothing: install {release:.60} or later again"
+        ));
+    }
+    let error = serde_json::from_str::<Floors>(data.get(FLOORS)?).err()?;
+    Some(format!(
+        "{FLOORS} in ConfigMap {name} is damaged ({error}), so the standbys and memory that the databases keep are \
+         unknown: set their replicas and resources explicitly, and then remove that key"
+    ))
 }
 
 fn parse(map: &ConfigMap) -> Option<AcceptedSpec> {
@@ -80,6 +102,25 @@ mod tests {
             floors: Default::default(),
         };
         assert_eq!(read(&found(&text(&spec))), Seen::Known(wanted));
+    }
+
+    #[test]
+    fn records_that_are_newer_or_damaged_are_an_obstacle() {
+        for (key, value, expected) in [
+            (FORMAT, "2", None),
+            (FORMAT, "3", Some("format 3")),
+            (FORMAT, "3-beta", Some("install 0.1.0+1a2b3c4d")),
+            (FLOORS, r#"{"orders": {"standbys": 1, "later": true}}"#, None),
+            (FLOORS, r#"{"orders": {"standbys": "#, Some("kept.json")),
+        ] {
+            let mut map = found("{}").known().unwrap().clone();
+            assert_eq!(obstacle(&map), None);
+            map.data.as_mut().unwrap().insert(key.into(), value.into());
+            match (obstacle(&map), expected) {
+                (Some(found), Some(words)) => assert!(found.contains(words), "{found}"),
+                (found, _) => assert_eq!(found.as_deref(), expected),
+            }
+        }
     }
 
     #[test]

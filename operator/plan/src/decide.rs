@@ -32,6 +32,9 @@ pub struct Planned {
 }
 
 pub fn validated(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Result<ValidatedShop, Refused> {
+    if let Some(obstacle) = &seen.obstacle {
+        return Err(Refused::Blocked(obstacle.clone()));
+    }
     if let Some(problem) = unreadable::problem(shop) {
         return Err(Refused::Invalid(vec![problem]));
     }
@@ -61,7 +64,8 @@ fn validated_with(
     let release = upgrade::release(shop, inputs, seen).map_err(Refused::Blocked)?;
     let valid = validate(shop, inputs, shape).map_err(Refused::Invalid)?;
     let mut problems = Problems::default();
-    postgres::backup::settings::check_edit(&valid, seen, &mut problems);
+    let created = shop.metadata.creation_timestamp.as_ref();
+    postgres::backup::settings::check_edit(&valid, created, seen, &mut problems);
     if !problems.0.is_empty() {
         return Err(Refused::Invalid(problems.0));
     }
@@ -191,6 +195,25 @@ mod tests {
         assert!(refused.to_string().contains("`Tunnel`"), "{refused}");
         let earlier = with_accepted_spec(&shop, &seen).expect("it was accepted");
         assert_eq!(run(&earlier, &seen).expect("it goes on").shop.gateway.replicas.min(), 3);
+    }
+
+    #[test]
+    fn a_shop_with_newer_records_gets_no_plan_and_its_status_says_why() {
+        let mut shop = deployment("{}");
+        let ready = serde_json::json!({"type": READY, "status": "True", "reason": "Selling", "message": "",
+            "lastTransitionTime": "2027-01-01T00:00:00Z"});
+        shop.status = serde_json::from_value(serde_json::json!({"conditions": [ready]})).expect("a status");
+        let seen = Observed {
+            obstacle: Some("the records have format 3".into()),
+            ..empty_world()
+        };
+        let refused = run(&shop, &seen).expect_err("it is refused");
+        let outcome = crate::report::Outcome {
+            refused: Some(&refused),
+            running: None,
+        };
+        let status = crate::report::report(&shop, outcome, &seen, inputs().now);
+        assert_eq!(status.message, "blocked: the records have format 3");
     }
 
     #[test]

@@ -65,6 +65,7 @@ pub fn empty_world() -> Observed {
         certificates: Seen::Absent,
         shard_map: Seen::Absent,
         accepted_spec: Seen::Absent,
+        obstacle: None,
         moves: BTreeMap::new(),
         others: vec![],
         datastores: Seen::Known(BTreeMap::new()),

@@ -49,6 +49,8 @@ pub struct Observed {
     pub shard_map: Seen<shop_contract::shard_map::ShardMap>,
     /// What the shop is run by while its present spec is refused.
     pub accepted_spec: Seen<AcceptedSpec>,
+    /// Why the records of the shop forbid any change: see [`crate::accepted::obstacle`].
+    pub obstacle: Option<String>,
     /// By database. They are known whenever the accepted spec is.
     pub moves: BTreeMap<String, crate::component::postgres::moves::Journal>,
     /// All other shops of this installation, for the order of upgrades.
@@ -101,6 +103,7 @@ impl Observed {
             certificates: Seen::Absent,
             shard_map: Seen::Absent,
             accepted_spec: Seen::Absent,
+            obstacle: None,
             moves: BTreeMap::new(),
             others: Vec::new(),
             datastores: Seen::Known(BTreeMap::new()),

@@ -43,6 +43,7 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
         let found = config_map(cache, key, &postgres::names::mover(&key.name, database));
         Some((database.to_owned(), Journal::read(found.known()?)?))
     };
+    let record = config_map(cache, key, &names::accepted_spec(&key.name));
     Observed {
         stateful_sets,
         deployments: cache.list(key, "Deployment"),
@@ -56,10 +57,8 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
             config_map(cache, key, &names::shard_map(&key.name)),
             &names::shard_map(&key.name),
         ),
-        accepted_spec: accepted_spec(
-            accepted::read(&config_map(cache, key, &names::accepted_spec(&key.name))),
-            &mut memory.accepted_spec,
-        ),
+        accepted_spec: accepted_spec(accepted::read(&record), &mut memory.accepted_spec),
+        obstacle: record.known().and_then(accepted::obstacle),
         moves: shop_contract::database::ALL.into_iter().filter_map(journal).collect(),
         others: Vec::new(),
         datastores: memory.datastores.clone(),

@@ -4,6 +4,7 @@
 mod agent;
 mod beside;
 mod chain;
+mod creation;
 mod in_place;
 mod point;
 mod repository;
@@ -27,6 +28,9 @@ const ORIGIN: &str = "shop-origin";
 struct Settings {
     backup: Option<Backup>,
     restore: Option<restore::Restore>,
+    /// Whether the backup path must be checked before an empty database is created.
+    #[serde(default)]
+    guards_creation: bool,
 }
 
 #[derive(Deserialize)]
@@ -68,6 +72,7 @@ pub fn main() -> ! {
 fn run(arguments: &[&str]) -> Result<()> {
     match arguments {
         ["version"] => Err(Command::new("pgbackrest").arg("version").exec().into()),
+        ["guard"] => creation::guard(),
         ["agent"] => agent::run(),
         ["push", file] => agent::push(file),
         ["confirm", file] => point::confirm(&backup()?.repository, file),

@@ -110,6 +110,9 @@ impl Repository {
     }
 }
 
+pub const BUCKET_MISSING: &str = "BucketMissing";
+pub const PATH_TAKEN: &str = "PathTaken";
+
 const IS_MISSING: &str = "is missing or empty";
 pub const HAS_EXPIRED: &str = "has expired or never was";
 pub const IS_DAMAGED: &str = "is damaged";
@@ -124,7 +127,7 @@ pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
         (&[IS_DAMAGED], "BackupDamaged", None),
         (&[HAS_EXPIRED, "no restore point at"], "PointExpired", None),
         (&[IS_MISSING], "SecretMissing", None),
-        (&["NoSuchBucket"], "BucketMissing", Some("the store has no such bucket")),
+        (&["NoSuchBucket"], BUCKET_MISSING, Some("the store has no such bucket")),
         (
             &["QuotaExceeded", "[507]", "StorageFull", "No space left"],
             "StoreFull",
@@ -145,7 +148,7 @@ pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
             "WrongKey",
             Some("the encryption key cannot decrypt the existing backups"),
         ),
-        (&[IS_TAKEN, "do not match the database"], "PathTaken", Some(IS_TAKEN)),
+        (&[IS_TAKEN, "do not match the database"], PATH_TAKEN, Some(IS_TAKEN)),
         (
             &[
                 "no answer in time",

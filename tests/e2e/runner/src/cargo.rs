@@ -150,7 +150,7 @@ pub fn stand_ins(place: &Place) -> Result<(&'static str, PathBuf)> {
 const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 26] = [
+pub const LONG: [&str; 27] = [
     "engines::long_",
     "moves::",
     "resizes::",
@@ -161,6 +161,7 @@ pub const LONG: [&str; 26] = [
     "stories_under_failover",
     "restore_drills::",
     "restore_point",
+    "lost_cluster",
     "autoscaling::",
     "graceful_degradation::",
     "policies_under_load",

@@ -28,6 +28,7 @@ mod hung_broker;
 mod interrupted_bootstrap;
 mod lifecycle;
 mod lost_broker_volume;
+mod lost_cluster;
 mod lost_shard;
 mod monitoring;
 mod moves;

@@ -229,7 +229,7 @@ fn router() -> Value {
     filter("router", "router.v3.Router", json!({}))
 }
 
-/// Failed requests only, one JSON line each.
+/// One JSON line for each request that [`telemetry::failed`] selects.
 pub fn access_log() -> Value {
     json!({
         "name": "envoy.access_loggers.stdout",

@@ -98,7 +98,7 @@ pub fn map(shop: &ValidatedShop, seen: &Observed) -> Result<ShardMap, String> {
     let mut map = even_map(shop);
     let has_volumes = seen.claims.known().is_some_and(|it| !it.is_empty());
     let is_first = match shop.map_generation {
-        0 => !has_volumes && shop.spec.restore_from.is_none(),
+        0 => !has_volumes && !super::backup::settings::guards_creation(shop),
         generation => generation == 1,
     };
     if is_first && orders.first == 0 && orders.moving.is_none() {

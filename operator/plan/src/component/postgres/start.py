@@ -370,6 +370,16 @@ def restore():
     return 0
 
 
+def may_create() -> bool:
+    """Whether Patroni may find this volume empty. A shop-sentinel of an earlier release lacks the command and exits with 1."""
+    if entries() or not shutil.which("shop-sentinel"):
+        return True
+    if annotations(api(f"endpoints/{sys.argv[1]}-config")).get("initialize"):
+        return True
+    with seeming_alive():
+        return subprocess.run(["shop-sentinel", "backup", "guard"]).returncode in (0, 1)
+
+
 if sys.argv[1:] == ["--grace-period"]:
     seconds = grace_period()
     sys.exit(1 if seconds is None else print(seconds))
@@ -389,6 +399,6 @@ try:
     wait_for_its_turn()
 except OSError as error:
     sys.exit(f"the database is left as it is: {error}")
-if os.path.exists(RESTORE) and restore():
+if restore() if os.path.exists(RESTORE) else not may_create():
     sys.exit(1)
 os.execv(sys.argv[2], [sys.argv[2], with_own_buffers(sys.argv[3])])

@@ -1,5 +1,6 @@
 """What `start.py` makes of a volume and of what Patroni says of the cluster. `cargo test` runs it."""
 
+import contextlib
 import json
 import os
 import sys
@@ -257,6 +258,22 @@ class Start(unittest.TestCase):
         for name in first + later:
             self.assertEqual(missing(*{*first, *later, *beside} - {name}), name)
         self.assertIsNone(Volume(database(STANDBY)).script("x-0")["missing_wal"]())
+
+    def test_only_the_first_database_of_a_cluster_needs_the_consent_of_the_sentinel(self):
+        for files, identity, sentinel, expected in (
+            ({}, None, "exit 0", True),
+            ({}, None, "exit 1", True),
+            ({}, None, "exit 2", False),
+            ({}, "", "kill -9 $$", False),
+            ({}, "7", "exit 2", True),
+            (database(control()), None, "exit 2", True),
+        ):
+            volume = Volume(files)
+            os.chmod(volume.write("bin/shop-sentinel", "#!/bin/sh\n" + sentinel), 0o755)
+            script = volume.script("x-0")
+            config = {"metadata": {"annotations": {"initialize": identity}}}
+            script.update(api=lambda path, config=config: config, seeming_alive=contextlib.nullcontext)
+            self.assertEqual(script["may_create"](), expected, (files, identity, sentinel))
 
     def test_what_cannot_be_read_is_not_touched(self):
         whole = database(control()) | MARK

@@ -2,6 +2,7 @@
 //! made, and whether the shop can be recovered.
 //! See docs/decisions/backups.md.
 
+mod creation;
 pub(crate) mod in_place;
 pub(crate) mod settings;
 #[cfg(test)]
@@ -184,6 +185,9 @@ pub fn verdict<'a>(
     let no = |reason, why: &str| ("False", reason, format!("{why}; {reach}"));
     if shop.suspend {
         return ("Unknown", SUSPENDED, reach);
+    }
+    if let Some((reason, message)) = creation::verdict(shop, &backup.repository, seen) {
+        return ("False", reason, message);
     }
     let shards = shards(shop);
     if let Some((shard, (reason, why))) = shards

@@ -10,6 +10,7 @@ use crate::operation::{Operation, Stage};
 use crate::shop::ValidatedShop;
 use crate::validate::Problems;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::ResourceExt;
 use serde_json::{Value, json};
 use shop_api::backup::{Phase, Repository};
@@ -41,7 +42,7 @@ pub fn endpoint(shop: &ValidatedShop, repository: &Repository) -> String {
     store(shop, repository).map_or_else(|| storage::endpoint(shop), |it| it.endpoint.clone())
 }
 
-fn path(shop: &ValidatedShop, repository: &Repository) -> String {
+pub(super) fn path(shop: &ValidatedShop, repository: &Repository) -> String {
     repository
         .path
         .clone()
@@ -70,6 +71,12 @@ fn repositories(shop: &ValidatedShop) -> impl Iterator<Item = (&'static str, &'s
             .iter()
             .map(|it| (RESTORE, "spec.restoreFrom", &it.repository)),
     )
+}
+
+/// Whether the original servers may start with other data than an empty database. The shop's own store is not checked,
+/// because it starts after the databases.
+pub fn guards_creation(shop: &ValidatedShop) -> bool {
+    repositories(shop).any(|(name, _, it)| name == RESTORE || store(shop, it).is_some())
 }
 
 pub fn uses_own_store(shop: &ValidatedShop) -> bool {
@@ -162,33 +169,41 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
 }
 
 /// All databases begin at the same point, or all empty.
-pub fn check_edit(shop: &ValidatedShop, seen: &Observed, problems: &mut Problems) {
-    let Some(accepted) = seen.accepted_spec.known().filter(|it| it.shop == shop.uid) else {
+pub fn check_edit(shop: &ValidatedShop, created: Option<&Time>, seen: &Observed, problems: &mut Problems) {
+    let mut refuse_claims = |point: &String, counts: &dyn Fn(&PersistentVolumeClaim, &str) -> bool| {
         let has_state = |claim: &&PersistentVolumeClaim| {
-            claim
-                .labels()
-                .get(COMPONENT)
-                .is_some_and(|it| [postgres::NAME, rabbitmq::NAME, redis::NAME, kafka::NAME].contains(&it.as_str()))
+            let component = claim.labels().get(COMPONENT).map_or("", String::as_str);
+            [postgres::NAME, rabbitmq::NAME, redis::NAME, kafka::NAME].contains(&component) && counts(claim, component)
         };
-        if let Some(wanted) = shop.spec.restore_from.as_ref().filter(|_| !shop.has_sold)
-            && let Some(claim) = seen.claims.known().into_iter().flatten().find(has_state)
-        {
+        if let Some(claim) = seen.claims.known().into_iter().flatten().find(has_state) {
             let rule = format!(
                 "needs new volumes, but {} belongs to an earlier shop: restore under another name, or remove \
                  restoreFrom to keep using that data",
                 claim.name_any()
             );
-            problems.add("spec.restoreFrom.point", &wanted.point, rule);
+            problems.add("spec.restoreFrom.point", point, rule);
+        }
+    };
+    let Some(accepted) = seen.accepted_spec.known().filter(|it| it.shop == shop.uid) else {
+        if let Some(wanted) = shop.spec.restore_from.as_ref().filter(|_| !shop.has_sold) {
+            refuse_claims(&wanted.point, &|_, _| true);
         }
         return;
     };
+    let is_withheld = || {
+        let backup = accepted.spec.backup.as_ref();
+        backup.is_some_and(|it| super::creation::is_withheld(shop, &it.repository, seen))
+    };
     let runs = |shard: &Shard<'_>| super::has_primary(shard, seen);
     match [&accepted.spec, &shop.spec].map(|spec| spec.restore_from.as_ref().map(|it| &it.point)) {
+        [None, Some(now)] if is_withheld() => refuse_claims(now, &|claim, component| {
+            component != postgres::NAME && claim.metadata.creation_timestamp.as_ref() < created
+        }),
         [before, Some(now)] if before != Some(now) => {
             problems.add(
                 "spec.restoreFrom.point",
                 now,
-                "can be set only when a shop is created: restore into a new shop",
+                "can be set only when a shop is created, or while the condition Recoverable suggests it: restore into a new shop",
             );
         }
         [Some(_), None] if !super::shards(shop).iter().all(runs) => problems.add(
@@ -291,5 +306,10 @@ pub(in crate::component::postgres) fn file(shard: &Shard<'_>) -> Option<String> 
             "stanzas": Vec::from_iter(all.map(|id| names::label(&id))),
         })
     });
-    Some(format!("{:#}", json!({"backup": backup, "restore": restore})))
+    let mut file = json!({"backup": backup, "restore": restore});
+    // The servers of a move join the existing backups.
+    if guards_creation(shop) && shard.database.first == 0 {
+        file["guards_creation"] = json!(true);
+    }
+    Some(format!("{file:#}"))
 }

@@ -1,0 +1,78 @@
+//! After the loss of a cluster, the same manifest opens no empty shop, and the status gives the edit that restores it.
+#![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
+
+use anyhow::{Context, ensure};
+use jiff::Timestamp;
+use k8s_openapi::ByteString;
+use k8s_openapi::api::core::v1::Secret;
+use serde_json::{Value, json};
+use shop_api::condition::{RECOVERABLE, RESTORED};
+use shop_contract::database::ORDERS;
+use shop_e2e::backup::{self, KEY, SECRET, next_point, put_secret};
+use shop_e2e::fixture::minutes;
+use shop_e2e::status::condition;
+use shop_e2e::{Shop, TIMEOUT, eventually, postgres};
+
+/// The namespace that stands for the new cluster. The first shop's object store stands for a store outside of it.
+const NEW_CLUSTER: &str = "e2e-new-cluster";
+
+/// Creates a shop with the backup path of `lost`, but not yet its Secret.
+async fn with_the_same_path(lost: &Shop) -> Shop {
+    let (namespace, secret) = (lost.namespace(), json!({"name": SECRET}));
+    let store = json!({"endpoint": format!("https://tiny-storage.{namespace}.svc:7070"), "secretRef": secret});
+    let backup =
+        json!({"bucket": "backups", "path": format!("/{namespace}/tiny"), "keySecretRef": secret, "store": store});
+    let shop = Shop::tiny(&lost.cluster, NEW_CLUSTER, json!({"services": null, "backup": backup}));
+    lost.cluster.create_namespace(NEW_CLUSTER).await;
+    shop.create().await;
+    shop
+}
+
+async fn access_to_the_store(owner: &Shop) -> Value {
+    let secrets = owner.cluster.api::<Secret>(owner.namespace());
+    let read = async |name: &str, key: &str| secrets.get(name).await.unwrap().data.unwrap().remove(key);
+    json!({
+        "access-key": ByteString("backups".into()),
+        "secret-key": read("tiny-storage", "backups.secret-key").await,
+        "ca.crt": read("tiny-storage-certificate", "ca.crt").await,
+    })
+}
+
+async fn suggested_edit(shop: &Shop) -> anyhow::Result<Value> {
+    let found = shop.get().await?;
+    let recoverable = condition(&found, RECOVERABLE).context("no such condition")?;
+    let patch = recoverable.message.split('\'').nth(1);
+    ensure!(recoverable.reason == "PathTaken", "{recoverable:?}");
+    let mut patch: Value = serde_json::from_str(patch.with_context(|| format!("{recoverable:?}"))?)?;
+    Ok(patch["spec"].take())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn no_empty_shop_opens_over_the_backups_of_a_lost_one() {
+    let test = async |lost: Shop| {
+        put_secret(&lost, json!({}), KEY).await;
+        lost.comes_up().await;
+        let storefront = lost.storefront().await;
+        let customer = eventually(TIMEOUT, "a customer registers", || storefront.register()).await;
+        let order = eventually(TIMEOUT, "the customer buys", || customer.buy()).await;
+        let after_the_order = Timestamp::now();
+
+        next_point(&lost, after_the_order).await;
+        let shop = with_the_same_path(&lost).await;
+        shop.until_condition(RECOVERABLE, "False", &["SecretMissing"]).await;
+        put_secret(&shop, access_to_the_store(&lost).await, KEY).await;
+        let edit = eventually(TIMEOUT, "the status gives an edit", || suggested_edit(&shop)).await;
+        assert!(shop.is_ready().await.is_err(), "an empty shop has opened");
+
+        shop.edit(edit).await;
+        shop.until_condition(RESTORED, "True", &["PointRestored"]).await;
+        shop.settles().await;
+        let mut server = postgres::connect(&shop, ORDERS, 0).await.unwrap();
+        let count = sqlx::query_scalar::<_, i64>("select count(*) from orders where id = $1").bind(order.id);
+        assert_eq!(count.fetch_one(&mut server).await.unwrap(), 1, "the order is lost");
+        next_point(&shop, after_the_order).await;
+        lost.cluster.begin_to_delete_namespace(NEW_CLUSTER).await;
+    };
+    minutes(20).with_tiny_shop("lost-cluster", backup::spec(), test).await;
+}
