@@ -10,6 +10,7 @@ use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
 use serde_json::{Value, json};
 use shop_contract::api::MAX_BODY_BYTES;
+use shop_contract::degradation::DEGRADED;
 use shop_contract::gateway::{LONGEST_POLL, REPORT};
 use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_AGENT, GATEWAY_TLS, SERVICE_ADMIN};
 use shop_contract::probe::METRICS;
@@ -246,6 +247,7 @@ pub fn access_log() -> Value {
                 "status": "%RESPONSE_CODE%",
                 "detail": "%RESPONSE_CODE_DETAILS%",
                 "flags": "%RESPONSE_FLAGS%",
+                "degraded": format!("%RESP({DEGRADED})%"),
                 "milliseconds": "%DURATION%",
                 "tier": "%UPSTREAM_CLUSTER%",
                 "request_id": "%REQ(X-REQUEST-ID)%",
