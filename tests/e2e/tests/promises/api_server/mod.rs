@@ -5,6 +5,7 @@ mod bad_specs;
 mod creation;
 mod foreign_objects;
 mod killed_operator;
+mod newer_records;
 mod refused_pods;
 mod repair;
 mod two_installations;
