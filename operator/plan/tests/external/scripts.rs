@@ -17,7 +17,7 @@ fn passes(file: &str, tests: usize) {
 #[test]
 #[ignore = "needs Python; ./shop test runs it"]
 fn only_a_partial_database_is_touched() {
-    passes("start_test.py", 19);
+    passes("start_test.py", 20);
 }
 
 #[test]
