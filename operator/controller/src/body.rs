@@ -127,7 +127,7 @@ mod tests {
 
     #[test]
     fn a_pod_tells_for_which_passwords_it_was_made() {
-        use shop_plan::policy::passwords::{Step, step};
+        use shop_plan::passwords::{Step, step};
         use shop_plan::{Observed, Seen, fixtures};
         let mut shop = fixtures::shop();
         shop.password_step = Step(4);

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use shop_kit_backoff::Backoff;
 use shop_plan::Seen;
 use shop_plan::accepted::AcceptedSpec;
-use shop_plan::component::View;
+use shop_plan::datastore::View;
 use shop_plan::observed::{SyntheticOrder, TaskOutcome};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

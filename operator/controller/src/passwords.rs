@@ -6,7 +6,7 @@ use crate::authority::Values;
 use jiff::Timestamp;
 use shop_plan::digest::digest_of;
 use shop_plan::names::key::{ACCEPTED, LOGIN_SUFFIX, TOKEN_PUBLIC_KEY, TOKEN_SEED, UPDATED};
-use shop_plan::policy::passwords::{Passwords, Round, Step, Wanted};
+use shop_plan::passwords::{Passwords, Round, Step, Wanted};
 
 /// What the annotation said when values were generated: in the wanted Secret, and at first in the other.
 pub const ROTATE: &str = "rotate";

@@ -8,8 +8,8 @@ use shop_api::drill::{
     WAITING,
 };
 use shop_api::spec::MaintenanceWindow;
-use shop_plan::policy::maintenance;
-use shop_plan::validate::Problems;
+use shop_plan::operation::maintenance;
+use shop_plan::validation::Problems;
 
 /// After its time. Later nobody expects the fault any more.
 const STARTING_DEADLINE: SignedDuration = SignedDuration::from_mins(30);

@@ -7,9 +7,9 @@ use k8s_openapi::api::core::v1::Pod;
 use shop_api::condition::{DEGRADED, READY, RECONCILING, REDUNDANT, STALLED};
 use shop_api::drill::{Action, FailoverDrillSpec, Target};
 use shop_contract::database::ORDERS;
+use shop_plan::arbiter::{self, Operation, Stage};
 use shop_plan::component::postgres::records::{Role, Shard};
-use shop_plan::operation::{self, Operation, Stage};
-use shop_plan::policy::maintenance;
+use shop_plan::operation::maintenance;
 use shop_plan::{names, pod};
 
 /// Over all shards. Each is kept in memory, and read again in the end.
@@ -174,7 +174,7 @@ pub fn is_well(world: &World) -> Result<()> {
         status.observed_generation == world.generation,
         "the operator has not seen the last edit of {name} yet"
     );
-    if let Some(other) = Operation::of_shop(Stage::Drill).blocker(&operation::in_status(status)) {
+    if let Some(other) = Operation::of_shop(Stage::Drill).blocker(&arbiter::in_status(status)) {
         anyhow::bail!("{name} is busy with {other}");
     }
     for (kind, wanted) in [

@@ -10,9 +10,9 @@ use shop_api::condition::ENCRYPTED;
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 use shop_contract::shard_map::{self, ShardMap};
 use shop_kit_tls::{Identity, Tls};
+use shop_plan::certificates::CLIENT;
 use shop_plan::component::postgres::records::{self, Role, Shard};
 use shop_plan::component::postgres::{self, MONITOR_PASSWORD, PATRONI_PASSWORD};
-use shop_plan::policy::certificates::CLIENT;
 use shop_plan::{names, pod};
 use std::collections::BTreeMap;
 

@@ -1,7 +1,7 @@
 //! Which certificate a server presents: only that tells whether it has loaded the files that it was given.
 
 use shop_kit_tls::Tls;
-use shop_plan::policy::certificates::Server;
+use shop_plan::certificates::Server;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;

@@ -21,7 +21,8 @@ pub use outcome::{Class, Report};
 
 use shop_contract::{port, probe};
 use shop_kit_tls::Tls;
-use shop_plan::component::{self, DatastoreTask, Target, View};
+use shop_plan::component;
+use shop_plan::datastore::{DatastoreTask, Target, View};
 use shop_plan::names::key;
 use shop_plan::task::SecretRef;
 use statistics::{Instance, Session, Statistics};

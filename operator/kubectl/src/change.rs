@@ -16,8 +16,8 @@ use serde_json::json;
 use shop_api::condition::{Condition, ENCRYPTED, READY, RECONCILING, REPLACING_AUTHORITY, STALLED, WAITING_FOR_ISSUER};
 use shop_contract::degradation::Degradation;
 use shop_plan::names::{self, RESTARTED_ANNOTATION, ROTATE_ANNOTATION};
+use shop_plan::operation::{rollout, rotate};
 use shop_plan::pod;
-use shop_plan::policy::{rollout, rotate};
 use std::cell::Cell;
 
 /// By an operator that runs and has nothing else to do with the shop.

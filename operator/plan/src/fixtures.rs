@@ -1,12 +1,14 @@
 //! Shops and worlds for tests: builders with chained verbs, nothing that decides.
 
-use crate::component::{self, View};
+use crate::component;
+use crate::datastore::View;
 use crate::inputs::{Images, Inputs};
 use crate::names;
 use crate::object::Object;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
-use crate::validate::{ImmutableShape, validate};
+use crate::validate::validate;
+use crate::validation::ImmutableShape;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Pod;
 use serde_json::json;

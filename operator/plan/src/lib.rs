@@ -3,49 +3,33 @@
 //!
 //! spec → [`validate`] → [`ValidatedShop`] → (with [`Observed`]) [`plan()`] → [`Plan`] → [`check`] → applied and
 //! executed by the controller → [`report`] → status.
-//! See docs/decisions/pure-plan.md.
+//!
+//! The crate has five layers, and each uses only those before it: `model`, [`component`], [`operation`], `assembly` and
+//! [`mod@report`]. The test `layers` enforces this. See docs/decisions/pure-plan.md.
 
-pub mod accepted;
-mod assemble;
-pub mod capacity;
-pub mod check;
+mod assembly;
 pub mod component;
-pub mod contract;
-pub mod deadline;
-pub mod decide;
-pub mod difference;
-pub mod digest;
-pub mod explain;
 #[cfg(any(test, feature = "fixtures"))]
 pub mod fixtures;
-pub mod health;
-pub mod inputs;
-pub mod installation;
-pub mod names;
-pub mod object;
-pub mod observed;
+mod model;
 pub mod operation;
-pub mod pod;
-pub mod policy;
-pub mod quantity;
 pub mod report;
-pub mod shop;
-pub mod task;
 #[cfg(test)]
 mod tests;
-pub mod thresholds;
-pub mod topology;
-pub mod unreadable;
-pub mod validate;
 
-pub use assemble::{plan, plan_with};
-pub use check::check;
-pub use contract::{Component, ComponentPlan, Engine, PlanError, Rollout};
-pub use health::{Health, State};
-pub use inputs::Inputs;
-pub use object::{ComponentId, Object, Plan};
-pub use observed::{Observed, Seen};
-pub use report::report;
-pub use shop::ValidatedShop;
-pub use task::Task;
-pub use validate::validate;
+pub use assembly::check::check;
+pub use assembly::validate::validate;
+pub use assembly::{check, decide, plan, plan_with, validate};
+pub use model::contract::{Component, ComponentPlan, Engine, PlanError, Rollout};
+pub use model::health::{Health, State};
+pub use model::inputs::Inputs;
+pub use model::object::{ComponentId, Object, Plan};
+pub use model::observed::{Observed, Seen};
+pub use model::shop::ValidatedShop;
+pub use model::task::Task;
+pub use model::{
+    accepted, arbiter, capacity, certificates, contract, datastore, digest, health, inputs, installation, names,
+    object, observed, passwords, peer, pod, quantity, shop, task, template, thresholds, topology, unreadable,
+    validation, volume,
+};
+pub use report::{deadline, difference, explain, report};

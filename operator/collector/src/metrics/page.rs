@@ -4,7 +4,7 @@
 use super::cluster::{ContainerMetrics, Sizes, Usage};
 use crate::pods::Pod;
 use shop_drivers::statistics::Statistics;
-use shop_plan::component::claim_of;
+use shop_plan::volume::claim_of;
 use std::collections::BTreeMap;
 
 /// Lines by metric.

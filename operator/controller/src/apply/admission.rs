@@ -8,9 +8,9 @@ use crate::context::FIELD_MANAGER;
 use crate::kinds::index_of;
 use kube::api::{Patch, PatchParams};
 use serde_json::{Value, json};
-use shop_plan::component::{CLAIM, claim_of};
 use shop_plan::names;
 use shop_plan::object::{Object, Plan};
+use shop_plan::volume::{CLAIM, claim_of};
 
 /// `Ok` also for any other object than a preflight pod that has yet to be created.
 pub async fn try_real_pod(applier: &Applier<'_>, plan: &Plan, object: &Object) -> Result<(), ApplyError> {

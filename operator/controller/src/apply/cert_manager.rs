@@ -9,8 +9,8 @@ use kube::api::{ApiResource, DeleteParams, DynamicObject, GroupVersionKind, Patc
 use kube::{Api, Resource};
 use serde_json::{Value, json};
 use shop_api::spec::IssuerRef;
+use shop_plan::certificates::{self, PublicOrder, Wanted};
 use shop_plan::names;
-use shop_plan::policy::certificates::{self, PublicOrder, Wanted};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 

@@ -5,7 +5,7 @@ use super::{Applier, Class, PARALLEL_REQUESTS};
 use crate::authority::{Values, issue};
 use crate::events::{self, EventText};
 use futures::{StreamExt, stream};
-use shop_plan::policy::certificates::{Round, Wanted};
+use shop_plan::certificates::{Round, Wanted};
 
 pub async fn ensure(applier: &Applier<'_>, wanted: &Wanted) -> Vec<Written> {
     let (present, offers) = {

@@ -10,7 +10,7 @@ use crate::passwords::{self, ROTATE};
 use serde_json::json;
 use shop_plan::component::PREREQUISITES;
 use shop_plan::names;
-use shop_plan::policy::passwords::{Round, Wanted};
+use shop_plan::passwords::{Round, Wanted};
 
 /// Not the kind of a Secret, whose failure holds everything else up.
 const NEW_VALUES: &str = "new values of Secret";

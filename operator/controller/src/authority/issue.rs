@@ -7,8 +7,9 @@ use rcgen::{
     KeyPair, KeyUsagePurpose,
 };
 use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, UPDATED};
+use shop_plan::certificates::{Public, Request, Round, Secret, Wanted};
 use shop_plan::component::gateway::{PUBLIC_CERTIFICATE, PUBLIC_KEY};
-use shop_plan::policy::certificates::{AUTHORITY_LIFETIME, LIFETIME, Public, Request, Round, Secret, Wanted};
+use shop_plan::operation::certificate_renewal::{AUTHORITY_LIFETIME, LIFETIME};
 use std::collections::BTreeMap;
 use std::time::SystemTime;
 

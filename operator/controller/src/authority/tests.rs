@@ -12,7 +12,7 @@ use rustls::time_provider::TimeProvider;
 use rustls::{ClientConnection, Connection, ServerConnection};
 use serde_json::json;
 use shop_kit_tls::{Identity, Tls};
-use shop_plan::policy::certificates::{self, Round, Wanted};
+use shop_plan::certificates::{self, Round, Wanted};
 use shop_plan::{Observed, Seen, ValidatedShop, component, fixtures};
 use std::sync::Arc;
 
@@ -221,7 +221,7 @@ fn certificates_are_renewed_once_for_each_wish() {
             "{wish}"
         );
     }
-    assert!(shop_plan::policy::rotate::problem(&world.shop).is_some());
+    assert!(shop_plan::operation::rotate::problem(&world.shop).is_some());
 }
 
 #[test]

@@ -7,8 +7,9 @@ use crate::{execute, memory};
 use axum::routing::get;
 use axum::{Json, Router};
 use shop_plan::component::observability::collector::Status;
-use shop_plan::component::{Target, rabbitmq};
-use shop_plan::policy::passwords::Step;
+use shop_plan::component::rabbitmq;
+use shop_plan::datastore::Target;
+use shop_plan::passwords::Step;
 use shop_plan::task::SecretRef;
 use shop_plan::{Seen, Task, fixtures};
 use std::path::PathBuf;
@@ -131,7 +132,7 @@ async fn only_a_changed_price_list_causes_a_reconcile() {
     let file = folder.path().join("prices.yaml");
     let operator = Operator::new(Some(file.clone()));
     assert!(operator.context.prices.get().is_err());
-    std::fs::write(file, include_str!("../../../plan/src/capacity/prices.yaml")).unwrap();
+    std::fs::write(file, include_str!("../../../plan/src/model/capacity/prices.yaml")).unwrap();
     for reconciles in [1, 0] {
         prices::refresh(&operator.context);
         assert_eq!(operator.reconciles().await, reconciles);

@@ -9,7 +9,8 @@ use serde_json::Value;
 use shop_api::ShopDeployment;
 use shop_plan::digest::digest_of;
 use shop_plan::installation::{Manager, manager};
-use shop_plan::policy::upgrade::Peer;
+use shop_plan::operation::upgrade;
+use shop_plan::peer::Peer;
 use shop_plan::unreadable;
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -49,7 +50,7 @@ impl Kept {
                 drills,
             )),
             manager: recorded.filter(|it| meta.deletion_timestamp.is_none() && manager(&shop, it) == Manager::This),
-            peer: Arc::new(Peer::of(&shop)),
+            peer: Arc::new(upgrade::peer(&shop)),
             resource,
         };
         (kept, shop)

@@ -13,7 +13,8 @@ use kube::api::{DeleteParams, Patch, PatchParams, Preconditions};
 use kube::{Api, Client};
 use serde_json::json;
 use shop_contract::shard_map::ShardMap;
-use shop_plan::component::{DatastoreTask, postgres};
+use shop_plan::component::postgres;
+use shop_plan::datastore::DatastoreTask;
 use shop_plan::task::{SecretRef, Task};
 
 /// What was done, or why it failed, in words.

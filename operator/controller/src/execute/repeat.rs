@@ -6,8 +6,9 @@ use super::{Start, spawn, start};
 use crate::cache::ShopKey;
 use crate::{context, memory, retry};
 use shop_contract::shard_map::ShardMap;
-use shop_plan::component::{DatastoreTask, postgres, rabbitmq, redis, storage};
-use shop_plan::policy::synthetic_order::INTERVAL;
+use shop_plan::component::{postgres, rabbitmq, redis, storage};
+use shop_plan::datastore::DatastoreTask;
+use shop_plan::operation::synthetic_order::INTERVAL;
 use shop_plan::{Seen, Task};
 use std::time::{Duration, Instant};
 

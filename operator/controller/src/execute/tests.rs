@@ -1,6 +1,6 @@
 use super::*;
 use shop_plan::observed::SyntheticOrder;
-use shop_plan::policy::synthetic_order::INTERVAL;
+use shop_plan::operation::synthetic_order::INTERVAL;
 use shop_plan::task::SecretRef;
 
 fn synthetic_order(generation: i64) -> Task {

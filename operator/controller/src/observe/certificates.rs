@@ -14,7 +14,7 @@ use k8s_openapi::api::core::v1::Secret;
 use kube::Api;
 use shop_api::ShopDeployment;
 use shop_kit_tls::{Identity, Tls};
-use shop_plan::policy::certificates::{Certificate, Certificates, OPERATOR, Server, are_in_use, given_name};
+use shop_plan::certificates::{Certificate, Certificates, OPERATOR, Server, are_in_use, given_name};
 use shop_plan::{Observed, Seen, names, pod};
 use std::time::{Duration, Instant};
 

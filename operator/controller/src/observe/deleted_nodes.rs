@@ -7,10 +7,10 @@ use crate::memory::Shared;
 use k8s_openapi::api::core::v1::{Node, PersistentVolume, PersistentVolumeClaim, Pod};
 use kube::api::ListParams;
 use kube::{Api, Client, ResourceExt};
-use shop_plan::component::claim_of;
 use shop_plan::observed::Observed;
 use shop_plan::pod;
 use shop_plan::topology::placement;
+use shop_plan::volume::claim_of;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 

@@ -11,7 +11,7 @@ use base64::engine::general_purpose::STANDARD;
 use k8s_openapi::api::core::v1::Secret;
 use kube::Api;
 use kube::api::DynamicObject;
-use shop_plan::policy::passwords::Passwords;
+use shop_plan::passwords::Passwords;
 use shop_plan::task::SecretRef;
 use shop_plan::{Seen, names};
 use std::collections::{BTreeMap, BTreeSet};

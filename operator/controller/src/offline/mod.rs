@@ -13,7 +13,7 @@ use shop_api::ShopDeployment;
 use shop_plan::decide::{self, Planned, Refused};
 use shop_plan::explain::{Explanation, Sizing, explain, to_its_end};
 use shop_plan::inputs::Images;
-use shop_plan::validate::Problem;
+use shop_plan::validation::Problem;
 use shop_plan::{Inputs, Observed};
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};

@@ -1,7 +1,7 @@
 //! Fields that the resource does not have. kubectl refuses them when the shop is applied; here nobody else would notice.
 
 use serde_json::Value;
-use shop_plan::validate::Problem;
+use shop_plan::validation::Problem;
 
 /// What the schema leaves out, and what another version of the operator may have written.
 const OF_EVERY_KIND: [&str; 4] = ["apiVersion", "kind", "metadata", "status"];

@@ -4,7 +4,7 @@ use super::connect::named;
 use super::{Login, PostgresError, connect};
 use shop_contract::gate::Note;
 use shop_plan::component::postgres::Contents;
-use shop_plan::component::postgres::backup::Report;
+use shop_plan::datastore::postgres::backup::Report;
 use sqlx::{Connection, PgConnection};
 
 /// SQLSTATE of a full disk.

@@ -6,7 +6,7 @@ use futures::future::try_join_all;
 use serde_json::Value;
 use shop_contract::database::{ORDERS, RELAY_LOCK};
 use shop_contract::gate;
-use shop_plan::component::postgres::backup::{POINT_NAME, Report};
+use shop_plan::datastore::postgres::backup::{POINT_NAME, Report};
 use sqlx::{AssertSqlSafe, PgConnection, Row};
 use std::time::Duration;
 

@@ -1,6 +1,6 @@
 use super::*;
 use crate::Connections;
-use shop_plan::component::Target;
+use shop_plan::datastore::Target;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::process::Command;

@@ -118,7 +118,7 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
     wait(wanted.timeout, async || {
         let status = shop.again().await?.status;
         let holding = |kind| status.condition(kind).filter(|it| it.status == "True");
-        let starts = holding(RECONCILING).is_some_and(|it| !shop_plan::policy::rollout::is_deferred(&it.message));
+        let starts = holding(RECONCILING).is_some_and(|it| !shop_plan::operation::rollout::is_deferred(&it.message));
         Ok((starts || holding(READY).is_none())
             .then(|| "the shop is starting; see kubectl shop status for details".into()))
     })

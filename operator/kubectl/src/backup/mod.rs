@@ -11,7 +11,7 @@ use anyhow::{Result, ensure};
 use jiff::{SignedDuration, Timestamp};
 use shop_contract::database::CATALOG;
 use shop_plan::component::postgres::CONTAINER;
-use shop_plan::component::postgres::backup::POINT_NAME;
+use shop_plan::datastore::postgres::backup::POINT_NAME;
 use std::time::Duration;
 use uuid::Uuid;
 

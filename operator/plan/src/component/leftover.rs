@@ -1,9 +1,9 @@
 //! Volumes of removed members. They remember a cluster that has forgotten them, so no later member may start on one.
 //! See docs/resizing.md.
 
-use super::workload::claim_of;
 use crate::observed::Observed;
 use crate::task::Task;
+use crate::volume::claim_of;
 use crate::{names, pod};
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 

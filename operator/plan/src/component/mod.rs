@@ -1,8 +1,8 @@
 //! What runs: one folder per component. Each turns the validated shop and what was seen into objects, tasks and a
 //! health, through the [`Component`] trait; none knows another one's inside, and none does anything.
 //!
-//! This is also the one table of engines: a new datastore gets its folder, a line in [`ENGINES`] and a variant of each
-//! type below, and the compiler names the rest.
+//! This is also the one table of engines: a new datastore gets its folder, a line in [`ENGINES`] and its types in
+//! [`crate::datastore`].
 
 mod common_objects;
 mod fragment;
@@ -20,27 +20,21 @@ pub(crate) mod service;
 pub mod storage;
 #[cfg(test)]
 mod tests;
-mod volume;
 mod workload;
 pub(crate) mod workload_status;
 
 use crate::contract::{Component, Engine};
+use crate::datastore::{Target, View};
 use crate::names;
 use crate::object::ComponentId;
 use crate::observed::{Observed, Seen};
 use crate::pod;
 use crate::shop::ValidatedShop;
-use crate::task::{Summary, Task};
-use crate::validate::{Context, Problems};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Pod;
-pub use postgres::Database;
 pub use prerequisites::ID as PREREQUISITES;
-use serde::{Deserialize, Serialize};
 use shop_contract::service::Uses;
 use std::collections::BTreeMap;
-pub use volume::Volume;
-pub use workload::{CLAIM, claim_of};
 
 pub const ENGINES: [&dyn Engine; 7] = [
     &postgres::Engine,
@@ -51,56 +45,6 @@ pub const ENGINES: [&dyn Engine; 7] = [
     &storage::Engine,
     &observability::Engine,
 ];
-
-/// The validated sections of the datastores.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Datastores {
-    /// `catalog`, `orders`, `payments`, in this order.
-    pub databases: Vec<Database>,
-    pub redis: redis::Settings,
-    pub rabbitmq: rabbitmq::Settings,
-    pub kafka: Option<self_managed::Settings>,
-    pub opensearch: Option<self_managed::Settings>,
-    /// `None`: the shop has no object store.
-    pub storage: Option<storage::Settings>,
-    /// `None`: nothing collects its telemetry.
-    pub observability: Option<observability::Settings>,
-}
-
-/// What a datastore says of itself.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum View {
-    Postgres(postgres::View),
-    Redis(redis::View),
-    RabbitMq(rabbitmq::View),
-    Storage(storage::View),
-    Observability(observability::collector::Status),
-    Gateway(gateway::View),
-    SelfManaged(self_managed::View),
-}
-
-/// Whom to ask for it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Target {
-    Postgres(postgres::Cluster),
-    Redis(redis::Cluster),
-    RabbitMq(rabbitmq::Broker),
-    Storage(storage::Store),
-    /// The URL of the collector's status.
-    Observability(String),
-    /// That of each pod's report, by pod.
-    Gateway(BTreeMap<String, String>),
-    SelfManaged(BTreeMap<String, String>),
-}
-
-/// Work on a datastore, carried out by its driver.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum DatastoreTask {
-    Postgres(postgres::Task),
-    Redis(redis::Task),
-    RabbitMq(rabbitmq::Task),
-    Storage(storage::Task),
-}
 
 /// Every component of a shop.
 pub fn all(shop: &ValidatedShop) -> Vec<Box<dyn Component>> {
@@ -132,186 +76,6 @@ pub fn all(shop: &ValidatedShop) -> Vec<Box<dyn Component>> {
         components.push(Box::new(part));
     }
     components
-}
-
-impl Datastores {
-    pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Self {
-        Self {
-            databases: postgres::databases(context, problems),
-            redis: redis::Settings::validate(context, problems),
-            rabbitmq: rabbitmq::Settings::validate(context, problems),
-            kafka: kafka::validate(context, problems),
-            opensearch: opensearch::validate(context, problems),
-            storage: storage::Settings::validate(context, problems),
-            observability: observability::Settings::validate(context, problems),
-        }
-    }
-
-    /// What is sized at creation, by field: the same fields for the same spec.
-    pub fn sizes(&self) -> Vec<(String, String)> {
-        let of_database = |database: &Database| {
-            let field = format!("spec.postgres.{}", database.name);
-            [
-                (format!("{field}.shards"), database.shards.to_string()),
-                (format!("{field}.storage.size"), database.storage.size.to_string()),
-                (format!("{field}.replicas"), database.replicas.to_string()),
-                (format!("{field}.resources.limits.memory"), database.memory.to_string()),
-            ]
-        };
-        let mut sizes: Vec<(String, String)> = self.databases.iter().flat_map(of_database).collect();
-        let Self { redis, rabbitmq, .. } = self;
-        sizes.extend([
-            ("spec.redis.shards".into(), redis.shards.to_string()),
-            ("spec.redis.storage.size".into(), redis.storage.size.to_string()),
-            ("spec.rabbitmq.nodes".into(), rabbitmq.nodes.to_string()),
-            ("spec.rabbitmq.storage.size".into(), rabbitmq.storage.size.to_string()),
-        ]);
-        for (name, settings) in [(kafka::NAME, &self.kafka), (opensearch::NAME, &self.opensearch)] {
-            if let Some(it) = settings {
-                sizes.push((format!("spec.{name}.nodes"), it.nodes.to_string()));
-                sizes.push((format!("spec.{name}.storage.size"), it.storage.size.to_string()));
-            }
-        }
-        if let Some(storage::Server::Own { volume, .. }) = self.storage.as_ref().map(|storage| &storage.server) {
-            sizes.push(("spec.storage.volume.size".into(), volume.size.to_string()));
-        }
-        sizes
-    }
-
-    /// What an order needs of them: how many instances the spec asks for, and how many can do without any one.
-    pub fn instances(&self) -> Vec<(String, u16, u16)> {
-        let of_database = |database: &Database| {
-            let id = database.component();
-            let pooler = format!("{id} pooler");
-            [(id.0, database.replicas + 1, 2), (pooler, database.pooler.replicas, 2)]
-        };
-        let others = [
-            ("redis".to_owned(), self.redis.replicas + 1, 2),
-            ("rabbitmq".to_owned(), self.rabbitmq.nodes, 3),
-        ];
-        self.databases.iter().flat_map(of_database).chain(others).collect()
-    }
-}
-
-impl View {
-    pub fn postgres(&self) -> Option<&postgres::View> {
-        match self {
-            View::Postgres(view) => Some(view),
-            _ => None,
-        }
-    }
-
-    pub fn redis(&self) -> Option<&redis::View> {
-        match self {
-            View::Redis(view) => Some(view),
-            _ => None,
-        }
-    }
-
-    pub fn rabbitmq(&self) -> Option<&rabbitmq::View> {
-        match self {
-            View::RabbitMq(view) => Some(view),
-            _ => None,
-        }
-    }
-
-    pub fn storage(&self) -> Option<&storage::View> {
-        match self {
-            View::Storage(view) => Some(view),
-            _ => None,
-        }
-    }
-
-    pub fn observability(&self) -> Option<&observability::collector::Status> {
-        match self {
-            View::Observability(view) => Some(view),
-            _ => None,
-        }
-    }
-
-    pub fn self_managed(&self) -> Option<&self_managed::View> {
-        match self {
-            View::SelfManaged(view) => Some(view),
-            _ => None,
-        }
-    }
-
-    pub fn gateway(&self) -> Option<&gateway::View> {
-        match self {
-            View::Gateway(view) => Some(view),
-            _ => None,
-        }
-    }
-
-    /// How many bytes each standby is behind its primary, by pod, where it is known: a figure for metrics.
-    pub fn lag(&self) -> Vec<(&str, u64)> {
-        match self {
-            View::Postgres(view) => view.lag(),
-            View::Redis(_)
-            | View::RabbitMq(_)
-            | View::Storage(_)
-            | View::Observability(_)
-            | View::Gateway(_)
-            | View::SelfManaged(_) => Vec::new(),
-        }
-    }
-
-    /// How many bytes are free on the volumes of its pods, where it tells.
-    pub fn free_space(&self) -> Vec<(&str, u64)> {
-        match self {
-            View::Postgres(view) => view.free_space().into_iter().collect(),
-            View::RabbitMq(view) => view.free_space(),
-            View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) | View::SelfManaged(_) => {
-                Vec::new()
-            }
-        }
-    }
-
-    /// The same without what changes all the time and decides nothing at once.
-    pub fn steady(&self) -> Self {
-        match self {
-            View::Postgres(view) => View::Postgres(view.steady()),
-            View::RabbitMq(view) => View::RabbitMq(view.steady()),
-            View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) | View::SelfManaged(_) => {
-                self.clone()
-            }
-        }
-    }
-}
-
-impl DatastoreTask {
-    pub fn summary(&self) -> Summary {
-        match self {
-            DatastoreTask::Postgres(task) => task.summary(),
-            DatastoreTask::Redis(task) => task.summary(),
-            DatastoreTask::RabbitMq(task) => task.summary(),
-            DatastoreTask::Storage(task) => task.summary(),
-        }
-    }
-}
-
-impl From<postgres::Task> for Task {
-    fn from(task: postgres::Task) -> Self {
-        Task::Datastore(DatastoreTask::Postgres(task))
-    }
-}
-
-impl From<redis::Task> for Task {
-    fn from(task: redis::Task) -> Self {
-        Task::Datastore(DatastoreTask::Redis(task))
-    }
-}
-
-impl From<rabbitmq::Task> for Task {
-    fn from(task: rabbitmq::Task) -> Self {
-        Task::Datastore(DatastoreTask::RabbitMq(task))
-    }
-}
-
-impl From<storage::Task> for Task {
-    fn from(task: storage::Task) -> Self {
-        Task::Datastore(DatastoreTask::Storage(task))
-    }
 }
 
 /// The engine of a component, or of the label `component`.

@@ -253,3 +253,16 @@ fn a_selector_never_matches_another_workloads_pods() {
         }
     }
 }
+
+#[test]
+fn an_installation_needs_the_image_of_every_engine_that_is_not_optional() {
+    let required = Vec::from_iter(crate::inputs::Images::names());
+    for engine in super::ENGINES {
+        assert_eq!(
+            required.contains(&engine.name()),
+            !engine.is_optional(),
+            "{}",
+            engine.name()
+        );
+    }
+}

@@ -10,6 +10,7 @@ use crate::observed::Observed;
 use crate::quantity;
 use crate::shop::Storage;
 use crate::topology::placement;
+use crate::volume::{CLAIM, claim_of};
 use k8s_openapi::api::apps::v1::{
     Deployment, DeploymentSpec, DeploymentStrategy, RollingUpdateDeployment, StatefulSet,
     StatefulSetPersistentVolumeClaimRetentionPolicy, StatefulSetSpec, StatefulSetUpdateStrategy,
@@ -23,14 +24,6 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use serde::Serialize;
 use std::collections::BTreeMap;
-
-/// The name of every StatefulSet's claim template.
-pub const CLAIM: &str = "data";
-
-/// The claim of a StatefulSet's pod; what all claims of a set begin with, given the set.
-pub fn claim_of(pod: &str) -> String {
-    format!("{CLAIM}-{pod}")
-}
 
 /// A pod, and what it is labelled with beside the owner's labels.
 pub struct Pod {
@@ -101,7 +94,7 @@ fn with_log_on_failure(containers: Vec<Container>) -> Vec<Container> {
     containers.into_iter().map(leaves).collect()
 }
 
-/// `policy::autoscale` takes `replicas` out where somebody else chooses them.
+/// `operation::autoscale` takes `replicas` out where somebody else chooses them.
 pub fn deployment(owner: &Owner<'_>, name: &str, replicas: u16, mut pod: Pod) -> Object {
     pod.annotations
         .insert(names::SAFE_TO_EVICT_ANNOTATION.into(), "true".into());
@@ -223,7 +216,7 @@ struct Existing {
 }
 
 /// The API server refuses any change of a StatefulSet's claim templates, so an existing set keeps what it has; when its
-/// volumes grow is decided in `policy::volumes`.
+/// volumes grow is decided in `operation::volumes`.
 fn existing_claim(name: &str, seen: &Observed) -> Option<Existing> {
     let set = seen
         .stateful_sets

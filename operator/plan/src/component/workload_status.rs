@@ -1,12 +1,12 @@
 //! How a set of pods does, read once for every component. Comes in: what was seen. Goes out: counts and the first thing
 //! that is wrong, in words that name the object. Must not decide what a component makes of it.
 
-use super::workload::claim_of;
 use crate::health::{Health, State};
 use crate::names;
 use crate::observed::{Observed, Seen};
 use crate::pod;
 use crate::shop::{Replicas, ValidatedShop};
+use crate::volume::claim_of;
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::apps::v1::{Deployment, DeploymentStatus, StatefulSet};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};

@@ -2,9 +2,10 @@
 
 use super::Running;
 use super::conditions::Conditions;
-use crate::component::postgres::backup::{self, in_place};
 use crate::observed::Observed;
-use crate::policy::template::annotation;
+use crate::operation::backup;
+use crate::operation::restore;
+use crate::template::annotation;
 use shop_api::backup::{CONFIRM_ANNOTATION, Phase};
 use shop_api::condition::{RECOVERABLE, RESTORED};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
@@ -26,7 +27,7 @@ pub fn fill(
     }
     // A refused edit may be the one that calls it off.
     let confirmed = annotation(&object.metadata, CONFIRM_ANNOTATION).filter(|_| object.spec == shop.spec);
-    let next = in_place::advance(shop, confirmed, plan, seen);
+    let next = restore::advance(shop, confirmed, plan, seen);
     status.restore = next.as_ref().map(|(it, _)| it.clone());
     if [&shop.restore, &status.restore].map(|it| Some(it.as_ref()?.phase))
         == [Phase::Stopping, Phase::Switching].map(Some)
@@ -35,7 +36,7 @@ pub fn fill(
     }
     let done = conditions.before(RESTORED).filter(|it| it.status == "True");
     let (pending, summary) = match (next, &shop.spec.restore_from) {
-        (Some((it, pending)), _) => (pending, in_place::summary(shop, &it, seen)),
+        (Some((it, pending)), _) => (pending, restore::summary(shop, &it, seen)),
         (None, Some(from)) => (
             backup::pending_in_new_shop(shop, seen).filter(|_| done.is_none()),
             format!("the shop was restored from {}", from.point),
@@ -45,7 +46,7 @@ pub fn fill(
     match pending {
         Some((reason, message)) => {
             conditions.set(RESTORED, "False", &reason, &message);
-            if in_place::is_closed(shop, seen) {
+            if restore::is_closed(shop, seen) {
                 status.message = format!("closed for a restore: {message}");
             }
         }

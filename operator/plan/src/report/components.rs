@@ -1,12 +1,12 @@
 //! A line for each component and shard, the columns of `kubectl get shop`, the release, and where the gateway answers.
 
 use super::Running;
-use crate::component::{observability, postgres};
+use crate::component::observability;
 use crate::health::Health;
 use crate::names;
 use crate::object::ComponentId;
 use crate::observed::Observed;
-use crate::policy::upgrade;
+use crate::operation::upgrade;
 use shop_api::ShopDeploymentStatus;
 use shop_api::status::{ComponentState, ComponentStatus};
 
@@ -28,7 +28,7 @@ pub fn fill(status: &mut ShopDeploymentStatus, running: Running, seen: &Observed
         .iter()
         .map(|database| u32::from(database.shards))
         .sum();
-    status.moves = postgres::moves::status(shop, &status.moves);
+    status.moves = crate::operation::moves::status(shop, &status.moves);
     status.shards = format!("{orders}/{}", shop.orders().shards);
     status.primaries = format!("{primaries}/{wanted}");
     status.services = format!(

@@ -4,7 +4,8 @@
 use super::Running;
 use crate::capacity::part;
 use crate::explain::{Sizing, kept};
-use crate::policy::template;
+use crate::operation::held_templates;
+use crate::template;
 use crate::{Inputs, Observed, names, pod};
 use shop_api::condition::VALID;
 use shop_api::status::{LastEdit, Restarts};
@@ -70,7 +71,7 @@ fn restarts(running: Running, seen: &Observed) -> Vec<Restarts> {
             .as_u64()
             .map_or(usize::MAX, |pods| pods as usize);
         let due = if running.shop.suspend || pods.known().is_some_and(Vec::is_empty) {
-            template::restarts_after_resuming(running.plan, object)
+            held_templates::restarts_after_resuming(running.plan, object)
         } else {
             outdated.take(staying).count() as u32
         };

@@ -2,7 +2,7 @@
 
 use super::Running;
 use super::conditions::Conditions;
-use crate::policy::certificates::given_name;
+use crate::certificates::given_name;
 use shop_api::condition::{ENCRYPTED, REPLACING_AUTHORITY, WAITING_FOR_ISSUER};
 
 pub fn set(Running { shop, plan, .. }: Running, conditions: &mut Conditions) {

@@ -3,8 +3,8 @@
 
 use super::Running;
 use super::conditions::Conditions;
-use crate::component::Database;
-use crate::policy::rollout;
+use crate::datastore::postgres::Database;
+use crate::operation::rollout;
 use shop_api::condition::RESTORED;
 use shop_api::operation::{OperationState, OperationStatus};
 use shop_api::{ShopDeploymentStatus, backup, moves};

@@ -65,7 +65,7 @@ fn set_accepted(name: &str, refused: Option<&Refused>, conditions: &mut Conditio
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::validate::Problem;
+    use crate::validation::Problem;
     use serde_json::json;
 
     #[test]

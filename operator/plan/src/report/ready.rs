@@ -5,7 +5,7 @@ use crate::decide::Refused;
 use crate::health::State;
 use crate::object::ComponentId;
 use crate::observed::{Observed, Seen, SyntheticOrder};
-use crate::policy::synthetic_order::{INTERVAL, is_on_order_path};
+use crate::operation::synthetic_order::{INTERVAL, is_on_order_path};
 use crate::task::SYNTHETIC_ORDER;
 use jiff::Timestamp;
 use shop_api::condition::{CHECKOUT_FAILS, Condition, SUSPENDED};

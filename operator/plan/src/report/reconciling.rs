@@ -47,7 +47,7 @@ fn stall(facts: &Facts) -> Option<(&'static str, String)> {
     if !problems.is_empty() {
         return Some(("PodCannotStart", problems.join("; ")));
     }
-    if let Some(why) = crate::component::postgres::moves::refusal(facts.running.shop) {
+    if let Some(why) = crate::operation::moves::refusal(facts.running.shop) {
         return Some(("MoveRefused", why));
     }
     if let Programming::Refused(why) = programmed::of(facts) {

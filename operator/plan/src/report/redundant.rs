@@ -3,7 +3,8 @@
 use super::Running;
 use super::conditions::Conditions;
 use super::ready::Facts;
-use crate::component::{Database, ENGINES, workload_status};
+use crate::component::{ENGINES, workload_status};
+use crate::datastore::postgres::Database;
 use crate::health::State;
 use crate::observed::Observed;
 use crate::shop::{Replicas, Service, ValidatedShop};

@@ -1,7 +1,7 @@
 //! Stories of a shop that grows out of its one process, and back: customers are served all the way.
 
 use super::{applied, everything, planned};
-use crate::component::View;
+use crate::datastore::View;
 use crate::fixtures::{datastores, pod, shop_of, tiny_shop};
 use crate::names;
 use crate::object::Plan;

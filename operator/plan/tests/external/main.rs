@@ -1,6 +1,7 @@
 //! Checks of what lies outside the compiled planner: the manifests of the crates, and the code that runs in pods.
 
 mod arrows;
+mod layers;
 mod membership;
 mod scripts;
 mod test_targets;

@@ -24,16 +24,17 @@ pub const TYPES: [&str; 12] = [
 pub const CONSTANTS: &str = "operator/api/src/condition.rs";
 
 /// The code that chooses reasons.
-const SOURCES: [&str; 5] = [
-    "operator/plan/src/component/postgres/backup",
-    "operator/plan/src/decide.rs",
-    "operator/plan/src/policy/autoscale",
+const SOURCES: [&str; 6] = [
+    "operator/plan/src/operation/backup",
+    "operator/plan/src/operation/restore.rs",
+    "operator/plan/src/assembly/decide.rs",
+    "operator/plan/src/operation/autoscale",
     "operator/plan/src/report",
     "operator/sentinel/src/backup/repository.rs",
 ];
 
 /// Literals in that code that look like reasons, but belong to Kubernetes, S3 or pgBackRest.
-const FOREIGN: [&str; 17] = [
+const FOREIGN: [&str; 20] = [
     "AmbiguousSelector",
     "AverageValue",
     "CryptoError",
@@ -42,9 +43,12 @@ const FOREIGN: [&str; 17] = [
     "FormatError",
     "HorizontalPodAutoscaler",
     "NoSuchBucket",
+    "PersistentVolumeClaim",
+    "Pod",
     "QuotaExceeded",
     "Resource",
     "ScalingActive",
+    "Secret",
     "StatefulSet",
     "StorageFull",
     "TooManyReplicas",

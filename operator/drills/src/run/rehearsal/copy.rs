@@ -10,7 +10,7 @@ use kube::{Api, Resource};
 use serde::Deserialize;
 use serde_json::{Value, from_value, json};
 use shop_api::ShopDeploymentStatus;
-use shop_plan::validate::ALL_IN_ONE;
+use shop_plan::names::ALL_IN_ONE;
 use shop_plan::{names, pod};
 use std::time::{Duration, Instant};
 use tokio::io::AsyncReadExt;

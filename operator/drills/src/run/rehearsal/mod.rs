@@ -14,7 +14,7 @@ use serde_json::Value;
 use shop_api::backup::Rehearsal;
 use shop_api::condition::{READY, RESTORED, RESTORING, VALID};
 use shop_api::drill::{FailoverDrillSpec, Run, Verdict};
-use shop_plan::component::postgres::backup::TOO_OLD;
+use shop_plan::operation::backup::TOO_OLD;
 pub use source::Source;
 use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};

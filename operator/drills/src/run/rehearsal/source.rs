@@ -10,8 +10,8 @@ use kube::api::ListParams;
 use kube::{Api, ResourceExt};
 use serde_json::{Value, json};
 use shop_contract::database::{self, ORDERS};
+use shop_plan::certificates::CLIENT;
 use shop_plan::component::storage::{self, ACCESS_KEY, AUTHORITY, SECRET_KEY};
-use shop_plan::policy::certificates::CLIENT;
 use shop_plan::{names, quantity};
 use std::collections::BTreeMap;
 

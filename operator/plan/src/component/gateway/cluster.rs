@@ -4,8 +4,8 @@
 
 use super::config::{self, seconds};
 use crate::names;
+use crate::names::ALL_IN_ONE;
 use crate::shop::{Service, ServicePolicy, ValidatedShop};
-use crate::validate::ALL_IN_ONE;
 use serde_json::{Value, json};
 use shop_contract::gateway::Endpoints;
 use shop_contract::service::ALL;

@@ -28,6 +28,7 @@ use super::common_objects::{self, Backends, Owner};
 use super::workload::deployment;
 use super::workload_status::{stateless, wanted};
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
+pub use crate::datastore::gateway::{NAME, View};
 use crate::digest::digest_of;
 use crate::health::{Health, State};
 use crate::names;
@@ -37,14 +38,12 @@ use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::api::rbac::v1::PolicyRule;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
-pub use programming::{Programming, View, degradations, lacks_next_key, programming, target};
+pub use programming::{Programming, degradations, lacks_next_key, programming, target};
 use shop_api::spec::{GatewayServiceType, IpFamilyPolicy};
 use shop_contract::gateway::{MADE_FOR, RESOURCES, VERSION};
 use shop_contract::port::{GATEWAY, GATEWAY_RATE_LIMIT, GATEWAY_TLS, SERVICE_ADMIN};
 pub use storefront::PATHS as STOREFRONT_PATHS;
 pub use tls::{PUBLIC_CERTIFICATE, PUBLIC_KEY};
-
-pub const NAME: &str = "gateway";
 
 /// The maximum number of Envoy's worker threads in a pod.
 pub const THREADS: u64 = 2;

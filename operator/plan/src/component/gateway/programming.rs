@@ -1,7 +1,8 @@
 //! Whether the gateway's pods have the planned configuration in force. Comes in: what their agents report.
 
 use super::NAME;
-use crate::component::{self, Target};
+use crate::datastore;
+use crate::datastore::Target;
 use crate::object::Object;
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
@@ -9,9 +10,6 @@ use crate::{names, pod};
 use shop_contract::gateway::{REPORT, Report, VERSION};
 use shop_contract::port::SERVICE_ADMIN;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// By pod, of those that have answered.
-pub type View = BTreeMap<String, Report>;
 
 /// Each text names a pod.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +43,7 @@ pub fn target(shop: &str, seen: &Observed) -> Option<(String, Target)> {
 
 /// Of the pods that get customers.
 fn reports<'a>(shop: &ValidatedShop, seen: &'a Observed) -> Vec<(&'a str, Option<&'a Report>)> {
-    let view = seen.datastore(&names::gateway(&shop.name), component::View::gateway);
+    let view = seen.datastore(&names::gateway(&shop.name), datastore::View::gateway);
     let pods = pod::pods_of(seen, NAME, NAME);
     let (Some(view), Some(pods)) = (view.known(), pods.known()) else {
         return Vec::new();

@@ -1,6 +1,5 @@
 //! The event stream: Kafka with its topics, logins and rights, which its members take from one file. See docs/events.md.
 
-use super::Volume;
 use super::fragment::env::{plain, secret};
 use super::fragment::passwords;
 use super::fragment::volume::PodVolumes;
@@ -12,7 +11,8 @@ use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Wave};
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
 use crate::task::SecretRef;
-use crate::validate::{Context, Problems};
+use crate::validation::{Context, Problems};
+use crate::volume::Volume;
 use k8s_openapi::api::core::v1::EnvVar;
 use serde_json::{Value, json};
 use shop_api::spec::Subscriber;
@@ -46,7 +46,7 @@ const DAY_MS: u64 = 86_400_000;
 
 pub struct Kafka(pub Settings);
 
-pub(super) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
+pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
     let spec = context.spec.kafka.as_ref()?;
     problems.between(
         "spec.kafka.retentionDays",

@@ -2,7 +2,7 @@
 
 use super::collector::STATUS;
 use super::{COLLECTOR, NAME, object_name};
-use crate::component::{Target, View};
+use crate::datastore::{Target, View};
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;

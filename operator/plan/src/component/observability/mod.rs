@@ -3,7 +3,6 @@
 //! See docs/decisions/observability.md.
 
 mod alertmanager;
-pub mod collector;
 mod collector_pod;
 mod engine;
 mod logs;
@@ -17,6 +16,7 @@ mod tests;
 use super::common_objects::Owner;
 use super::workload_status::stateless;
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
+pub use crate::datastore::observability::{Sampling, Settings, Store, collector};
 use crate::health::{Health, State};
 use crate::names;
 use crate::object::ComponentId;
@@ -24,7 +24,7 @@ use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub use engine::Engine;
 pub use metrics::RUNBOOKS;
-pub use settings::{Sampling, Settings, Store};
+pub(crate) use settings::validate;
 use shop_contract::port::{self, OTLP_HTTP};
 
 pub const NAME: &str = "observability";

@@ -1,69 +1,35 @@
 //! The section `spec.observability`, validated: what the user wrote over what the audience asks for.
 
 use super::{ALERTMANAGER, LOGS, METRICS, NAME, object_name};
+use crate::datastore::observability::{Sampling, Settings, Store, Stores};
 use crate::names;
-use crate::shop::{Bytes, Storage};
+use crate::shop::Bytes;
 use crate::topology::sizing::{GI, Tier, compute};
-use crate::validate::compute::{resources, storage};
-use crate::validate::{Context, Problems};
-use k8s_openapi::api::core::v1::ResourceRequirements;
-use serde::Serialize;
+use crate::validation::compute::{resources, storage};
+use crate::validation::{Context, Problems};
 use shop_api::spec::{self, EmailTls, ObservabilityMode};
 
 const FIELD: &str = "spec.observability";
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Settings {
-    pub collector_image: String,
-    pub collector_resources: ResourceRequirements,
-    /// `None`: there is no store for traces.
-    pub sampling: Option<Sampling>,
-    /// `None` with mode `external`.
-    pub embedded: Option<Stores>,
-}
-
-/// How many of 10,000 requests are traced.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Sampling {
-    pub checkouts: u16,
-    pub others: u16,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Stores {
-    pub metrics: Store,
-    pub logs: Store,
-    pub alertmanager: Store,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Store {
-    pub image: String,
-    pub volume: Storage,
-    pub resources: ResourceRequirements,
-}
-
-impl Settings {
-    /// `None` with mode `none`.
-    pub(in crate::component) fn validate(context: &Context, problems: &mut Problems) -> Option<Self> {
-        let spec = &context.spec.observability;
-        check_receivers(context, problems);
-        let embedded = match spec.mode {
-            ObservabilityMode::None => return None,
-            ObservabilityMode::Embedded => Some(stores(context, problems)),
-            ObservabilityMode::External => None,
-        };
-        let factor = factor(context.tier);
-        let sized = compute(50 * factor, 64 * factor, 192 * factor);
-        let field = format!("{FIELD}.collector.resources");
-        let is_traced = embedded.is_some() || spec.traces.otlp.is_some();
-        Some(Self {
-            collector_image: context.image(None, names::OPERATOR),
-            collector_resources: resources(context, &field, &spec.collector.resources, sized, problems).0,
-            sampling: is_traced.then(|| sampling(context, problems)),
-            embedded,
-        })
-    }
+/// `None` with mode `none`.
+pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
+    let spec = &context.spec.observability;
+    check_receivers(context, problems);
+    let embedded = match spec.mode {
+        ObservabilityMode::None => return None,
+        ObservabilityMode::Embedded => Some(stores(context, problems)),
+        ObservabilityMode::External => None,
+    };
+    let factor = factor(context.tier);
+    let sized = compute(50 * factor, 64 * factor, 192 * factor);
+    let field = format!("{FIELD}.collector.resources");
+    let is_traced = embedded.is_some() || spec.traces.otlp.is_some();
+    Some(Settings {
+        collector_image: context.image(None, names::OPERATOR),
+        collector_resources: resources(context, &field, &spec.collector.resources, sized, problems).0,
+        sampling: is_traced.then(|| sampling(context, problems)),
+        embedded,
+    })
 }
 
 /// Series and log lines grow with the pods of a shop, which are about this many times those of a small one.

@@ -6,11 +6,12 @@ use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::security;
 use crate::component::fragment::volume::PodVolumes;
-use crate::component::workload::{CLAIM, Pod, Stateful, stateful_set};
+use crate::component::workload::{Pod, Stateful, stateful_set};
 use crate::contract::{ComponentPlan, Rollout};
 use crate::names;
 use crate::observed::Observed;
 use crate::topology::placement;
+use crate::volume::CLAIM;
 use k8s_openapi::api::core::v1::{Container, PodSpec};
 use k8s_openapi::api::rbac::v1::PolicyRule;
 

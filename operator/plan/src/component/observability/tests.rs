@@ -2,10 +2,12 @@
 
 use super::collector::Status;
 use super::*;
-use crate::component::{View, targets};
+use crate::component::targets;
+use crate::datastore::View;
 use crate::fixtures::{datastores, deployment, empty_world, inputs, pod, shop_of};
 use crate::object::Object;
-use crate::validate::{ImmutableShape, validate};
+use crate::validate::validate;
+use crate::validation::ImmutableShape;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

@@ -9,7 +9,7 @@ use crate::names;
 use crate::object::ComponentId;
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
-use crate::validate::{Context, Problems};
+use crate::validation::{Context, Problems};
 use k8s_openapi::api::core::v1::EnvVar;
 use serde_json::json;
 use shop_contract::env::SEARCH_URL;
@@ -30,7 +30,7 @@ pub const ENGINE: Engine = Engine {
 
 pub struct OpenSearch(pub Settings);
 
-pub(super) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
+pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
     let spec = context.spec.opensearch.as_ref()?;
     if context.spec.kafka.is_none() {
         problems.add(

@@ -6,6 +6,7 @@
 use super::Shard;
 use super::parameters::{SHARED_BUFFERS, parameters};
 use super::{sentinel, shards};
+pub use crate::datastore::postgres::PATRONI_PORT;
 use crate::names;
 use crate::shop::Bytes;
 use serde::Serialize;
@@ -27,7 +28,6 @@ pub const DATA: &str = "/data";
 
 /// Names of a member's ports.
 pub const POSTGRES_PORT: &str = "postgres";
-pub const PATRONI_PORT: &str = "patroni";
 /// That of a pooler's.
 pub const POOLER_PORT: &str = "pgbouncer";
 pub const SOCKETS: &str = "/run/postgresql";
@@ -117,10 +117,7 @@ pub fn dynamic(shard: &Shard<'_>, memory: Bytes, disk: Bytes) -> Dynamic {
         parameters.insert("max_sync_workers_per_subscription".into(), "1".into());
     }
     if shard.shop.spec.backup.is_some() {
-        parameters.insert(
-            "archive_command".into(),
-            super::backup::settings::ARCHIVE_COMMAND.into(),
-        );
+        parameters.insert("archive_command".into(), super::backup::ARCHIVE_COMMAND.into());
     }
     Dynamic {
         ttl: 20,

@@ -1,5 +1,6 @@
 //! Passwords of the databases: keys of the shop's generated Secret.
 
+pub use crate::datastore::postgres::PATRONI_PASSWORD as PATRONI;
 use shop_contract::database;
 
 pub const SUPERUSER: &str = "postgres-superuser";
@@ -7,8 +8,6 @@ pub const REPLICATION: &str = "postgres-replication";
 pub const REWIND: &str = "postgres-rewind";
 /// Pauses poolers; no role of a database.
 pub const POOLER: &str = "postgres-pooler";
-/// Commands Patroni; no role of a database.
-pub const PATRONI: &str = "postgres-patroni";
 /// Reads statistics of servers and poolers. It locks nothing: the operator gives the role whatever password this is.
 pub const MONITOR: &str = "postgres-monitor";
 

@@ -1,8 +1,9 @@
 //! Postgres as the rest of the operator sees it.
 
-use super::view::{Cluster, Patroni, View};
 use super::{NAME, Postgres, account, client, credentials};
-use crate::component::{self, Target};
+use crate::datastore;
+use crate::datastore::Target;
+use crate::datastore::postgres::{Cluster, Patroni, View};
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
@@ -81,10 +82,10 @@ impl contract::Engine for Engine {
         (!cluster.members.is_empty()).then_some(Target::Postgres(cluster))
     }
 
-    fn healthy(&self, stateful_set: &StatefulSet) -> Option<component::View> {
+    fn healthy(&self, stateful_set: &StatefulSet) -> Option<datastore::View> {
         let instances = u32::try_from(stateful_set.spec.as_ref()?.replicas?).ok()?;
         let scope = stateful_set.metadata.name.as_deref()?;
-        Some(component::View::Postgres(View::healthy(scope, instances, 0)))
+        Some(datastore::View::Postgres(View::healthy(scope, instances, 0)))
     }
 
     fn exposure(&self, shop: &ValidatedShop, seen: &Observed) -> Option<String> {

@@ -4,26 +4,15 @@
 
 use super::size::{Size, table};
 use super::{CONTAINER, Database};
+use crate::datastore::postgres::{Floor, Floors};
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
 use crate::topology::sizing::tier;
-use crate::validate::ImmutableShape;
+use crate::validation::ImmutableShape;
 use crate::{pod, quantity};
 use k8s_openapi::api::core::v1::Pod;
-use serde::{Deserialize, Serialize};
 use shop_api::{ShopDeployment, spec};
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
-use std::collections::BTreeMap;
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Floor {
-    pub standbys: Option<u16>,
-    pub memory_bytes: Option<u64>,
-}
-
-/// By the name of the database.
-pub type Floors = BTreeMap<String, Floor>;
 
 /// What was recorded, and what the edit since the accepted spec would take away. Nothing is kept that a database never
 /// had, so a mistaken increase can be reverted.
@@ -63,25 +52,23 @@ pub(super) fn memory_of(pod: &Pod) -> Option<Bytes> {
     quantity::bytes(&given.find_map(|it| it.get("memory"))?.0).ok()
 }
 
-impl Floor {
-    /// Raises the defaults to this floor, and returns the part of the floor that still has an effect.
-    pub(super) fn raise(self, size: &mut Size, written: &spec::Database) -> Self {
-        let resources = &written.resources;
-        let has_memory = resources.limits.memory.is_some() || resources.requests.memory.is_some();
-        let floor = Self {
-            standbys: self
-                .standbys
-                .filter(|it| *it > size.replicas && written.replicas.is_none()),
-            memory_bytes: self
-                .memory_bytes
-                .filter(|it| *it > size.compute.memory_limit.0 && !has_memory),
-        };
-        size.replicas = floor.standbys.unwrap_or(size.replicas);
-        if let Some(memory) = floor.memory_bytes.map(Bytes) {
-            (size.compute.memory, size.compute.memory_limit) = (memory, memory);
-        }
-        floor
+/// Raises the defaults to a floor, and returns the part of the floor that still has an effect.
+pub(super) fn raise(floor: Floor, size: &mut Size, written: &spec::Database) -> Floor {
+    let resources = &written.resources;
+    let has_memory = resources.limits.memory.is_some() || resources.requests.memory.is_some();
+    let floor = Floor {
+        standbys: floor
+            .standbys
+            .filter(|it| *it > size.replicas && written.replicas.is_none()),
+        memory_bytes: floor
+            .memory_bytes
+            .filter(|it| *it > size.compute.memory_limit.0 && !has_memory),
+    };
+    size.replicas = floor.standbys.unwrap_or(size.replicas);
+    if let Some(memory) = floor.memory_bytes.map(Bytes) {
+        (size.compute.memory, size.compute.memory_limit) = (memory, memory);
     }
+    floor
 }
 
 /// The record for the accepted spec, unless nothing is kept.

@@ -3,14 +3,14 @@
 
 use super::config::{ENOUGH_SPACE, ROLE_LABEL};
 use super::pooler::Upstream;
-use super::view::{CAUGHT_UP, FAR_BEHIND, Member, View};
 use super::{NAME, Shard, tasks};
-use crate::component::claim_of;
 use crate::component::workload_status::{WorkloadStatus, only_rolls_out, services_exist, stateless};
+use crate::datastore::postgres::{CAUGHT_UP, FAR_BEHIND, Member, View};
 use crate::health::{Health, ShardStatus, State};
 use crate::observed::{Observed, Seen};
 use crate::pod;
 use crate::task::Task;
+use crate::volume::claim_of;
 
 pub fn health(shards: &[Shard<'_>], seen: &Observed) -> Health {
     let each: Vec<Health> = shards.iter().map(|shard| of_shard(shard, seen)).collect();

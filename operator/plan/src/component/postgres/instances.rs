@@ -4,15 +4,15 @@
 //! See docs/decisions/scale-down.md.
 
 use super::settings::MOST_STANDBYS;
-use super::view::{Member, Patroni, View};
-use super::{Shard, config, tasks};
-use crate::component::Volume;
+use super::{Shard, config};
 use crate::component::workload_status::{WorkloadStatus, existing_replicas};
+use crate::datastore::postgres::{Member, Patroni, View};
 use crate::names;
 use crate::observed::Observed;
 use crate::pod;
-use crate::policy::template;
 use crate::task::Task;
+use crate::template;
+use crate::volume::Volume;
 use k8s_openapi::api::core::v1::Pod;
 
 /// The instances to have now, and what has to happen before there can be fewer.
@@ -82,7 +82,7 @@ fn shrink(shard: &Shard<'_>, seen: &Observed, present: u32, wanted: u32) -> Resu
             "{}: switching over from {from} to {to} before removing {from}",
             shard.words()
         )),
-        switchover: Some(Task::from(tasks::Task::Switchover {
+        switchover: Some(Task::from(super::Task::Switchover {
             scope: shard.scope(),
             members: Patroni::all(&shard.scope(), seen),
             from,

@@ -2,17 +2,16 @@
 //! Comes in: the validated database and what was seen of its shards. Goes out: objects, tasks, health.
 
 mod account;
-pub mod backup;
+pub(crate) mod backup;
 mod client;
 mod config;
-mod credentials;
+pub(crate) mod credentials;
 mod engine;
 pub mod floor;
 mod handover;
 mod health;
 mod instances;
-pub mod moves;
-pub mod names;
+pub(crate) mod mover;
 mod objects;
 mod parameters;
 mod pg_settings;
@@ -20,18 +19,20 @@ mod pod;
 mod pooler;
 pub mod records;
 mod reload;
-mod rollout;
+pub(crate) mod rollout;
 pub(crate) mod sentinel;
-mod settings;
+pub(crate) mod settings;
 pub mod shards;
-mod size;
+pub(crate) mod size;
 mod tasks;
 #[cfg(test)]
 mod tests;
-mod view;
 
 use super::common_objects::Owner;
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
+pub use crate::datastore::postgres::{
+    Cluster, Contents, Database, Member, NAME, Patroni, Pooler, ShardId, Task, View, component, names,
+};
 use crate::health::Health;
 use crate::names::pod as pod_name;
 use crate::object::{ComponentId, Waiting};
@@ -43,21 +44,14 @@ pub use config::{
 };
 pub use credentials::{MONITOR as MONITOR_PASSWORD, PATRONI as PATRONI_PASSWORD};
 pub use engine::Engine;
+pub(crate) use health::health as health_of;
 use instances::instances;
 pub use pod::CONTAINER;
 use pooler::Upstream;
 #[cfg(test)]
 pub use rollout::rollout;
-pub(super) use settings::databases;
-pub use settings::{Database, Pooler};
-pub use shards::ShardId;
 use shop_contract::port::PGBOUNCER;
 use std::collections::BTreeSet;
-pub use tasks::Task;
-pub use view::{Cluster, Contents, Member, Patroni, View};
-
-/// Label value of everything here.
-pub const NAME: &str = "postgres";
 
 /// Patroni's roles, with the keys of their passwords.
 pub const OWN_ROLES: [(&str, &str); 3] = [
@@ -72,16 +66,11 @@ pub struct Postgres {
 }
 
 /// One shard of it, with all a builder needs.
-struct Shard<'a> {
-    shop: &'a ValidatedShop,
-    database: &'a Database,
-    id: ShardId,
+pub(crate) struct Shard<'a> {
+    pub shop: &'a ValidatedShop,
+    pub database: &'a Database,
+    pub id: ShardId,
     component: ComponentId,
-}
-
-/// The component of a database: `postgres/orders`.
-pub fn component(database: &str) -> ComponentId {
-    ComponentId(format!("{NAME}/{database}"))
 }
 
 impl Component for Postgres {
@@ -96,7 +85,6 @@ impl Component for Postgres {
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
         let mut plan = ComponentPlan::default();
         let database = shop.database(&self.database);
-        plan.objects = moves::objects(shop, database, seen);
         let has_ended = database.moving.as_ref().is_some_and(|it| it.has_ended());
         for shard in if has_ended {
             self.shards(shop)
@@ -160,24 +148,14 @@ impl Postgres {
 
     /// Those that serve.
     fn shards<'a>(&self, shop: &'a ValidatedShop) -> Vec<Shard<'a>> {
-        self.shards_of(shop, shop.database(&self.database))
+        Shard::all_of(shop, shop.database(&self.database))
     }
 
     fn all_shards<'a>(&self, shop: &'a ValidatedShop) -> Vec<Shard<'a>> {
         shop.database(&self.database)
             .sides()
-            .flat_map(|it| self.shards_of(shop, it))
+            .flat_map(|it| Shard::all_of(shop, it))
             .collect()
-    }
-
-    fn shards_of<'a>(&self, shop: &'a ValidatedShop, database: &'a Database) -> Vec<Shard<'a>> {
-        let shard = |id| Shard {
-            shop,
-            database,
-            id,
-            component: self.id(),
-        };
-        shards::ids(database).map(shard).collect()
     }
 
     /// Names of its pods, as many as there are to be now.
@@ -191,16 +169,26 @@ impl Postgres {
 }
 
 impl Shard<'_> {
-    fn scope(&self) -> String {
+    pub fn all_of<'a>(shop: &'a ValidatedShop, database: &'a Database) -> Vec<Shard<'a>> {
+        let shard = |id| Shard {
+            shop,
+            database,
+            id,
+            component: database.component(),
+        };
+        shards::ids(database).map(shard).collect()
+    }
+
+    pub fn scope(&self) -> String {
         names::scope(&self.shop.name, &self.id)
     }
 
-    fn label(&self) -> String {
+    pub fn label(&self) -> String {
         names::label(&self.id)
     }
 
-    fn view<'a>(&self, seen: &'a Observed) -> Seen<&'a View> {
-        seen.datastore(&self.scope(), super::View::postgres)
+    pub fn view<'a>(&self, seen: &'a Observed) -> Seen<&'a View> {
+        seen.datastore(&self.scope(), crate::datastore::View::postgres)
     }
 
     /// Owner of the database's pods and Services.
@@ -273,7 +261,7 @@ impl Shard<'_> {
     }
 
     /// `orders shard 1`, or just `catalog`.
-    fn words(&self) -> String {
+    pub fn words(&self) -> String {
         if self.database.shards > 1 || self.is_moving() {
             format!("{} shard {}", self.id.database, self.id.index)
         } else {
@@ -282,7 +270,7 @@ impl Shard<'_> {
     }
 
     /// Whether commits wait for a standby: there must be one.
-    fn synchronous(&self) -> bool {
+    pub fn synchronous(&self) -> bool {
         self.database.synchronous && self.database.replicas > 0
     }
 }

@@ -1,13 +1,14 @@
 //! The Kubernetes objects of one shard, besides its pooler.
 
-use super::backup::settings as backup;
+use super::backup;
 use super::config::{PATRONI_PORT, POSTGRES_PORT};
 use super::{Shard, config, names, pod};
 use crate::component::common_objects::{Backends, port_named};
-use crate::component::workload::{Stateful, claim_of, stateful_set};
+use crate::component::workload::{Stateful, stateful_set};
 use crate::names::{KEPT_ANNOTATIONS, LAYOUT_ANNOTATION};
 use crate::object::{Body, Object};
 use crate::observed::Observed;
+use crate::volume::claim_of;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use serde_json::json;
 use shop_api::moves::Layout;

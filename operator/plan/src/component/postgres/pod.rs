@@ -1,19 +1,20 @@
 //! The pod of one member: Patroni, which starts and stops Postgres as its child.
 //! See docs/decisions/interrupted-startup.md.
 
-use super::backup::settings as backup;
+use super::backup;
 use super::config::{self, DATA, FILE, FOLDER, PATRONI_PORT, POSTGRES_PORT, SCRIPTS, SOCKETS, START_SCRIPT};
 use super::pooler::{self, Upstream};
 use super::shards::{self, Ports};
-use super::view::CAUGHT_UP;
 use super::{Shard, credentials, names, reload, sentinel};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready_often, startup};
 use crate::component::fragment::volume::{self, PodVolumes};
 use crate::component::fragment::{env, passwords, security};
-use crate::component::workload::{CLAIM, Pod};
+use crate::component::workload::Pod;
+use crate::datastore::postgres::CAUGHT_UP;
 use crate::task::SecretRef;
 use crate::topology::placement;
+use crate::volume::CLAIM;
 use k8s_openapi::api::core::v1::{Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
 
 pub const PROGRAM: &str = "/usr/bin/patroni";

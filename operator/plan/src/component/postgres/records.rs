@@ -3,7 +3,7 @@
 use super::sentinel::Policy;
 use super::{ShardId, names};
 use crate::pod;
-use crate::policy::template::annotation;
+use crate::template::annotation;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Endpoints, Pod};
 use serde::{Deserialize, Serialize};

@@ -1,15 +1,15 @@
 //! What a rollout has to know of a shard: whether an instance may be missed, which one is the primary, and who takes over.
 
 use super::handover::is_stopping;
-use super::view::{Member, Patroni, View};
-use super::{config, pod, tasks};
-use crate::component;
+use super::{config, pod};
 use crate::contract::Rollout;
+use crate::datastore;
+use crate::datastore::postgres::{Member, Patroni, View};
 use crate::observed::{Observed, Seen};
 
 /// `instances`: how many the StatefulSet is to have. `synchronous`: commits are to wait for a standby.
 pub fn rollout(scope: &str, version: u16, instances: u32, synchronous: bool, seen: &Observed) -> Rollout {
-    let view = seen.datastore(scope, component::View::postgres);
+    let view = seen.datastore(scope, datastore::View::postgres);
     // An image with another major version has no such folder, and could not open the data.
     let versions = format!(
         "{} --version; {}/postgres --version",
@@ -33,7 +33,7 @@ pub fn rollout(scope: &str, version: u16, instances: u32, synchronous: bool, see
     }
 }
 
-pub(super) fn restart_blocker(scope: &str, instances: u32, synchronous: bool, view: &Seen<&View>) -> Option<String> {
+pub(crate) fn restart_blocker(scope: &str, instances: u32, synchronous: bool, view: &Seen<&View>) -> Option<String> {
     let view = match view {
         Seen::Known(view) => view,
         Seen::Absent => return Some(format!("{scope} has not answered yet")),
@@ -62,7 +62,7 @@ pub(super) fn restart_blocker(scope: &str, instances: u32, synchronous: bool, vi
 pub fn switchover(scope: &str, instances: u32, from: &str, view: &View, seen: &Observed) -> Option<crate::Task> {
     let stays = |member: &Member| crate::pod::ordinal(&member.name).is_some_and(|(_, ordinal)| ordinal < instances);
     let to = view.successor(|member| member.is_well() && stays(member) && !is_stopping(&member.name, seen))?;
-    let task = tasks::Task::Switchover {
+    let task = super::Task::Switchover {
         scope: scope.into(),
         // The primary itself is the first to be asked: only then does it act at once.
         members: Patroni::including_stopping(scope, seen),

@@ -2,40 +2,16 @@
 //! See docs/failover.md.
 
 use super::Database;
+pub use crate::datastore::postgres::FailoverPolicy as Policy;
 use crate::names::NAME;
 use crate::observed::Observed;
 use crate::pod;
-use crate::validate::Problems;
-use jiff::{SignedDuration, Timestamp};
-use serde::{Deserialize, Serialize};
+use crate::validation::Problems;
+use jiff::SignedDuration;
 use shop_api::rule::{AT_MOST_AN_HOUR, DETECTION_TOO_LONG, DETECTION_TOO_SHORT};
 use shop_api::spec::Failover;
 
 const FIELD: &str = "spec.policies.failover";
-
-/// Among Patroni's settings, which reach every member at once and outlast the operator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Policy {
-    /// The poolers, and a member.
-    voters: u16,
-    detection_milliseconds: i64,
-    pub cool_down_seconds: i64,
-    pub max_per_hour: u16,
-}
-
-impl Policy {
-    /// In words, if the sentinels' `failovers`, oldest first, have used up those of an hour.
-    pub fn exhaustion(&self, failovers: &[Timestamp], now: Timestamp) -> Option<String> {
-        let oldest = failovers.get(failovers.len().checked_sub(self.max_per_hour.into())?)?;
-        let until = oldest.checked_add(SignedDuration::from_hours(1)).ok()?;
-        (now < until).then(|| {
-            format!(
-                "until {until:.0} an unresponsive primary is replaced only when its lock expires: \
-                 {FIELD}.maxPerHour is reached"
-            )
-        })
-    }
-}
 
 /// Gives each database that can have it the policy.
 pub fn validate(spec: &Failover, databases: &mut [Database], problems: &mut Problems) {

@@ -1,20 +1,14 @@
 //! The section `spec.postgres`, validated: what the user wrote over what the audience asks for.
 
-use super::floor::Floor;
-use super::moves::{Move, Pending, Wish, image_name};
-use super::size::{Size, sizes};
-use super::{names, pg_settings, sentinel};
-use crate::object::ComponentId;
-use crate::shop::{Bytes, Storage};
+use super::pg_settings;
+use super::size::Size;
+use super::{Database, Pooler, floor};
+use crate::shop::Storage;
 use crate::topology::connections::{self, RESERVED};
-use crate::validate::{Context, Problems, compute};
-use k8s_openapi::api::core::v1::ResourceRequirements;
-use serde::Serialize;
-use shop_api::moves::Layout;
+use crate::validation::{Context, Problems, compute};
+use shop_api::moves::{Layout, VERSIONS};
 use shop_api::rule::RESERVED_PARAMETERS;
 use shop_api::spec;
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
-use std::collections::BTreeMap;
 
 pub const MOST_STANDBYS: u16 = 8;
 /// Server connections of one pooler beyond which Postgres only gets slower.
@@ -22,147 +16,35 @@ const USEFUL_CONNECTIONS: u32 = 40;
 /// Idle clients cost PgBouncer about 2 KiB each.
 const CLIENTS_PER_POOLER: u32 = 2000;
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Database {
-    /// `catalog`, `orders` or `payments`.
-    pub name: String,
-    pub image: String,
-    /// These four are its [`Layout`].
-    pub first: u16,
-    pub shards: u16,
-    pub version: u16,
-    pub revision: u16,
-    #[serde(skip)]
-    pub moving: Option<Box<Move>>,
-    #[serde(skip)]
-    pub pending: Option<Pending>,
-    #[serde(skip)]
-    pub floor: Floor,
-    /// Standbys beside the primary, per shard.
-    pub replicas: u16,
-    pub storage: Storage,
-    pub resources: ResourceRequirements,
-    /// What Postgres may count on: the memory limit, else the request. `shared_buffers` is a quarter of it.
-    pub memory: Bytes,
-    /// The user's postgresql.conf settings; none of them is one the operator sets itself.
-    pub parameters: BTreeMap<String, String>,
-    /// A commit waits for a standby.
-    pub synchronous: bool,
-    /// `None`: Patroni alone fails over.
-    pub failover: Option<sentinel::Policy>,
-    /// `max_connections` of each instance.
-    pub max_connections: u32,
-    pub pooler: Pooler,
-}
-
-/// PgBouncer in front of each shard's primary.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Pooler {
-    pub replicas: u16,
-    /// Connections one PgBouncer holds to Postgres (`default_pool_size`).
-    pub pool_size: u32,
-    /// Clients one PgBouncer accepts (`max_client_conn`).
-    pub max_clients: u32,
-    pub resources: ResourceRequirements,
-}
-
-impl Database {
-    pub fn layout(&self) -> Layout {
-        let Self {
-            first,
-            shards,
-            version,
-            revision,
-            ..
-        } = *self;
-        Layout {
-            first,
-            shards,
-            version,
-            revision,
-        }
-    }
-
-    /// Itself, and during a move the servers that do not serve.
-    pub fn sides(&self) -> impl Iterator<Item = &Self> {
-        [self].into_iter().chain(self.moving.as_ref().map(|it| &it.other))
-    }
-
-    /// Of the pods with this label `name`.
-    pub fn is_only_for_move(&self, label: &str) -> bool {
-        let is_of = |id| format!("{label}-").starts_with(&format!("{}-", names::label(&id)));
-        self.moving
-            .as_ref()
-            .is_some_and(|it| label == names::mover_label(&self.name) || super::shards::ids(&it.other).any(is_of))
-    }
-
-    pub fn component(&self) -> ComponentId {
-        super::component(&self.name)
-    }
-
-    /// Whether standbys answer reads that may lag: the catalogue's do, if there are several. A single one takes over
-    /// when the primary is lost, and nobody would be left to answer.
-    pub fn reads_standbys(&self) -> bool {
-        self.name == CATALOG && self.replicas > 1
+/// The key of a version's image among those of the installation.
+pub fn image_name(version: u16) -> String {
+    if version == VERSIONS[0] {
+        super::NAME.into()
+    } else {
+        format!("{}-{version}", super::NAME)
     }
 }
 
-pub(in crate::component) fn databases(context: &Context, problems: &mut Problems) -> Vec<Database> {
-    let spec = &context.spec.postgres;
-    let shards = spec
-        .orders
-        .shards
-        .map(|it| problems.between("spec.postgres.orders.shards", Some(it), it, (1, 256)));
-    let all = [
-        (CATALOG, &spec.catalog, None),
-        (ORDERS, &spec.orders.database, shards),
-        (PAYMENTS, &spec.payments, None),
-    ];
-    let mut databases = Vec::from_iter(all.into_iter().enumerate().map(|(position, (name, spec, shards))| {
-        let size = problems.bytes(
-            &format!("spec.postgres.{name}.storage.size"),
-            spec.storage.size.as_ref(),
-        );
-        let (wish, new) = (
-            Wish {
-                context,
-                name,
-                shards,
-                size,
-                spec,
-            },
-            sizes(context, shards)[position],
-        );
-        wish.resolve((new.shards, new.storage), problems, |layout, storage, problems| {
-            database(
-                &wish,
-                layout,
-                storage,
-                sizes(context, Some(layout.shards))[position],
-                problems,
-            )
-        })
-    }));
-    sentinel::validate(&context.spec.policies.failover, &mut databases, problems);
-    databases
-}
-
-fn database(wish: &Wish, layout: Layout, storage: Storage, mut size: Size, problems: &mut Problems) -> Database {
-    let (
-        Wish {
-            context, name, spec, ..
-        },
-        Layout {
-            first,
-            shards,
-            version,
-            revision,
-        },
-    ) = (*wish, layout);
+/// Validates the servers of one layout.
+pub(crate) fn database(
+    context: &Context,
+    name: &str,
+    spec: &spec::Database,
+    layout: Layout,
+    storage: Storage,
+    mut size: Size,
+    problems: &mut Problems,
+) -> Database {
+    let Layout {
+        first,
+        shards,
+        version,
+        revision,
+    } = layout;
     let field = format!("spec.postgres.{name}");
     let at = |part: &str| format!("{field}.{part}");
     let floor = context.shape.floors.get(name).copied().unwrap_or_default();
-    let floor = floor.raise(&mut size, spec);
+    let floor = floor::raise(floor, &mut size, spec);
     let replicas = problems.between(&at("replicas"), spec.replicas, size.replicas, (0, MOST_STANDBYS));
     if spec.synchronous == Some(true) && replicas == 0 {
         let rule = "needs replicas of at least 1: a commit waits for a standby";

@@ -2,40 +2,14 @@
 //! See docs/decisions/pod-addresses.md.
 
 use super::names;
-use super::settings::Database;
-use crate::component::View;
+use crate::datastore::View;
+pub use crate::datastore::postgres::{ShardId, ids};
 use crate::names::host;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
-use serde::{Deserialize, Serialize};
 use shop_contract::database::{CATALOG, PAYMENTS};
 use shop_contract::port;
 use shop_contract::shard_map::{Address, ShardMap};
-
-/// One database cluster: `catalog` or `payments` , or a shard of `orders`.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct ShardId {
-    pub database: String,
-    pub index: u16,
-}
-
-impl ShardId {
-    /// The shard of a database that has one.
-    pub fn only(database: &Database) -> Self {
-        Self {
-            database: database.name.clone(),
-            index: database.first,
-        }
-    }
-}
-
-/// Every shard of a database, in order.
-pub fn ids(database: &Database) -> impl Iterator<Item = ShardId> {
-    database.layout().indexes().map(move |index| ShardId {
-        database: database.name.clone(),
-        index,
-    })
-}
 
 /// Where the servers and poolers of one shard listen. No other shard of the shop has the same ports: after a restart of nodes an
 /// address may belong to another database's pod before everybody has heard of it, and whoever goes there must find nobody
@@ -98,7 +72,7 @@ pub fn map(shop: &ValidatedShop, seen: &Observed) -> Result<ShardMap, String> {
     let mut map = even_map(shop);
     let has_volumes = seen.claims.known().is_some_and(|it| !it.is_empty());
     let is_first = match shop.map_generation {
-        0 => !has_volumes && !super::backup::settings::guards_creation(shop),
+        0 => !has_volumes && !super::backup::guards_creation(shop),
         generation => generation == 1,
     };
     if is_first && orders.first == 0 && orders.moving.is_none() {
@@ -140,7 +114,7 @@ pub fn with_addresses(shop: &ValidatedShop, mut map: ShardMap) -> ShardMap {
 }
 
 /// Of the pooler and of the primary of a shard.
-pub(super) fn addresses(shop: &ValidatedShop, shard: &ShardId) -> (Address, Address) {
+pub(crate) fn addresses(shop: &ValidatedShop, shard: &ShardId) -> (Address, Address) {
     let at = |service: String, port| Address {
         host: host(&shop.namespace, &service),
         port,

@@ -5,7 +5,7 @@
 use crate::capacity::{ONE_THREAD, YEARS};
 use crate::shop::Bytes;
 use crate::topology::sizing::{Compute, GI, Tier, compute, volume};
-use crate::validate::Context;
+use crate::validation::Context;
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 
 #[derive(Clone, Copy, Debug)]

@@ -5,8 +5,9 @@ mod standby;
 
 use super::pooler::Upstream;
 use super::{Member, Postgres, Task, View, config, parameters::parameters};
-use crate::component::{self, DatastoreTask};
 use crate::contract::{Component, ComponentPlan};
+use crate::datastore;
+use crate::datastore::DatastoreTask;
 use crate::fixtures::{datastores, empty_world, pod, settled, shop, tiny_shop, without_image};
 use crate::health::State;
 use crate::observed::{Observed, Seen, TaskOutcome};
@@ -19,7 +20,7 @@ fn orders() -> Postgres {
 }
 
 fn set_view(seen: &mut Observed, scope: &str, view: View) {
-    datastores(seen).insert(scope.into(), Seen::Known(component::View::Postgres(view)));
+    datastores(seen).insert(scope.into(), Seen::Known(datastore::View::Postgres(view)));
 }
 
 /// The planned tasks.

@@ -14,7 +14,6 @@ use crate::health::{Health, State};
 use crate::names::{self, key};
 use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Waiting, Wave};
 use crate::observed::{Observed, Seen};
-use crate::policy::{certificates, passwords, rotate};
 use crate::shop::ValidatedShop;
 use shop_contract::shard_map::{FILE, ShardMap};
 
@@ -63,12 +62,8 @@ impl Component for Prerequisites {
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
-        let mut problems = certificates::problems(shop, seen);
-        problems.extend(passwords::problems(shop, seen));
-        problems.extend(rotate::problem(shop));
         match (&seen.shard_map, shards::map(shop, seen)) {
-            (Seen::Known(_), _) if problems.is_empty() => Health::new(State::Ready, "", 0, 0),
-            (Seen::Known(_), _) => Health::new(State::Degraded, problems.join("; "), 0, 0),
+            (Seen::Known(_), _) => Health::new(State::Ready, "", 0, 0),
             (Seen::Absent, Ok(_)) => Health::new(State::Progressing, "the shard map is not published yet", 0, 0),
             (Seen::Absent, Err(why)) if !shop.has_sold => Health::new(State::Progressing, why, 0, 0),
             (Seen::Absent, Err(why)) => Health::new(State::Unavailable, why, 0, 0),

@@ -1,15 +1,16 @@
 //! RabbitMQ as the rest of the operator sees it.
 
+use super::View;
 use super::tasks::{broker, majority};
-use super::view::View;
 use super::{ADMIN_PASSWORD, ERLANG_COOKIE, NAME, Ports, USER, USER_PASSWORD, object_name};
 use crate::component::fragment::env::{plain, secret};
 use crate::component::fragment::passwords::login;
 use crate::component::workload_status::existing_replicas;
-use crate::component::{self, Target};
+use crate::datastore;
+use crate::datastore::Target;
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
-use crate::policy::passwords;
+use crate::passwords;
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
 use crate::{contract, names, pod};
@@ -62,11 +63,11 @@ impl contract::Engine for Engine {
         Some(Target::RabbitMq(broker(shop, host, nodes, passwords::step(seen))))
     }
 
-    fn healthy(&self, stateful_set: &StatefulSet) -> Option<component::View> {
+    fn healthy(&self, stateful_set: &StatefulSet) -> Option<datastore::View> {
         let name = stateful_set.metadata.name.as_deref()?;
         let nodes = u32::try_from(stateful_set.spec.as_ref()?.replicas?).ok()?;
         let node = |ordinal| format!("rabbit@{}", names::pod(name, ordinal));
-        Some(component::View::RabbitMq(View {
+        Some(datastore::View::RabbitMq(View {
             running_nodes: (0..nodes).map(node).collect(),
             ..View::default()
         }))

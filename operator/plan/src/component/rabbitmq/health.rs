@@ -1,7 +1,7 @@
 //! How RabbitMQ does: it serves while a majority of its nodes runs and its topology is there.
 
+use super::View;
 use super::tasks::{majority, task};
-use super::view::View;
 use super::{NAME, view};
 use crate::component::workload_status::WorkloadStatus;
 use crate::health::{Health, State};

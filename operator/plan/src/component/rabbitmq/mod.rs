@@ -10,27 +10,24 @@ mod settings;
 mod tasks;
 #[cfg(test)]
 mod tests;
-mod view;
 
 use super::common_objects::{Backends, Owner, port};
 use super::workload::{Stateful, stateful_set};
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError, Rollout};
+pub use crate::datastore::rabbitmq::{Backlog, Broker, NAME, Settings, Task, View};
 use crate::health::Health;
 use crate::names;
 use crate::object::{ComponentId, Object, Waiting};
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub use engine::Engine;
-pub use settings::Settings;
+pub(crate) use settings::validate;
 use shop_contract::port::{
     AMQP, AMQP_TLS, RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_MANAGEMENT, RABBITMQ_MANAGEMENT_TLS, RABBITMQ_METRICS,
 };
 use shop_contract::service::Uses;
-pub use tasks::Task;
 pub(crate) use tasks::purge;
-pub use view::{Backlog, Broker, View};
 
-pub const NAME: &str = "rabbitmq";
 /// Administers through the management API; the operator's own.
 pub const ADMIN: &str = "operator";
 /// Of the services.

@@ -1,15 +1,15 @@
 //! How many nodes the broker has now. New ones start together and join by themselves. The last one is removed by the
 //! cluster, on request, and its pod goes when that is done. See docs/resizing.md.
 
+use super::View;
 use super::tasks::set_leaving;
-use super::view::View;
 use super::{object_name, view};
 use crate::component::leftover::leftovers;
 use crate::observed::Observed;
-use crate::policy::template;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
-use crate::validate::ImmutableShape;
+use crate::template;
+use crate::validation::ImmutableShape;
 use crate::{names, pod};
 use k8s_openapi::api::core::v1::Pod;
 use std::borrow::Cow;

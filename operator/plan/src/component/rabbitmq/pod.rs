@@ -7,11 +7,12 @@ use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready_often, startup};
 use crate::component::fragment::volume::{self, PodVolumes};
 use crate::component::fragment::{env, passwords, security};
-use crate::component::workload::{CLAIM, Pod};
+use crate::component::workload::Pod;
 use crate::names;
 use crate::object::Object;
 use crate::task::SecretRef;
 use crate::topology::placement;
+use crate::volume::CLAIM;
 use k8s_openapi::api::core::v1::{ConfigMapKeySelector, Container, EnvVar, EnvVarSource, PodSpec, Probe};
 use shop_contract::port::{RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_METRICS};
 

@@ -1,44 +1,14 @@
 //! When users and topology are made: after the start, and whenever something of them is seen missing.
 
-use super::view::Broker;
+use super::Broker;
+use super::Task;
 use super::{ADMIN_PASSWORD, NAME, USER_PASSWORD, object_name, view};
 use crate::component::workload_status::WorkloadStatus;
 use crate::names;
 use crate::observed::Observed;
-use crate::policy::passwords::Step;
+use crate::passwords::Step;
 use crate::shop::ValidatedShop;
-use crate::task::{SecretRef, Summary};
-use serde::{Deserialize, Serialize};
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Task {
-    /// Virtual host, users, permissions, policies, exchanges, queues and bindings.
-    EnsureTopology(Broker),
-    /// Empties all queues, for the restore that is named.
-    Purge(Broker, String),
-    /// Asks the cluster to remove the node of this pod, or none.
-    SetLeaving(Broker, Option<String>),
-}
-
-impl Task {
-    pub fn summary(&self) -> Summary {
-        match self {
-            Task::EnsureTopology(broker) => Summary {
-                secrets: vec![broker.admin_password.clone(), broker.user_password.clone()],
-                sets_passwords: true,
-                ..Summary::new("ensure_rabbitmq", &broker.host)
-            },
-            Task::SetLeaving(broker, _) => Summary {
-                secrets: vec![broker.admin_password.clone()],
-                ..Summary::new("resize_rabbitmq", &broker.host)
-            },
-            Task::Purge(broker, _) => Summary {
-                secrets: vec![broker.admin_password.clone()],
-                ..Summary::new("purge_rabbitmq", &broker.host)
-            },
-        }
-    }
-}
+use crate::task::SecretRef;
 
 /// `Err` says what is waited for.
 pub fn plan(shop: &ValidatedShop, seen: &Observed) -> Result<Option<crate::Task>, String> {

@@ -2,8 +2,8 @@
 
 use super::tasks::set_leaving;
 use super::{NAME, RabbitMq, View, config};
-use crate::component;
 use crate::contract::Component;
+use crate::datastore;
 use crate::fixtures::{datastores, empty_world, pod, settled, shop, shop_of};
 use crate::health::State;
 use crate::names;
@@ -26,7 +26,7 @@ fn running(shop: &ValidatedShop, nodes: u32) -> Observed {
 
 fn view(seen: &mut Observed) -> &mut View {
     match datastores(seen).get_mut("demo-rabbitmq") {
-        Some(Seen::Known(component::View::RabbitMq(view))) => view,
+        Some(Seen::Known(datastore::View::RabbitMq(view))) => view,
         other => panic!("the fixture shows the broker: {other:?}"),
     }
 }

@@ -1,15 +1,16 @@
 //! Redis as the rest of the operator sees it.
 
 use super::tasks::{server, shape};
-use super::view::{Cluster, View};
+use super::{Cluster, View};
 use super::{MONITOR_PASSWORD, NAME, PASSWORD, USER, object_name, password};
 use crate::component::fragment::env::{plain, secret};
 use crate::component::workload_status::existing_replicas;
-use crate::component::{self, Target};
+use crate::datastore;
+use crate::datastore::Target;
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
-use crate::validate::ImmutableShape;
+use crate::validation::ImmutableShape;
 use crate::{contract, names};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{EnvVar, Pod};
@@ -74,12 +75,12 @@ impl contract::Engine for Engine {
         }))
     }
 
-    fn healthy(&self, stateful_set: &StatefulSet) -> Option<component::View> {
+    fn healthy(&self, stateful_set: &StatefulSet) -> Option<datastore::View> {
         let meta = &stateful_set.metadata;
         let shards = meta.annotations.as_ref()?.get(names::SHARDS_ANNOTATION)?.parse().ok()?;
         let servers = u32::try_from(stateful_set.spec.as_ref()?.replicas?).ok()?;
         let view = View::healthy(meta.name.as_deref()?, shards, servers);
-        Some(component::View::Redis(view))
+        Some(datastore::View::Redis(view))
     }
 
     fn restart_order(&self) -> &'static str {

@@ -1,8 +1,8 @@
 //! How Redis does. While every slot is served it is at worst Degraded, whatever else is wrong.
 
 use super::servers::servers;
-use super::view::{SLOTS, View};
 use super::{NAME, object_name, view};
+use super::{SLOTS, View};
 use crate::component::workload_status::{WorkloadStatus, stateless};
 use crate::health::{Health, State};
 use crate::observed::{Observed, Seen};

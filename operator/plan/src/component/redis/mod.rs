@@ -11,11 +11,11 @@ mod settings;
 mod tasks;
 #[cfg(test)]
 mod tests;
-mod view;
 
 use super::common_objects::{Backends, Owner, port};
 use super::workload::{Stateful, stateful_set};
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
+pub use crate::datastore::redis::{Cluster, Member, NAME, SLOTS, Server, Settings, Shape, Task, View};
 use crate::health::Health;
 use crate::names;
 use crate::object::{ComponentId, Object, Waiting};
@@ -24,14 +24,11 @@ use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
 pub use engine::Engine;
 use servers::{progress, removed, servers};
-pub use settings::Settings;
+pub(crate) use settings::validate;
 use shop_contract::port::{FREE_SPACE, REDIS, REDIS_BUS};
 use shop_contract::service::Uses;
-pub use tasks::Task;
 pub(crate) use tasks::flush;
-pub use view::{Cluster, Member, SLOTS, Server, Shape, View};
 
-pub const NAME: &str = "redis";
 /// The ACL user of services, of replication and of the operator.
 pub const USER: &str = "shop";
 /// The key of its password in the shop's generated Secret.

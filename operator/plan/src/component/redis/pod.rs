@@ -7,9 +7,10 @@ use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::{PodVolumes, tell_free_space};
 use crate::component::fragment::{env, passwords, reload, security};
-use crate::component::workload::{CLAIM, Pod};
+use crate::component::workload::Pod;
 use crate::task::SecretRef;
 use crate::topology::placement;
+use crate::volume::CLAIM;
 use k8s_openapi::api::core::v1::{Container, ExecAction, Lifecycle, LifecycleHandler, PodSpec, Probe};
 use shop_contract::port::{REDIS, REDIS_BUS};
 

@@ -1,7 +1,7 @@
 //! What a rollout has to know of the servers: whether one may be missed, which are primaries, and who takes over from each.
 
-use super::tasks::{self, server};
-use super::view::{Member, View};
+use super::tasks::server;
+use super::{Member, View};
 use super::{object_name, password, view};
 use crate::contract::Rollout;
 use crate::observed::{Observed, Seen};
@@ -51,7 +51,7 @@ fn failover(shop: &ValidatedShop, seen: &Observed, view: &View, primary: &Member
             .find(|pod| pod::name(pod) == name)
             .and_then(|pod| server(pod))
     };
-    let task = tasks::Task::Failover {
+    let task = super::Task::Failover {
         stateful_set: object_name(&shop.name),
         from: address(primary.pod.as_deref()?)?,
         to: address(replica)?,

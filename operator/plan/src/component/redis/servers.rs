@@ -3,16 +3,16 @@
 //! server that stays.
 //! See docs/decisions/scale-down.md and docs/resizing.md.
 
-use super::tasks::{self, server};
-use super::view::{Member, SLOTS, View};
+use super::tasks::server;
+use super::{Member, SLOTS, View};
 use super::{NAME, object_name, password, view};
 use crate::component::leftover::{Leftover, leftovers};
 use crate::component::workload_status::{WorkloadStatus, existing_replicas};
 use crate::observed::Observed;
 use crate::pod;
-use crate::policy::template;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
+use crate::template;
 
 /// The servers to have now, and what has to happen before there can be fewer.
 #[derive(Debug, Default, PartialEq)]
@@ -101,7 +101,7 @@ fn shrink(shop: &ValidatedShop, seen: &Observed, present: u32) -> Result<Servers
             .and_then(|pod| server(pod))
             .ok_or_else(|| format!("pod {name} is not ready"))
     };
-    let failover = tasks::Task::Failover {
+    let failover = super::Task::Failover {
         stateful_set: object_name(&shop.name),
         from: address(primary)?,
         to: address(successor)?,

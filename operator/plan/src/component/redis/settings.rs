@@ -1,24 +1,11 @@
 //! The section `spec.redis`, validated: what the user wrote over what the audience asks for.
 
 use super::NAME;
-use crate::shop::{Bytes, Storage};
+use super::Settings;
+use crate::shop::Bytes;
 use crate::topology::sizing::{Compute, GI, Tier, compute};
-use crate::validate::{self, Context, Problems};
-use k8s_openapi::api::core::v1::ResourceRequirements;
-use serde::Serialize;
+use crate::validation::{self, Context, Problems};
 use shop_api::rule::SINGLE_OR_CLUSTER;
-
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Settings {
-    pub image: String,
-    /// 1: a single server without cluster mode.
-    pub shards: u16,
-    pub replicas: u16,
-    pub storage: Storage,
-    pub resources: ResourceRequirements,
-    /// `maxmemory` of each server.
-    pub max_memory: Bytes,
-}
 
 struct Size {
     shards: u16,
@@ -48,60 +35,49 @@ fn size(tier: Tier) -> Size {
     }
 }
 
-impl Settings {
-    pub fn cluster(&self) -> bool {
-        self.shards > 1
+pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Settings {
+    let (spec, size, set) = (
+        &context.spec.redis,
+        size(context.tier),
+        super::object_name(context.shop),
+    );
+    let existing = context.shape.get(&set, |shape| shape.shards);
+    let shards = spec.shards.or(existing).unwrap_or(size.shards);
+    if !(shards == 1 || (3..=100).contains(&shards)) {
+        let rule = "must be 1 (a single server) or between 3 and 100 (a cluster)";
+        problems.add("spec.redis.shards", shards, rule);
+    } else if existing.is_some_and(|existing| (existing == 1) != (shards == 1)) {
+        problems.add("spec.redis.shards", shards, SINGLE_OR_CLUSTER);
     }
-
-    /// Servers in all.
-    pub fn servers(&self) -> u32 {
-        u32::from(self.shards) * (1 + u32::from(self.replicas))
+    let sized = if shards == 1 { 0 } else { size.replicas };
+    let replicas = problems.between("spec.redis.replicas", spec.replicas, sized, (0, 4));
+    if shards == 1 && replicas > 0 {
+        let rule = "must be 0 when shards is 1: a single server has no replica";
+        problems.add("spec.redis.replicas", replicas, rule);
     }
-
-    pub(in crate::component) fn validate(context: &Context, problems: &mut Problems) -> Self {
-        let (spec, size, set) = (
-            &context.spec.redis,
-            size(context.tier),
-            super::object_name(context.shop),
-        );
-        let existing = context.shape.get(&set, |shape| shape.shards);
-        let shards = spec.shards.or(existing).unwrap_or(size.shards);
-        if !(shards == 1 || (3..=100).contains(&shards)) {
-            let rule = "must be 1 (a single server) or between 3 and 100 (a cluster)";
-            problems.add("spec.redis.shards", shards, rule);
-        } else if existing.is_some_and(|existing| (existing == 1) != (shards == 1)) {
-            problems.add("spec.redis.shards", shards, SINGLE_OR_CLUSTER);
-        }
-        let sized = if shards == 1 { 0 } else { size.replicas };
-        let replicas = problems.between("spec.redis.replicas", spec.replicas, sized, (0, 4));
-        if shards == 1 && replicas > 0 {
-            let rule = "must be 0 when shards is 1: a single server has no replica";
-            problems.add("spec.redis.replicas", replicas, rule);
-        }
-        let field = "spec.redis.resources";
-        let mut sized = context.for_peak(NAME, shards, size.compute).with_threads(1);
-        // Two thirds are `maxmemory`. In steps, because a change restarts it.
-        let needed = (context.demand.cached() * 1.5 / f64::from(shards.max(1))).min(1e12) as u64;
-        if needed > sized.memory_limit.0 {
-            sized.memory = Bytes(needed.next_power_of_two());
-            sized.memory_limit = sized.memory;
-        }
-        let (resources, memory) = validate::compute::resources(context, field, &spec.resources, sized, problems);
-        let written = problems.bytes("spec.redis.maxMemory", spec.max_memory.as_ref());
-        let max_memory = written.unwrap_or(Bytes(memory.0 / 3 * 2));
-        if max_memory > memory {
-            let rule = format!("must not exceed the memory limit {memory}");
-            problems.add("spec.redis.maxMemory", max_memory, rule);
-        }
-        let volume = context.shape.volume(&set);
-        let storage = validate::compute::storage("spec.redis.storage", &spec.storage, size.storage, volume, problems);
-        Self {
-            image: context.image(spec.image.as_ref(), NAME),
-            shards,
-            replicas,
-            storage,
-            resources,
-            max_memory,
-        }
+    let field = "spec.redis.resources";
+    let mut sized = context.for_peak(NAME, shards, size.compute).with_threads(1);
+    // Two thirds are `maxmemory`. In steps, because a change restarts it.
+    let needed = (context.demand.cached() * 1.5 / f64::from(shards.max(1))).min(1e12) as u64;
+    if needed > sized.memory_limit.0 {
+        sized.memory = Bytes(needed.next_power_of_two());
+        sized.memory_limit = sized.memory;
+    }
+    let (resources, memory) = validation::compute::resources(context, field, &spec.resources, sized, problems);
+    let written = problems.bytes("spec.redis.maxMemory", spec.max_memory.as_ref());
+    let max_memory = written.unwrap_or(Bytes(memory.0 / 3 * 2));
+    if max_memory > memory {
+        let rule = format!("must not exceed the memory limit {memory}");
+        problems.add("spec.redis.maxMemory", max_memory, rule);
+    }
+    let volume = context.shape.volume(&set);
+    let storage = validation::compute::storage("spec.redis.storage", &spec.storage, size.storage, volume, problems);
+    Settings {
+        image: context.image(spec.image.as_ref(), NAME),
+        shards,
+        replicas,
+        storage,
+        resources,
+        max_memory,
     }
 }

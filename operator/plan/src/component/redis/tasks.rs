@@ -1,74 +1,15 @@
 //! When the driver is asked to form or heal the cluster: never on a guess, and not while it is as it should be.
 
-use super::view::{Cluster, Server, Shape};
+use super::Task;
+use super::{Cluster, Server, Shape};
 use super::{NAME, password, view};
 use crate::component::workload_status::WorkloadStatus;
 use crate::observed::{Observed, Seen};
+use crate::passwords::Step;
 use crate::pod;
-use crate::policy::passwords::Step;
 use crate::shop::ValidatedShop;
-use crate::task::{Disruption, SecretRef, Summary};
 use k8s_openapi::api::core::v1::Pod;
-use serde::{Deserialize, Serialize};
 use shop_contract::port::REDIS;
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Task {
-    /// Form, join, heal: the driver compares these servers with what the cluster says and takes the next steps.
-    Ensure { stateful_set: String, cluster: Cluster },
-    /// Servers that started at an earlier step accept what is accepted at this one.
-    SetPasswords {
-        servers: Vec<Server>,
-        password: SecretRef,
-        step: Step,
-    },
-    /// Deletes all keys, for the restore that is named.
-    Flush {
-        servers: Vec<Server>,
-        password: SecretRef,
-        restore: String,
-    },
-    /// Makes a replica the primary of another's slots, before the pod of the present one is restarted or removed.
-    Failover {
-        stateful_set: String,
-        from: Server,
-        to: Server,
-        password: SecretRef,
-    },
-}
-
-impl Task {
-    pub fn summary(&self) -> Summary {
-        match self {
-            Task::Ensure { stateful_set, cluster } => Summary {
-                secrets: vec![cluster.password.clone()],
-                ..Summary::new("ensure_redis", stateful_set)
-            },
-            Task::SetPasswords { password, .. } => Summary {
-                secrets: vec![password.clone()],
-                sets_passwords: true,
-                ..Summary::new("set_redis_passwords", "")
-            },
-            Task::Flush { password, .. } => Summary {
-                secrets: vec![password.clone()],
-                ..Summary::new("flush_redis", "")
-            },
-            Task::Failover {
-                stateful_set,
-                from,
-                to,
-                password,
-            } => Summary {
-                secrets: vec![password.clone()],
-                disruption: Some(Disruption {
-                    datastore: Some(stateful_set.clone()),
-                    description: format!("failing over from {} to {}", from.pod, to.pod),
-                }),
-                ..Summary::new("redis_failover", &from.pod)
-            },
-        }
-    }
-}
 
 /// `servers` is how many there are to be now. `Err` says what is waited for.
 pub fn plan(shop: &ValidatedShop, seen: &Observed, servers: u32) -> Result<Option<Task>, String> {

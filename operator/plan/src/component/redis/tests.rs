@@ -1,8 +1,9 @@
 //! When the cluster is formed and healed, and that a serving cluster is never called unavailable.
 
 use super::{NAME, Redis, Task, View, config};
-use crate::component::{self, DatastoreTask};
 use crate::contract::{Component, ComponentPlan};
+use crate::datastore;
+use crate::datastore::DatastoreTask;
 use crate::fixtures::{datastores, empty_world, pod, settled, shop, shop_of, tiny_shop, without_image};
 use crate::health::State;
 use crate::names;
@@ -17,14 +18,14 @@ fn with_pods(shop: &ValidatedShop, mut seen: Observed) -> Observed {
 
 fn view(seen: &mut Observed) -> &mut View {
     match datastores(seen).get_mut("demo-redis") {
-        Some(Seen::Known(component::View::Redis(view))) => view,
+        Some(Seen::Known(datastore::View::Redis(view))) => view,
         other => panic!("the fixture shows the cluster: {other:?}"),
     }
 }
 
 fn set_view(seen: &mut Observed, view: Seen<View>) {
     let view = match view {
-        Seen::Known(view) => Seen::Known(component::View::Redis(view)),
+        Seen::Known(view) => Seen::Known(datastore::View::Redis(view)),
         Seen::Absent => Seen::Absent,
         Seen::Unknown(why) => Seen::Unknown(why),
     };

@@ -1,16 +1,16 @@
 //! Such an engine as the rest of the operator sees it.
 
-use crate::component::{self, Target};
+use super::Status;
+use crate::datastore;
+use crate::datastore::Target;
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
 use crate::{contract, names, pod};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{EnvVar, Pod};
-use serde::{Deserialize, Serialize};
 use shop_contract::port::SERVICE_ADMIN;
 use shop_contract::service::Uses;
-use std::collections::BTreeMap;
 
 pub struct Engine {
     pub name: &'static str,
@@ -22,18 +22,6 @@ pub struct Engine {
     pub least_memory: Bytes,
     /// What the shop does then, in words.
     pub while_away: &'static str,
-}
-
-/// By pod, of those that answer.
-pub type View = BTreeMap<String, Status>;
-
-/// What a member says of its cluster.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Status {
-    pub serves: bool,
-    pub problem: Option<String>,
-    pub restart_blocker: Option<String>,
 }
 
 impl contract::Engine for Engine {
@@ -81,7 +69,7 @@ impl contract::Engine for Engine {
         Some(Target::SelfManaged(pods.iter().filter_map(url).collect()))
     }
 
-    fn healthy(&self, set: &StatefulSet) -> Option<component::View> {
+    fn healthy(&self, set: &StatefulSet) -> Option<datastore::View> {
         let (name, nodes) = (
             set.metadata.name.as_deref()?,
             set.spec.as_ref()?.replicas?.unsigned_abs(),
@@ -95,7 +83,7 @@ impl contract::Engine for Engine {
                 },
             )
         };
-        Some(component::View::SelfManaged((0..nodes).map(well).collect()))
+        Some(datastore::View::SelfManaged((0..nodes).map(well).collect()))
     }
 
     fn restart_order(&self) -> &'static str {

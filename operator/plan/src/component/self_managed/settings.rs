@@ -1,24 +1,13 @@
 //! Its section of the spec, validated: what the user wrote over what the audience asks for.
 
-use super::Engine;
-use crate::shop::{Bytes, Storage};
+use super::{Engine, Settings};
+use crate::shop::Bytes;
 use crate::topology::sizing::{GI, Tier, compute};
-use crate::validate::{self, Context, Problems};
-use k8s_openapi::api::core::v1::ResourceRequirements;
-use serde::Serialize;
+use crate::validation::{self, Context, Problems};
 use shop_api::spec::Members;
 
 /// Beyond it Java's pointers take twice the room.
 const MOST_HEAP_MIB: u64 = 30 * 1024;
-
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Settings {
-    pub image: String,
-    pub nodes: u16,
-    pub storage: Storage,
-    pub resources: ResourceRequirements,
-    pub heap_mib: u64,
-}
 
 impl Engine {
     pub(in crate::component) fn validate(
@@ -57,7 +46,7 @@ impl Engine {
         }
         let sized = compute(cpu, memory, memory);
         let (resources, limit) =
-            validate::compute::resources(context, &field("resources"), &spec.resources, sized, problems);
+            validation::compute::resources(context, &field("resources"), &spec.resources, sized, problems);
         if limit < self.least_memory {
             problems.add(
                 field("resources.limits.memory"),
@@ -65,7 +54,7 @@ impl Engine {
                 format!("must be at least {}", self.least_memory),
             );
         }
-        let storage = validate::compute::storage(
+        let storage = validation::compute::storage(
             &field("storage"),
             &spec.storage,
             Bytes(volume * GI),

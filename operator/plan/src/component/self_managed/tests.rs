@@ -1,8 +1,10 @@
 use super::*;
 use crate::component::{self, kafka};
+use crate::datastore;
 use crate::fixtures::{datastores, deployment, empty_world, inputs, pod, settled, shop_of};
-use crate::policy::synthetic_order::is_on_order_path;
-use crate::validate::{ImmutableShape, Shape, validate};
+use crate::operation::synthetic_order::is_on_order_path;
+use crate::validate::validate;
+use crate::validation::{ImmutableShape, Shape};
 
 /// Of the only engine in this spec, whose three pods are ready.
 fn planned(name: &str, section: &str, change: impl FnOnce(&mut View)) -> (ComponentPlan, Health) {
@@ -15,7 +17,7 @@ fn planned(name: &str, section: &str, change: impl FnOnce(&mut View)) -> (Compon
             .map(|it| pod("demo", name, name, &format!("demo-{name}-{it}")))
             .collect(),
     );
-    let Some(Seen::Known(component::View::SelfManaged(view))) = datastores(&mut seen).get_mut(&format!("demo-{name}"))
+    let Some(Seen::Known(datastore::View::SelfManaged(view))) = datastores(&mut seen).get_mut(&format!("demo-{name}"))
     else {
         panic!("it has a view")
     };

@@ -1,6 +1,7 @@
 //! The pod of one program. That of a built-in service brings its tables up to date before it serves or works.
 
 use super::{Program, environment};
+use crate::certificates::CLIENT;
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
@@ -8,9 +9,8 @@ use crate::component::fragment::security;
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::workload::Pod;
 use crate::names;
-use crate::policy::certificates::CLIENT;
+use crate::names::ALL_IN_ONE;
 use crate::topology::placement;
-use crate::validate::ALL_IN_ONE;
 use k8s_openapi::api::core::v1::{Container, PodSpec};
 use shop_contract::port::SERVICE_ADMIN;
 use shop_contract::service::Uses;

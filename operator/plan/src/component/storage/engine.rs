@@ -3,8 +3,9 @@
 use super::NAME;
 use super::settings::REGION;
 use super::tasks::own_endpoint;
-use super::view::{Store, View};
-use crate::component::{self, Target};
+use super::{Store, View};
+use crate::datastore;
+use crate::datastore::Target;
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
@@ -55,8 +56,8 @@ impl contract::Engine for Engine {
         }))
     }
 
-    fn healthy(&self, _: &StatefulSet) -> Option<component::View> {
-        Some(component::View::Storage(View::default()))
+    fn healthy(&self, _: &StatefulSet) -> Option<datastore::View> {
+        Some(datastore::View::Storage(View::default()))
     }
 
     fn restart_order(&self) -> &'static str {

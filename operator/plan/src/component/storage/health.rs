@@ -1,9 +1,9 @@
 //! How the object store does: it serves while each bucket opens with its key. An external one is looked at once, when its
 //! buckets are looked for, and not watched.
 
-use super::settings::{Server, Settings};
 use super::tasks::task;
 use super::{NAME, object_name, view};
+use super::{Server, Settings};
 use crate::component::workload_status::stateless;
 use crate::health::{Health, State};
 use crate::observed::{Observed, Seen};

@@ -9,11 +9,13 @@ mod settings;
 mod tasks;
 #[cfg(test)]
 mod tests;
-mod view;
 
 use super::common_objects::{Backends, Owner, port};
 use super::workload::{Stateful, stateful_set};
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError, Rollout};
+pub use crate::datastore::storage::{
+    ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Server, Settings, Store, Task, View, secret_key,
+};
 use crate::health::Health;
 use crate::names;
 use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Waiting, Wave};
@@ -21,11 +23,10 @@ use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub(super) use client::pictures;
 pub use engine::Engine;
-pub use settings::{REGION, Server, Settings};
+pub use settings::REGION;
+pub(crate) use settings::validate;
 use shop_contract::port::{FREE_SPACE, STORAGE};
 use shop_contract::service::Uses;
-pub use tasks::Task;
-pub use view::{ACCESS_KEY, AUTHORITY, Keys, ROOT, SECRET_KEY, Store, View, secret_key};
 
 pub const NAME: &str = "storage";
 
@@ -68,8 +69,7 @@ impl Component for Storage {
     }
 
     fn listeners(&self, shop: &ValidatedShop) -> Vec<Listener> {
-        let backups =
-            super::postgres::backup::settings::uses_own_store(shop).then_some([Caller::Databases, Caller::Rehearsals]);
+        let backups = super::postgres::backup::uses_own_store(shop).then_some([Caller::Databases, Caller::Rehearsals]);
         let pictures = pictures(shop).map(|_| [Caller::Gateway, Caller::UsersOf(Uses::Pictures)]);
         vec![
             Listener::new(

@@ -1,14 +1,15 @@
 //! The pod of the server.
 
-use super::view::{ROOT, secret_key};
 use super::{NAME, object_name};
+use super::{ROOT, secret_key};
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, reload, security};
-use crate::component::workload::{CLAIM, Pod};
+use crate::component::workload::Pod;
 use crate::topology::placement;
+use crate::volume::CLAIM;
 use k8s_openapi::api::core::v1::{Container, PodSpec, ResourceRequirements};
 use serde_json::json;
 use shop_contract::port::{FREE_SPACE, STORAGE};

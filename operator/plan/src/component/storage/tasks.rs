@@ -1,31 +1,14 @@
 //! When access keys and buckets are made: once the server is ready, and whenever one is seen missing.
 
-use super::settings::{Server, Settings};
-use super::view::{Keys, Store};
+use super::Task;
+use super::{Keys, Store};
 use super::{NAME, object_name, view};
+use super::{Server, Settings};
 use crate::component::workload_status::WorkloadStatus;
 use crate::names;
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
-use crate::task::Summary;
-use serde::{Deserialize, Serialize};
 use shop_contract::port::STORAGE;
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Task {
-    /// Makes what is missing; takes nothing away.
-    EnsureBuckets(Store),
-}
-
-impl Task {
-    pub fn summary(&self) -> Summary {
-        let Task::EnsureBuckets(store) = self;
-        Summary {
-            secrets: store.secrets(),
-            ..Summary::new("ensure_buckets", &store.endpoint)
-        }
-    }
-}
 
 /// `Err` says what is waited for.
 pub fn plan(shop: &ValidatedShop, settings: &Settings, seen: &Observed) -> Result<Option<crate::Task>, String> {

@@ -2,13 +2,15 @@
 
 use super::{Keys, NAME, Server, Settings, Storage, Store, Task};
 use crate::accepted::AcceptedSpec;
-use crate::component::{self, DatastoreTask, Target, View};
+use crate::component;
 use crate::contract::{Component, ComponentPlan};
+use crate::datastore::{DatastoreTask, Target, View};
 use crate::fixtures::{datastores, deployment, empty_world, inputs, pod, settled, shop_of};
 use crate::health::State;
 use crate::observed::{Observed, Seen, TaskOutcome};
 use crate::shop::ValidatedShop;
-use crate::validate::{ImmutableShape, validate};
+use crate::validate::validate;
+use crate::validation::ImmutableShape;
 use crate::{Object, check};
 
 const OWN: &str = "storage: {buckets: [images]}";

@@ -1,7 +1,7 @@
 //! A refused spec is told in full, while the shop runs on and is judged by its orders.
 
 use super::*;
-use crate::validate::Problem;
+use crate::validation::Problem;
 
 fn invalid() -> Refused {
     let problem = |field: &str| Problem {

@@ -80,7 +80,7 @@ pub fn run(place: &Place, flags: &Bench) -> Result<()> {
         kube,
         generator: load::program(place)?,
         server: is_own.then(|| load::binary(place, "shop-server")).transpose()?,
-        model: place.checkout.join("operator/plan/src/capacity/measured.json"),
+        model: place.checkout.join("operator/plan/src/model/capacity/measured.json"),
         arguments,
     };
     match (&flags.before, &flags.after) {

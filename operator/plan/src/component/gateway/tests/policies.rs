@@ -1,8 +1,8 @@
 //! Policies, tokens, and how far a change has come. What Envoy makes of them is in the promise `custom_service`.
 
 use super::super::{Gateway, Programming, authorization, cluster, programming};
-use crate::component::View;
 use crate::contract::Component;
+use crate::datastore::View;
 use crate::fixtures::{datastores, empty_world, pod, shop, shop_of};
 use crate::health::State;
 use crate::observed::{Observed, Seen};

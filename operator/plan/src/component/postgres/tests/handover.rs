@@ -3,9 +3,9 @@
 use super::super::handover::handover;
 use super::super::health::why_no_ready_primary;
 use super::{View, set_view};
-use crate::component::DatastoreTask;
 use crate::component::postgres::Task;
 use crate::component::workload_status::WorkloadStatus;
+use crate::datastore::DatastoreTask;
 use crate::fixtures::{datastores, empty_world, pod, stranded, without_image};
 use crate::observed::{Observed, Seen, TaskOutcome};
 use k8s_openapi::api::core::v1::Pod;

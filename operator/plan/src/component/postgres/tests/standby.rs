@@ -2,7 +2,7 @@
 //! every commit.
 
 use super::*;
-use crate::component::postgres::view::FAR_BEHIND;
+use crate::datastore::postgres::FAR_BEHIND;
 use crate::fixtures::shop_of;
 use crate::shop::Bytes;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;

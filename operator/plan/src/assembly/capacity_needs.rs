@@ -1,0 +1,180 @@
+//! Compares what the planned workloads request with what the audience needs of each of them.
+
+use crate::capacity::print::{bytes, number};
+use crate::capacity::{BROKER_NODES, Capacity, Demand, MEASURED, Need, ONE_THREAD, Part, Resource, YEARS, figures};
+use crate::component::{gateway, postgres, rabbitmq, redis, service};
+use crate::datastore::View;
+use crate::datastore::postgres::Database;
+use crate::observed::Observed;
+use crate::shop::{Replicas, ValidatedShop};
+use crate::topology::{connections, sizing};
+use crate::volume::size_field;
+
+pub fn capacity(shop: &ValidatedShop, parts: Vec<Part>, seen: &Observed) -> Capacity {
+    Capacity {
+        size: sizing::tier(&shop.spec.audience).name(),
+        demand: figures(&shop.spec.audience),
+        needs: needs(shop, &parts, seen),
+        connections: connections::budgets(shop),
+        cost: shop.prices.as_ref().ok().map(|prices| prices.cost(shop, &parts)),
+        cost_problem: shop.prices.clone().err(),
+        parts,
+    }
+}
+
+fn needs(shop: &ValidatedShop, parts: &[Part], seen: &Observed) -> Vec<Need> {
+    let demand = &Demand::of(&shop.spec.audience);
+    let reserved = parts.iter().filter(|_| sizing::reserves_cpu(&shop.spec));
+    let cpu = reserved.filter_map(|part| cpu(shop, part, demand));
+    let volumes = shop
+        .datastores
+        .databases
+        .iter()
+        .map(|it| volume(shop, it, demand, seen));
+    cpu.chain(volumes)
+        .chain([cache(shop, demand), queues(shop, demand)])
+        .collect()
+}
+
+fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
+    let work = *MEASURED.cpu.get(&part.name)?;
+    let section = part.component.0.replace("service/", "services.").replace('/', ".");
+    let mut way_out = format!("raise spec.{section}.resources.requests.cpu");
+    // When more CPU would be of no use.
+    let mut beyond = "divide the audience among several shops".to_owned();
+    // Among how many pods the work is shared, and what one can use.
+    let (sharing, most) = match part.component.0.split('/').next()? {
+        postgres::NAME if part.volume_bytes > 0 => (part.shards, u64::MAX),
+        postgres::NAME => {
+            way_out.clone_from(&beyond);
+            ((part.pods - part.shards).max(part.shards), ONE_THREAD)
+        }
+        redis::NAME => (shop.datastores.redis.shards.into(), ONE_THREAD),
+        rabbitmq::NAME => (BROKER_NODES.into(), u64::MAX),
+        gateway::NAME | service::NAME => {
+            let scaled = shop.scaled(&part.name)?;
+            let is_fixed = matches!(scaled.replicas, Replicas::Fixed(_));
+            let count = if is_fixed {
+                "replicas"
+            } else {
+                "autoscaling.maxReplicas"
+            };
+            beyond = format!("raise {}.{count}", scaled.field);
+            way_out = format!("{way_out} or {}.{count}", scaled.field);
+            (
+                part.max_pods,
+                if part.name == gateway::NAME {
+                    gateway::THREADS * ONE_THREAD
+                } else {
+                    u64::MAX
+                },
+            )
+        }
+        _ => return None,
+    };
+    let (share, has) = (
+        demand.peak.times(work) / f64::from(sharing),
+        part.millicores_now.min(most) as f64,
+    );
+    let terms = [
+        ("requests", work.request),
+        ("checkouts", work.checkout),
+        ("log-ins", work.login),
+    ];
+    let terms = terms.iter().filter(|(_, millis)| *millis > 0.0);
+    let terms = Vec::from_iter(terms.map(|(name, millis)| format!("{name} × {} ms", number(*millis))));
+    let load = (!terms.is_empty()).then(|| format!(" + ({}) / {sharing}", terms.join(" + ")));
+    Some(Need {
+        part: part.name.clone(),
+        resource: Resource::Cpu,
+        needs: work.rest + share,
+        has,
+        days_left: demand.days_to_grow(share, has - work.rest),
+        is_unseen: false,
+        formula: format!("{}m at rest{}", number(work.rest), load.unwrap_or_default()),
+        why: format!(
+            "at today's peak a pod needs {:.0}m of CPU and is guaranteed {has}m{}",
+            work.rest + share,
+            if work.rest + share < has {
+                ", but the audience grows"
+            } else {
+                ""
+            }
+        ),
+        way_out: if part.millicores_now < part.millicores && part.millicores.min(most) as f64 >= work.rest + share {
+            format!("it gets {}m when it restarts", part.millicores)
+        } else if part.millicores < most {
+            way_out
+        } else {
+            beyond
+        },
+    })
+}
+
+fn volume(shop: &ValidatedShop, database: &Database, demand: &Demand, seen: &Observed) -> Need {
+    let (name, shards, has) = (
+        &database.name,
+        f64::from(database.shards),
+        database.storage.size.0 as f64,
+    );
+    let free = |shard| {
+        let view = seen.datastore(&postgres::names::scope(&shop.name, &shard), View::postgres);
+        view.known()?.free_space
+    };
+    let free = Vec::from_iter(postgres::shards::ids(database).filter_map(free));
+    let without_orders = has - demand.stored(name, 0.0) / shards;
+    let least = free.iter().fold(without_orders, |least, free| least.min(*free as f64));
+    let why = if without_orders > 0.0 {
+        format!(
+            "the audience's orders add {} a day to",
+            bytes(demand.stored_a_day(name) / shards)
+        )
+    } else {
+        format!("the audience's products take {} of", bytes(demand.stored(name, 0.0)))
+    };
+    Need {
+        part: name.clone(),
+        resource: Resource::Volume,
+        needs: demand.stored(name, YEARS) / shards,
+        has,
+        days_left: Some(demand.days_to_fill(name, least * shards)),
+        is_unseen: free.len() < database.shards.into(),
+        formula: format!("{name} after {YEARS} years / {shards}"),
+        why: format!("{why} a volume of {}", database.storage.size),
+        way_out: format!("raise {}", size_field(&database.component())),
+    }
+}
+
+fn cache(shop: &ValidatedShop, demand: &Demand) -> Need {
+    let redis = &shop.datastores.redis;
+    let (needs, has) = (demand.cached() / f64::from(redis.shards), redis.max_memory.0 as f64);
+    Need {
+        part: redis::NAME.into(),
+        resource: Resource::Memory,
+        needs,
+        has,
+        days_left: demand.days_to_grow(needs, has),
+        is_unseen: false,
+        formula: format!("cached / {}", redis.shards),
+        why: format!("a server would cache {} and may use {}", bytes(needs), bytes(has)),
+        way_out: "raise spec.redis.maxMemory or spec.redis.resources.limits.memory".into(),
+    }
+}
+
+fn queues(shop: &ValidatedShop, demand: &Demand) -> Need {
+    let (needs, has) = (demand.queued(), shop.datastores.rabbitmq.storage.size);
+    Need {
+        part: rabbitmq::NAME.into(),
+        resource: Resource::Volume,
+        needs,
+        has: has.0 as f64,
+        days_left: demand.days_to_grow(needs, has.0 as f64),
+        is_unseen: false,
+        formula: "queued".into(),
+        why: format!(
+            "an hour of the audience's peak without workers takes {} of a volume of {has}",
+            bytes(needs)
+        ),
+        way_out: format!("raise {}", size_field(&rabbitmq::NAME.into())),
+    }
+}

@@ -1,1 +1,0 @@
-../../../../charts/shop-operator/files/prices.yaml

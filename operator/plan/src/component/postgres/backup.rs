@@ -1,0 +1,179 @@
+//! `spec.backup` and `spec.restoreFrom` as the file and the Secrets that `shop-sentinel backup` reads.
+
+use super::{Shard, names, shards};
+use crate::component::fragment::volume::PodVolumes;
+use crate::component::storage::{self, ACCESS_KEY, AUTHORITY, SECRET_KEY};
+use crate::shop::ValidatedShop;
+use serde_json::{Value, json};
+use shop_api::backup::Repository;
+use shop_api::spec::ExternalStorage;
+use shop_contract::database::CATALOG;
+
+pub const FILE: &str = "backup.json";
+/// Names of volumes, and their folders in /etc.
+const BACKUP: &str = "backup";
+const RESTORE: &str = "restore";
+const ENCRYPTION_KEY: &str = "encryption-key";
+
+/// It reaches all members at once, also those that wait for their restart or whose image lacks a program.
+/// pgBackRest takes no backup unless it finds its own name in it.
+pub const ARCHIVE_COMMAND: &str = "test ! -d /etc/backup || ! command -v pgbackrest > /dev/null \
+    || ! shop-sentinel backup version > /dev/null 2>&1 || shop-sentinel backup push %p";
+/// Shell that keeps the agent running.
+pub const BESIDE_MEMBER: &str = "while :; do nice shop-sentinel backup agent; sleep 5; done &";
+
+/// `None`: the shop's own server.
+fn store<'a>(shop: &'a ValidatedShop, repository: &'a Repository) -> Option<&'a ExternalStorage> {
+    repository
+        .store
+        .as_ref()
+        .or_else(|| shop.spec.storage.as_ref()?.external.as_ref())
+}
+
+pub fn endpoint(shop: &ValidatedShop, repository: &Repository) -> String {
+    store(shop, repository).map_or_else(|| storage::endpoint(shop), |it| it.endpoint.clone())
+}
+
+pub fn path(shop: &ValidatedShop, repository: &Repository) -> String {
+    repository
+        .path
+        .clone()
+        .unwrap_or_else(|| format!("/{}/{}", shop.namespace, shop.name))
+}
+
+pub fn place(shop: &ValidatedShop, repository: &Repository) -> String {
+    format!(
+        "{}/{}{}",
+        endpoint(shop, repository),
+        repository.bucket,
+        path(shop, repository)
+    )
+}
+
+/// Each with its volume and its field.
+pub fn repositories(shop: &ValidatedShop) -> impl Iterator<Item = (&'static str, &'static str, &Repository)> {
+    let backup = shop
+        .spec
+        .backup
+        .iter()
+        .map(|it| (BACKUP, "spec.backup", &it.repository));
+    backup.chain(
+        shop.spec
+            .restore_from
+            .iter()
+            .map(|it| (RESTORE, "spec.restoreFrom", &it.repository)),
+    )
+}
+
+/// Whether the original servers may start with other data than an empty database. The shop's own store is not checked,
+/// because it starts after the databases.
+pub fn guards_creation(shop: &ValidatedShop) -> bool {
+    repositories(shop).any(|(name, _, it)| name == RESTORE || store(shop, it).is_some())
+}
+
+pub fn uses_own_store(shop: &ValidatedShop) -> bool {
+    repositories(shop).any(|(.., it)| store(shop, it).is_none())
+}
+
+pub fn crontab(written: &Option<String>, default: &str) -> String {
+    format!("{} UTC", written.as_deref().unwrap_or(default))
+}
+
+/// The Secret with the keys of the store, and the name of the secret one.
+fn access(shop: &ValidatedShop, repository: &Repository) -> (String, String) {
+    let own = storage::secret_key(&storage::object_name(&shop.name), &repository.bucket);
+    store(shop, repository).map_or((own.secret, own.key), |it| {
+        (it.secret_ref.name.clone(), SECRET_KEY.into())
+    })
+}
+
+/// A database starts without them. Folders have their names, so that an old pod never uses its keys with new settings.
+pub(super) fn with_secrets(shard: &Shard<'_>, volumes: PodVolumes) -> PodVolumes {
+    let shop = shard.shop;
+    // The servers of a move begin empty.
+    repositories(shop)
+        .filter(|(name, ..)| *name == BACKUP || shard.database.first == 0)
+        .fold(volumes, |volumes, (name, _, it)| {
+            let (secret, key) = access(shop, it);
+            volumes
+                .optional_secret(
+                    &format!("{name}-store"),
+                    &secret,
+                    &[ACCESS_KEY, &key, AUTHORITY],
+                    &format!("/etc/{name}/store/{secret}"),
+                )
+                .optional_secret(
+                    &format!("{name}-key"),
+                    &it.key_secret_ref.name,
+                    &[ENCRYPTION_KEY],
+                    &format!("/etc/{name}/key/{}", it.key_secret_ref.name),
+                )
+        })
+}
+
+fn described(shard: &Shard<'_>, name: &str, repository: &Repository) -> Value {
+    let (shop, store) = (shard.shop, store(shard.shop, repository));
+    let (secret, key) = access(shop, repository);
+    let file = |folder, secret: &str, key: &str| {
+        json!([
+            format!("/etc/{name}/{folder}/{secret}/{key}"),
+            format!("key {key} of Secret {secret}")
+        ])
+    };
+    let mut described = json!({
+        "stanza": shard.label(),
+        "place": place(shop, repository),
+        "options": {
+            "repo1-s3-endpoint": endpoint(shop, repository),
+            "repo1-s3-region": store.and_then(|it| it.region.as_deref()).unwrap_or(storage::REGION),
+            "repo1-s3-bucket": repository.bucket,
+            "repo1-path": path(shop, repository),
+        },
+        "secrets": {
+            "repo1-s3-key-secret": file("store", &secret, &key),
+            "repo1-cipher-pass": file("key", &repository.key_secret_ref.name, ENCRYPTION_KEY),
+        },
+    });
+    if store.is_some() {
+        described["secrets"]["repo1-s3-key"] = file("store", &secret, ACCESS_KEY);
+        described["authorities"] = format!("/etc/{name}/store/{secret}/{AUTHORITY}").into();
+    } else {
+        described["options"]["repo1-s3-key"] = json!(repository.bucket);
+        described["authorities"] = shop_contract::tls::path(shop_contract::tls::AUTHORITIES).into();
+    }
+    described
+}
+
+pub(crate) fn file(shard: &Shard<'_>) -> Option<String> {
+    let shop = shard.shop;
+    repositories(shop).next()?;
+    let serving = shop.database(&shard.id.database);
+    let is_kept = !serving
+        .moving
+        .as_ref()
+        .is_some_and(|it| it.is_rehearsal_copy(serving, shard.database));
+    let backup = shop.spec.backup.as_ref().filter(|_| is_kept).map(|it| {
+        json!({
+            "repository": described(shard, BACKUP, &it.repository),
+            "full": crontab(&it.full_schedule, "0 2 * * Sun"),
+            "incremental": crontab(&it.incremental_schedule, "0 2 * * *"),
+            "retention_days": it.retention_days.unwrap_or(14),
+            "keeps_points": shard.id.database == CATALOG,
+        })
+    });
+    let restore = shop.spec.restore_from.as_ref().map(|it| {
+        let all = shop.datastores.databases.iter().flat_map(shards::ids);
+        json!({
+            "repository": described(shard, RESTORE, &it.repository),
+            "point": it.point,
+            "is_rehearsal": it.rehearsal,
+            "stanzas": Vec::from_iter(all.map(|id| names::label(&id))),
+        })
+    });
+    let mut file = json!({"backup": backup, "restore": restore});
+    // The servers of a move join the existing backups.
+    if guards_creation(shop) && shard.database.first == 0 {
+        file["guards_creation"] = json!(true);
+    }
+    Some(format!("{file:#}"))
+}

@@ -1,0 +1,1 @@
+../../../../../charts/shop-operator/files/prices.yaml

@@ -1,0 +1,209 @@
+//! Sizes, warnings and sums, and that the documentation has the same.
+
+use super::print::{money, number};
+use super::*;
+use crate::datastore::View;
+use crate::fixtures::{datastores, deployment, empty_world, inputs, settled, shop_of};
+use crate::observed::Observed;
+use crate::shop::ValidatedShop;
+use crate::validate::validate;
+use crate::validation::ImmutableShape;
+use crate::{Seen, plan};
+use proptest::prelude::*;
+use shop_api::ShopDeployment;
+
+const DESIGN: &str = "audience: {dailyActiveUsers: 10M, ordersPerDay: 5M, products: 500M}";
+const PRICES: &str = "{name: Ours, date: 2026-01-01, currency: EUR, cpuCoreHour: 1, memoryGiBHour: 2, volumeGiBMonth: 3, loadBalancerHour: 4, egressGiB: 0}";
+
+fn of(shop: &ValidatedShop) -> Capacity {
+    plan(shop, &empty_world()).unwrap().capacity
+}
+
+fn read(path: &str) -> String {
+    std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR"))).expect(path)
+}
+
+fn problems(spec: &str) -> String {
+    let problems = validate(&deployment(spec), &inputs(), &ImmutableShape::default()).err();
+    Vec::from_iter(problems.iter().flatten().map(ToString::to_string)).join("; ")
+}
+
+#[test]
+fn the_reference_design_is_explained() {
+    insta::assert_snapshot!(of(&shop_of(DESIGN)).to_string());
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(12))]
+
+    #[test]
+    fn up_to_the_design_an_audience_alone_gives_enough(users in 3.0..7.0, orders in 0.01..0.5, products in 1.0..8.7) {
+        let [users, products] = [users, products].map(|power| 10_f64.powf(power));
+        let spec = format!("audience: {{dailyActiveUsers: {users:.0}, ordersPerDay: {:.0}, products: {products:.0}}}", users * orders);
+        prop_assert_eq!(of(&shop_of(&spec)).warnings(), [""; 0]);
+    }
+}
+
+#[test]
+fn a_request_counts_only_once_the_pods_have_it() {
+    let pod = crate::fixtures::pod("demo", "postgres", "orders-1", "demo-orders-1-0");
+    let seen = Observed {
+        pods: Seen::Known(vec![crate::fixtures::requesting(pod, "postgres", "1m")]),
+        ..empty_world()
+    };
+    let told = plan(&shop_of("{}"), &seen).unwrap().capacity.warnings().join(". ");
+    assert!(
+        told.starts_with("orders is too small") && told.contains("when it restarts"),
+        "{told}"
+    );
+}
+
+#[test]
+fn an_absurd_audience_is_refused_and_the_largest_one_is_not() {
+    let all = |count: &str| {
+        format!(
+            "audience: {{dailyActiveUsers: {count}, peakRequestsPerSecond: {count}, ordersPerDay: {count}, products: {count}, growthPercentPerYear: 1000}}"
+        )
+    };
+    let told = problems(&all(&u64::MAX.to_string()));
+    assert_eq!(
+        told.matches("must be at most").count(),
+        told.split("; ").count(),
+        "{told}"
+    );
+    assert!(problems(&all("2G")).starts_with("spec.audience.dailyActiveUsers: Invalid value: 2G: must be at most 1G"));
+    assert_eq!(problems(&all("1")), "");
+    let largest = shop_of(
+        "{audience: {dailyActiveUsers: 1G, peakRequestsPerSecond: 1M, ordersPerDay: 100M, products: 2G}, postgres: {orders: {shards: 2}}}",
+    );
+    assert!(of(&largest).warnings()[0].starts_with("catalog is too small"));
+}
+
+#[test]
+fn what_is_written_wins_and_is_warned_of_in_time() {
+    let warnings = |pods, growth| {
+        let audience = format!("{{dailyActiveUsers: 1M, ordersPerDay: 1M, growthPercentPerYear: {growth}}}");
+        let spec = format!(
+            "{{audience: {audience}, services: {{order: {{replicas: {pods}, resources: {{requests: {{cpu: 120m}}}}}}}}}}"
+        );
+        of(&shop_of(&spec)).warnings().join("\n")
+    };
+    assert!(
+        warnings(1, 0).starts_with("order is too small: ") && warnings(1, 0).ends_with("spec.services.order.replicas")
+    );
+    assert_eq!(warnings(3, 0), "");
+    assert!(warnings(3, 200).starts_with("order will be too small within three months"));
+}
+
+#[test]
+fn the_fullest_shard_says_when_volumes_are_full() {
+    let shop = shop_of("{}");
+    let mut seen = settled(&shop, empty_world());
+    let Some(Seen::Known(View::Postgres(view))) = datastores(&mut seen).get_mut("demo-orders-1") else {
+        panic!()
+    };
+    view.free_space = Some(20 * Demand::of(&shop.spec.audience).stored_a_day("orders") as u64 / 2);
+    let warnings = plan(&shop, &seen).unwrap().capacity.warnings().join("\n");
+    assert!(
+        warnings.starts_with("orders will be too small within a month"),
+        "{warnings}"
+    );
+}
+
+#[test]
+fn growth_fills_a_volume_when_it_says() {
+    let demand = Demand::of(&deployment("audience: {growthPercentPerYear: 100}").spec.audience);
+    let [one, two] = [1.0, 2.0].map(|years| demand.stored("orders", years));
+    assert_eq!(
+        [two / one, demand.days_to_fill("orders", two)].map(number),
+        ["3", "730"]
+    );
+}
+
+#[test]
+fn maxima_that_nobody_wrote_give_way_in_the_connection_budget() {
+    let most = |pods| {
+        let shop = shop_of(&format!("services: {{order: {{replicas: {pods}}}}}"));
+        ["user", "product"].map(|name| shop.scaled(name).unwrap().replicas.max())
+    };
+    assert_eq!([most(3), most(385)], [[4, 4], [2, 4]]);
+    assert!(
+        problems("services: {order: {worker: {autoscaling: {external: true, maxReplicas: 400}}}}")
+            .contains("connections")
+    );
+}
+
+#[test]
+fn a_month_is_requests_times_prices() {
+    let mut shop = shop_of(
+        "{gateway: {serviceType: LoadBalancer, autoscaling: {minReplicas: 2, maxReplicas: 5}, resources: {requests: {cpu: 1, memory: 1Gi}}},
+          rabbitmq: {storage: {size: 10Gi}}, policies: {autoscaling: {enabled: false}}}",
+    );
+    shop.prices = Prices::parse(PRICES);
+    let items =
+        |cost: &Cost| ["gateway", "rabbitmq volumes", "load balancer"].map(|item| cost.items.get(item).copied());
+    let cost = of(&shop).cost.unwrap();
+    assert_eq!(
+        items(&cost),
+        [2.0 * 3.0 * 730.0, 3.0 * 10.0 * 3.0, 4.0 * 730.0].map(Some)
+    );
+    assert_eq!((cost.at_most - cost.total).round(), 3.0 * 3.0 * 730.0);
+    shop.suspend = true;
+    assert_eq!(items(&of(&shop).cost.unwrap()), [None, Some(90.0), Some(2920.0)]);
+}
+
+#[test]
+fn a_hole_in_the_price_list_is_named_and_stops_nothing() {
+    let mut shop = shop_of("{}");
+    shop.prices = Prices::parse(&PRICES.replace("egressGiB", "egress").replace("Hour: 1", "Hour: -1"));
+    assert_eq!(
+        of(&shop).cost_in_words(None),
+        "unknown: the price list has cpuCoreHour: -1, which is not a number from 0 to 1e9 and lacks egressGiB and has the unknown item egress"
+    );
+    for cloud in ["azure", "google-cloud"] {
+        Prices::parse(&read(&format!("examples/prices/{cloud}.yaml"))).unwrap();
+    }
+}
+
+#[test]
+fn the_examples_are_enough_and_cost_what_the_documentation_says() {
+    let costs = ["tiny", "small", "medium", "large", "huge"].map(|size| {
+        let example: ShopDeployment = serde_saphyr::from_str(&read(&format!("examples/{size}.yaml"))).unwrap();
+        let capacity = of(&validate(&example, &inputs(), &ImmutableShape::default()).unwrap());
+        assert_eq!((&*capacity.size, capacity.warnings()), (size, vec![]));
+        capacity.cost.unwrap()
+    });
+    let row = |name: &str, amount: &dyn Fn(&Cost) -> Option<f64>| {
+        let cells = costs.each_ref().map(|cost| amount(cost).map(money).unwrap_or_default());
+        format!("| {name} | {} |\n", cells.join(" | "))
+    };
+    let items = costs[2]
+        .items
+        .keys()
+        .map(|item| row(item, &|cost| cost.items.get(item).copied()));
+    let table = String::from_iter(items) + &row("**total**", &|cost| Some(cost.total));
+    assert!(
+        read("docs/capacity.md").contains(&table),
+        "docs/capacity.md should have:\n{table}"
+    );
+}
+
+#[test]
+fn more_poolers_change_no_pool_and_vote_once_they_have_a_node() {
+    let busy = deployment("audience: {dailyActiveUsers: 10M, ordersPerDay: 10M, peakRequestsPerSecond: 30k}");
+    let mut seen = empty_world();
+    let voters = [2, 4, 7].map(|pods| {
+        seen.pods = Seen::Known(vec![
+            crate::fixtures::pod("demo", "postgres", "catalog-0-pooler", "a");
+            pods
+        ]);
+        let shop = crate::decide::validated(&busy, &inputs(), &seen).unwrap();
+        serde_json::json!(shop.database("catalog").failover)["voters"].clone()
+    });
+    assert_eq!(voters, [3, 5, 7]);
+    for (orders, poolers) in [("1k", 2), ("5M", 4), ("100M", 8)] {
+        let shop = shop_of(&format!("audience: {{dailyActiveUsers: 1M, ordersPerDay: {orders}}}"));
+        let pooler = &shop.database("payments").pooler;
+        assert_eq!((pooler.replicas, pooler.pool_size), (poolers, 40));
+    }
+}

@@ -1,0 +1,157 @@
+//! A validated database and its shards.
+
+use super::moves::{Move, Pending};
+use super::names;
+use crate::object::ComponentId;
+use crate::shop::{Bytes, Storage};
+use jiff::{SignedDuration, Timestamp};
+use k8s_openapi::api::core::v1::ResourceRequirements;
+use serde::{Deserialize, Serialize};
+use shop_api::moves::Layout;
+use shop_contract::database::CATALOG;
+use std::collections::BTreeMap;
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Database {
+    /// `catalog`, `orders` or `payments`.
+    pub name: String,
+    pub image: String,
+    /// These four are its [`Layout`].
+    pub first: u16,
+    pub shards: u16,
+    pub version: u16,
+    pub revision: u16,
+    #[serde(skip)]
+    pub moving: Option<Box<Move>>,
+    #[serde(skip)]
+    pub pending: Option<Pending>,
+    #[serde(skip)]
+    pub floor: Floor,
+    /// Standbys beside the primary, per shard.
+    pub replicas: u16,
+    pub storage: Storage,
+    pub resources: ResourceRequirements,
+    /// What Postgres may count on: the memory limit, else the request. `shared_buffers` is a quarter of it.
+    pub memory: Bytes,
+    /// The user's postgresql.conf settings; none of them is one the operator sets itself.
+    pub parameters: BTreeMap<String, String>,
+    /// A commit waits for a standby.
+    pub synchronous: bool,
+    /// `None`: Patroni alone fails over.
+    pub failover: Option<FailoverPolicy>,
+    /// `max_connections` of each instance.
+    pub max_connections: u32,
+    pub pooler: Pooler,
+}
+
+/// PgBouncer in front of each shard's primary.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Pooler {
+    pub replicas: u16,
+    /// Connections one PgBouncer holds to Postgres (`default_pool_size`).
+    pub pool_size: u32,
+    /// Clients one PgBouncer accepts (`max_client_conn`).
+    pub max_clients: u32,
+    pub resources: ResourceRequirements,
+}
+
+impl Database {
+    pub fn layout(&self) -> Layout {
+        let Self {
+            first,
+            shards,
+            version,
+            revision,
+            ..
+        } = *self;
+        Layout {
+            first,
+            shards,
+            version,
+            revision,
+        }
+    }
+
+    /// Itself, and during a move the servers that do not serve.
+    pub fn sides(&self) -> impl Iterator<Item = &Self> {
+        [self].into_iter().chain(self.moving.as_ref().map(|it| &it.other))
+    }
+
+    /// Of the pods with this label `name`.
+    pub fn is_only_for_move(&self, label: &str) -> bool {
+        let is_of = |id| format!("{label}-").starts_with(&format!("{}-", names::label(&id)));
+        self.moving
+            .as_ref()
+            .is_some_and(|it| label == names::mover_label(&self.name) || ids(&it.other).any(is_of))
+    }
+
+    pub fn component(&self) -> ComponentId {
+        super::component(&self.name)
+    }
+
+    /// Whether standbys answer reads that may lag: the catalogue's do, if there are several. A single one takes over
+    /// when the primary is lost, and nobody would be left to answer.
+    pub fn reads_standbys(&self) -> bool {
+        self.name == CATALOG && self.replicas > 1
+    }
+}
+
+/// One database cluster: `catalog` or `payments` , or a shard of `orders`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct ShardId {
+    pub database: String,
+    pub index: u16,
+}
+
+impl ShardId {
+    /// The shard of a database that has one.
+    pub fn only(database: &Database) -> Self {
+        Self {
+            database: database.name.clone(),
+            index: database.first,
+        }
+    }
+}
+
+/// Every shard of a database, in order.
+pub fn ids(database: &Database) -> impl Iterator<Item = ShardId> {
+    database.layout().indexes().map(move |index| ShardId {
+        database: database.name.clone(),
+        index,
+    })
+}
+
+/// The standbys and the memory that a database keeps when the audience is lowered.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Floor {
+    pub standbys: Option<u16>,
+    pub memory_bytes: Option<u64>,
+}
+
+/// By the name of the database.
+pub type Floors = BTreeMap<String, Floor>;
+
+/// Among Patroni's settings, which reach every member at once and outlast the operator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailoverPolicy {
+    /// The poolers, and a member.
+    pub(crate) voters: u16,
+    pub(crate) detection_milliseconds: i64,
+    pub cool_down_seconds: i64,
+    pub max_per_hour: u16,
+}
+
+impl FailoverPolicy {
+    /// In words, if the sentinels' `failovers`, oldest first, have used up those of an hour.
+    pub fn exhaustion(&self, failovers: &[Timestamp], now: Timestamp) -> Option<String> {
+        let oldest = failovers.get(failovers.len().checked_sub(self.max_per_hour.into())?)?;
+        let until = oldest.checked_add(SignedDuration::from_hours(1)).ok()?;
+        (now < until).then(|| {
+            format!(
+                "until {until:.0} an unresponsive primary is replaced only when its lock expires: \
+                 spec.policies.failover.maxPerHour is reached"
+            )
+        })
+    }
+}

@@ -1,0 +1,258 @@
+//! `spec.backup.restoreTo`: the point is loaded beside the data; once that is confirmed, the services stop, queues and cache are
+//! emptied, and each database switches. A phase is acted on only after it is in the status, so a new operator goes on with it.
+//! See docs/decisions/restore-in-place.md.
+
+use super::backup::{self, Pending, shards};
+use crate::component::postgres::{NAME, Shard, Task, credentials};
+use crate::component::{gateway, rabbitmq, redis, service};
+use crate::datastore::postgres::backup::RestoreReport as Report;
+use crate::object::{ComponentId, Plan, Waiting};
+use crate::observed::Observed;
+use crate::shop::ValidatedShop;
+use crate::task::SecretRef;
+use crate::{digest, names, pod};
+use shop_api::backup::{CONFIRM_ANNOTATION, Phase, RestoreStatus};
+use shop_api::condition::RESTORING;
+
+/// Whoever writes, or remembers what was read.
+const STOPPED: [&str; 2] = [service::NAME, gateway::NAME];
+const PARTLY_RESTORED: &str = "an interrupted restore switched only some databases, so the shop stays closed: set \
+    spec.backup.restoreTo to restore all of them";
+
+fn report<'a>(shard: &Shard<'_>, seen: &'a Observed) -> Option<&'a Report> {
+    shard.view(seen).known()?.backup.as_ref()?.restore.as_ref()
+}
+
+/// Also the confirmation: one that an old manifest brings back fits no later request.
+fn id(shop: &ValidatedShop, it: &RestoreStatus) -> String {
+    digest::digest_of(&(&shop.uid, &it.point, it.generation))[..8].into()
+}
+
+fn is_live(shard: &Shard<'_>, id: &str, seen: &Observed) -> bool {
+    report(shard, seen).is_some_and(|it| it.live.as_deref() == Some(id))
+}
+
+/// Whether one database still has a load that another has switched to. The databases tell this even without a status.
+fn is_half_switched(shop: &ValidatedShop, seen: &Observed) -> bool {
+    if shop.spec.backup.is_none() {
+        return false;
+    }
+    let reports = Vec::from_iter(shards(shop).iter().filter_map(|it| report(it, seen)));
+    let mut waiting = reports.iter().filter(|it| it.loaded.is_some() && it.loaded != it.live);
+    waiting.any(|it| reports.iter().any(|other| other.live == it.loaded))
+}
+
+pub fn is_closed(shop: &ValidatedShop, seen: &Observed) -> bool {
+    let is_closed =
+        |it: &RestoreStatus| it.is_partly_restored || matches!(it.phase, Phase::Stopping | Phase::Switching);
+    shop.restore.as_ref().is_some_and(is_closed) || is_half_switched(shop, seen)
+}
+
+pub fn stops(shop: &ValidatedShop, component: &ComponentId, seen: &Observed) -> bool {
+    let kind = component.0.split('/').next();
+    kind.is_some_and(|kind| STOPPED.contains(&kind)) && is_closed(shop, seen)
+}
+
+/// In words.
+fn still_running(seen: &Observed) -> Option<String> {
+    let (Some(pods), Some(deployments)) = (seen.pods.known(), seen.deployments.known()) else {
+        return Some("cannot determine which pods are still running".into());
+    };
+    let pods = pods.iter().filter(|it| !pod::is_replaced(it) && !pod::is_stranded(it));
+    let deployments = deployments
+        .iter()
+        .filter(|it| it.spec.as_ref().is_some_and(|it| it.replicas != Some(0)));
+    let mut all = pods.map(|it| &it.metadata).chain(deployments.map(|it| &it.metadata));
+    all.find_map(|it| {
+        let kind = it.labels.as_ref()?.get(names::COMPONENT)?;
+        let name = it.name.as_ref().filter(|_| STOPPED.contains(&kind.as_str()))?;
+        Some(format!("{name} is being stopped"))
+    })
+}
+
+/// So that going back can be undone. One try: customers wait.
+fn last_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
+    backup::due_point(shop, seen).filter(|task| seen.done.get(&task.key()).is_none_or(|it| it.digest != task.digest()))
+}
+
+/// What has to succeed before the first database switches.
+fn emptying(shop: &ValidatedShop, id: &str, seen: &Observed) -> Vec<crate::Task> {
+    if shards(shop).iter().any(|it| is_live(it, id, seen)) {
+        return Vec::new();
+    }
+    let tasks = [rabbitmq::purge(shop, id), redis::flush(shop, seen, id)];
+    tasks.into_iter().filter_map(|task| seen.due(task)).collect()
+}
+
+fn task(shard: &Shard<'_>, order: &str) -> crate::Task {
+    Task::Restore {
+        host: names::host(&shard.shop.namespace, &shard.scope()),
+        superuser_password: SecretRef::of(&shard.shop.name, credentials::SUPERUSER),
+        order: order.into(),
+    }
+    .into()
+}
+
+pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
+    if shop.suspend || shop.spec.backup.is_none() {
+        return;
+    }
+    let orders = |order: &str, is_meant: fn(&Report) -> bool| {
+        let lacks_it = |shard: &&Shard<'_>| report(shard, seen).is_some_and(|it| it.order != order && is_meant(it));
+        Vec::from_iter(shards(shop).iter().filter(lacks_it).map(|shard| task(shard, order)))
+    };
+    if is_closed(shop, seen) {
+        let reason = match shop.restore.as_ref().filter(|it| !it.point.is_empty()) {
+            Some(it) => format!("the shop is closed while it is restored to {}", it.point),
+            None => PARTLY_RESTORED.into(),
+        };
+        let component = NAME.into();
+        plan.waiting.insert(0, Waiting { component, reason });
+    }
+    // An earlier load is the only evidence of an interrupted switch, so it stays until the status has recorded that.
+    let may_replace_load = shop.restore.as_ref().is_some_and(|it| it.is_partly_restored)
+        || (shards(shop).iter().all(|it| report(it, seen).is_some()) && !is_half_switched(shop, seen));
+    let Some(it @ RestoreStatus { point, phase, .. }) = &shop.restore else {
+        if may_replace_load {
+            plan.tasks
+                .extend(orders("discard", |it| it.loaded.is_some() || !it.order.is_empty()));
+        }
+        return;
+    };
+    let id = id(shop, it);
+    plan.tasks.extend(match phase {
+        Phase::Loading if point.is_empty() => Vec::new(),
+        Phase::Loading if may_replace_load => orders(&format!("load {point} {id}"), |_| true),
+        Phase::Loading => orders(&format!("load {point} {id}"), |it| it.loaded.is_none()),
+        Phase::Done => Vec::new(),
+        _ if still_running(seen).is_some() => Vec::new(),
+        Phase::Stopping => Vec::from_iter(last_point(shop, seen)),
+        Phase::Switching => Some(emptying(shop, &id, seen))
+            .filter(|tasks| !tasks.is_empty())
+            .unwrap_or_else(|| orders(&format!("switch {point} {id}"), |_| true)),
+    });
+}
+
+/// The next status, and unless it is done what it waits for. `confirmed` is the annotation.
+pub fn advance(
+    shop: &ValidatedShop,
+    confirmed: Option<&str>,
+    plan: &Plan,
+    seen: &Observed,
+) -> Option<(RestoreStatus, Option<Pending>)> {
+    let wanted = shop.spec.backup.as_ref().and_then(|it| it.restore_to.as_ref());
+    let is_partly_restored =
+        shop.restore.as_ref().is_some_and(|it| it.is_partly_restored) || is_half_switched(shop, seen);
+    let mut it = match shop.restore.clone() {
+        Some(it) if it.phase == Phase::Switching || Some(&it.point) == wanted => it,
+        _ if wanted.is_none() && is_partly_restored => {
+            let it = RestoreStatus {
+                is_partly_restored,
+                ..RestoreStatus::default()
+            };
+            return Some((it, Some(("PartlyRestored".into(), PARTLY_RESTORED.into()))));
+        }
+        _ => RestoreStatus {
+            point: wanted?.clone(),
+            generation: shop.generation,
+            ..RestoreStatus::default()
+        },
+    };
+    if it.phase == Phase::Done && is_partly_restored {
+        // A failover to an asynchronous standby has lost the switch of one database.
+        it.phase = Phase::Switching;
+    }
+    it.is_partly_restored |= is_partly_restored && it.phase != Phase::Switching;
+    it.confirmation = None;
+    let (id, mut left) = (id(shop, &it), shards(shop));
+    left.retain(|shard| !is_live(shard, &id, seen));
+    if left.is_empty() {
+        (it.phase, it.is_partly_restored) = (Phase::Done, false);
+    }
+    let is_unloaded = |shard: &Shard<'_>| report(shard, seen).is_some_and(|it| it.loaded.as_ref() != Some(&id));
+    if it.phase == Phase::Stopping && (confirmed != Some(&id) || left.iter().any(is_unloaded)) {
+        it.phase = Phase::Loading;
+    }
+    let busy = |words: String| (RESTORING.to_owned(), words);
+    let pending = match it.phase {
+        Phase::Done => None,
+        _ if shop.suspend => Some(busy("the shop is suspended".into())),
+        Phase::Loading => {
+            left.retain(|shard| report(shard, seen).is_none_or(|it| it.loaded.as_ref() != Some(&id)));
+            let broker = plan.health.get(&rabbitmq::NAME.into()).filter(|it| !it.serves());
+            let pending = waiting_for(&left, &id, "loading the restore point next to the live data", seen);
+            let pending = pending.or(broker.map(|it| busy(it.message.clone())));
+            Some(pending.unwrap_or_else(|| {
+                if confirmed == Some(&id) {
+                    it.phase = Phase::Stopping;
+                    return busy("the services are being stopped".into());
+                }
+                let (point, name, namespace) = (&it.point, &shop.name, &shop.namespace);
+                let how = format!("kubectl annotate --overwrite -n {namespace} shop {name} {CONFIRM_ANNOTATION}={id}");
+                it.confirmation = Some(id);
+                (
+                    "AwaitingConfirmation".into(),
+                    format!("{point} is loaded. To close the shop and discard all changes since that point: {how}"),
+                )
+            }))
+        }
+        Phase::Stopping => {
+            let point = || last_point(shop, seen).map(|_| "creating a final restore point".into());
+            left.retain(|shard| report(shard, seen).is_none());
+            let pending = still_running(seen).or_else(point).map(busy);
+            pending.or(waiting_for(&left, &id, "", seen)).or_else(|| {
+                let task = backup::task(shop);
+                let made = seen
+                    .done
+                    .get(&task.key())
+                    .filter(|it| it.succeeded && it.digest == task.digest());
+                (it.phase, it.last_point) = (Phase::Switching, made.map(|it| it.message.clone()));
+                Some(busy("queues and cache are being emptied".into()))
+            })
+        }
+        Phase::Switching => {
+            let failure = emptying(shop, &id, seen).iter().find_map(|task| seen.failure_of(task));
+            let pending = still_running(seen).or(failure.map(str::to_owned)).map(busy);
+            pending.or(waiting_for(&left, &id, "switching to the restored data", seen))
+        }
+    };
+    Some((it, pending))
+}
+
+fn waiting_for(shards: &[Shard<'_>], id: &str, doing: &str, seen: &Observed) -> Option<Pending> {
+    let problem = shards.iter().find_map(|shard| {
+        let (reason, why) = match report(shard, seen) {
+            None => (
+                RESTORING,
+                "its primary does not answer in time, or has yet to restart with spec.backup or this release",
+            ),
+            Some(it) if !it.order.ends_with(id) => (RESTORING, seen.failure_of(&task(shard, ""))?),
+            Some(it) => it.problem.as_ref().map(|(reason, why)| (&**reason, &**why))?,
+        };
+        Some((reason.into(), format!("{}: {why}", shard.words())))
+    });
+    problem.or_else(|| Some((RESTORING.into(), format!("{} is {doing}", shards.first()?.words()))))
+}
+
+/// The message of `Restored` when it is done.
+pub fn summary(shop: &ValidatedShop, it: &RestoreStatus, seen: &Observed) -> String {
+    let shards = shards(shop);
+    let undo = it
+        .last_point
+        .as_ref()
+        .map_or("no final restore point could be created".into(), |it| {
+            format!("restoring the point {it} undoes this")
+        });
+    let warnings = shards.iter().filter_map(|shard| report(shard, seen)?.warning.as_ref());
+    format!(
+        "the shop was restored to {}, and {undo}; each database keeps its previous data in the schema \
+         shop_former_{}{}. Do not ship orders until you have reviewed the payments and refunds made since that \
+         point: runbooks/ShopReconciliationViolation.md",
+        it.point,
+        id(shop, it),
+        String::from_iter(warnings.map(|it| format!("; {it}")))
+    )
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,186 @@
+use super::*;
+use crate::component::postgres;
+use crate::datastore::View;
+use crate::fixtures::{self, datastores, empty_world, settled, shop_of};
+use crate::observed::{Seen, TaskOutcome};
+
+struct World {
+    shop: ValidatedShop,
+    seen: Observed,
+}
+
+impl World {
+    fn new() -> Self {
+        let mut shop = shop_of(
+            "{storage: {buckets: [copies]}, backup: {bucket: copies, keySecretRef: {name: key}, restoreTo: 20270101T120000Z}}",
+        );
+        shop.has_sold = true;
+        let mut world = Self {
+            seen: settled(&shop, empty_world()),
+            shop,
+        };
+        world.tell(.., &Report::default());
+        world.next(None);
+        world
+    }
+
+    fn id(&self) -> Option<String> {
+        Some(id(&self.shop, self.shop.restore.as_ref()?))
+    }
+
+    fn tell(&mut self, which: impl std::ops::RangeBounds<usize>, report: &Report) {
+        for shard in shards(&self.shop).drain(which) {
+            let mut view = postgres::View::healthy(&shard.scope(), 2, 0);
+            let told = view.backup.get_or_insert_default();
+            (told.is_continuous, told.restore) = (true, Some(report.clone()));
+            datastores(&mut self.seen).insert(shard.scope(), Seen::Known(View::Postgres(view)));
+        }
+    }
+
+    fn next(&mut self, confirmed: Option<&str>) -> Option<Phase> {
+        self.shop.restore = advance(&self.shop, confirmed, &Plan::default(), &self.seen).map(|it| it.0);
+        Some(self.shop.restore.as_ref()?.phase)
+    }
+
+    /// The verbs of what is planned, which then has this outcome.
+    fn work(&mut self, succeeded: bool) -> Vec<&'static str> {
+        let mut verbs = Vec::new();
+        for task in crate::plan(&self.shop, &self.seen).unwrap().tasks {
+            let outcome = TaskOutcome {
+                succeeded,
+                message: String::new(),
+                digest: task.digest(),
+            };
+            self.seen.done.insert(task.key(), outcome);
+            verbs.push(task.summary().verb);
+        }
+        verbs.retain(|it| ["make_restore_point", "purge_rabbitmq", "flush_redis", "restore"].contains(it));
+        verbs.dedup();
+        verbs
+    }
+
+    fn withdraw(&mut self) {
+        self.shop.spec.backup.as_mut().unwrap().restore_to = None;
+    }
+}
+
+#[test]
+fn nothing_stops_until_all_is_loaded_and_this_very_request_is_confirmed() {
+    let mut world = World::new();
+    let id = world.id();
+    let loaded = Report {
+        loaded: id.clone(),
+        ..Report::default()
+    };
+    world.tell(1.., &loaded);
+    assert_eq!(world.next(id.as_deref()), Some(Phase::Loading));
+    world.tell(.., &loaded);
+    assert_eq!(world.next(Some("true")), Some(Phase::Loading));
+    assert_eq!(world.shop.restore.as_ref().unwrap().confirmation, id);
+    assert_eq!(world.next(id.as_deref()), Some(Phase::Stopping));
+    assert_eq!(world.next(None), Some(Phase::Loading));
+    world.next(id.as_deref());
+    world.tell(..1, &Report::default());
+    assert_eq!(
+        world.next(id.as_deref()),
+        Some(Phase::Loading),
+        "a failover has lost the load"
+    );
+    world.withdraw();
+    assert_eq!(world.next(id.as_deref()), None);
+
+    let mut later = World::new();
+    (later.shop.restore, later.shop.generation) = (None, 9);
+    later.next(None);
+    assert_ne!(later.id(), id);
+}
+
+#[test]
+fn databases_switch_only_when_nothing_runs_and_nothing_is_queued_and_then_all_do() {
+    let mut world = World::new();
+    let id = world.id();
+    world.tell(
+        ..,
+        &Report {
+            loaded: id.clone(),
+            ..Report::default()
+        },
+    );
+    world.next(id.as_deref());
+    world.seen.deployments = Seen::Known(Vec::new());
+    world.seen.pods = Seen::Known(vec![fixtures::pod("demo", "service", "order", "last")]);
+    assert_eq!(
+        (world.work(true), world.next(id.as_deref())),
+        (vec![], Some(Phase::Stopping))
+    );
+    world.seen.pods = Seen::Known(Vec::new());
+    assert_eq!(world.next(id.as_deref()), Some(Phase::Stopping));
+    assert_eq!(world.work(false), ["make_restore_point"]);
+    assert_eq!(world.next(id.as_deref()), Some(Phase::Switching));
+    for succeeded in [false, true] {
+        assert_eq!(world.work(succeeded), ["purge_rabbitmq", "flush_redis"]);
+    }
+    let live = Report {
+        live: world.id(),
+        ..Report::default()
+    };
+    world.tell(1.., &live);
+    world.withdraw();
+    world.seen.done.clear();
+    assert_eq!(
+        (world.work(true), world.next(id.as_deref())),
+        (vec!["restore"], Some(Phase::Switching))
+    );
+    world.tell(.., &live);
+    assert_eq!(world.next(id.as_deref()), Some(Phase::Done));
+}
+
+#[test]
+fn a_shop_that_lost_its_status_in_the_switch_stays_closed_until_a_restore_has_finished() {
+    let mut world = World::new();
+    let report = |loaded: Option<String>, live: Option<String>| Report {
+        loaded,
+        live,
+        ..Report::default()
+    };
+    let interrupted = world.id();
+    world.tell(..1, &report(interrupted.clone(), None));
+    world.tell(1.., &report(None, interrupted.clone()));
+    (world.shop.restore, world.shop.generation) = (None, 9);
+    let wanted = world.shop.spec.backup.clone();
+    world.withdraw();
+    let is_closed = |world: &World| stops(&world.shop, &"service/order".into(), &world.seen);
+    for _ in 0..2 {
+        assert!(is_closed(&world));
+        assert_eq!(world.work(true), [""; 0], "the load is not discarded");
+        world.next(None);
+    }
+
+    world.shop.spec.backup = wanted;
+    assert_eq!(world.next(None), Some(Phase::Loading));
+    assert_eq!(world.work(true), ["restore"]);
+    let id = world.id();
+    world.tell(..1, &report(id.clone(), None));
+    world.tell(1.., &report(id.clone(), interrupted));
+    world.next(None);
+    assert!(is_closed(&world), "the new load has replaced the evidence");
+    world.tell(.., &report(None, id));
+    assert_eq!(world.next(None), Some(Phase::Done));
+    assert!(!is_closed(&world));
+}
+
+#[test]
+fn a_load_is_not_discarded_while_another_database_may_have_switched_to_it() {
+    let mut world = World::new();
+    let loaded = Report {
+        loaded: world.id(),
+        ..Report::default()
+    };
+    world.tell(.., &loaded);
+    world.withdraw();
+    (world.shop.restore, world.shop.has_sold) = (None, false);
+    let silent = datastores(&mut world.seen).remove("demo-catalog-0").unwrap();
+    assert_eq!(world.work(true), [""; 0]);
+    datastores(&mut world.seen).insert("demo-catalog-0".into(), silent);
+    assert_eq!(world.work(true), ["restore"]);
+}
