@@ -60,9 +60,15 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
     is_accepted(shop)?;
     needs_operator(shop).await?;
     let asked = shop.spec()["backup"]["restoreTo"].as_str();
-    // The restore of a partly restored shop cannot be cancelled, so another point may take its place.
-    let is_replaceable =
-        |it: &RestoreStatus| it.phase == Phase::Done || (it.is_partly_restored && it.phase == Phase::Loading);
+    // Neither the restore of a partly restored shop nor a failing switch can be cancelled, so another point may take
+    // its place.
+    let fails = shop.status.condition(RESTORED).is_some_and(|it| it.reason != RESTORING);
+    let is_replaceable = |it: &RestoreStatus| match it.phase {
+        Phase::Done => true,
+        Phase::Loading => it.is_partly_restored,
+        Phase::Stopping => false,
+        Phase::Switching => fails,
+    };
     if let Some(other) = asked.filter(|it| *it != point && !shop.status.restore.as_ref().is_some_and(is_replaceable)) {
         return Err(refuse(format!(
             "a restore to {other} is in progress; use --cancel to cancel it"

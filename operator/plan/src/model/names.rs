@@ -33,6 +33,8 @@ pub const SAFE_TO_EVICT_ANNOTATION: &str = "cluster-autoscaler.kubernetes.io/saf
 pub const AUTOSCALING_ANNOTATION: &str = "shop-operator.io/autoscaling";
 /// Annotation on a StatefulSet: its replicas when not suspended.
 pub const REPLICAS_ANNOTATION: &str = "shop-operator.io/replicas";
+/// Annotation on a StatefulSet that was scaled down: the largest number of replicas that it has had.
+pub const FORMER_REPLICAS_ANNOTATION: &str = "shop-operator.io/former-replicas";
 /// Annotation on a StatefulSet whose primaries share the data, and on its volume claims: how many there are.
 pub const SHARDS_ANNOTATION: &str = "shop-operator.io/shards";
 /// On a pod of RabbitMQ that can follow a change of the number of nodes. Those of earlier releases cannot.

@@ -22,7 +22,7 @@ pub fn replace(id: &ComponentId, rollouts: &[Rollout], health: &Health, seen: &O
         let pods = pod::of_stateful_set(seen, set);
         let task = pods.iter().find_map(|pod| task(pod, seen))?;
         let serves = health.serves() && seen.datastore(set, Some).known().is_some();
-        (is_cache || (serves && others_have_the_data(set, &pods, seen))).then_some(task)
+        (is_cache || (serves && others_have_the_data(set, seen))).then_some(task)
     };
     rollouts.iter().filter_map(next).collect()
 }
@@ -37,7 +37,8 @@ fn task(pod: &Pod, seen: &Observed) -> Option<Task> {
 }
 
 /// A member that is away for another reason may be the one that was replaced before, and is still being filled.
-fn others_have_the_data(stateful_set: &str, pods: &[&Pod], seen: &Observed) -> bool {
+pub(super) fn others_have_the_data(stateful_set: &str, seen: &Observed) -> bool {
+    let pods = pod::of_stateful_set(seen, stateful_set);
     let lost = pods.iter().filter_map(|pod| task(pod, seen)).count();
     let ready = pods.iter().filter(|pod| pod::is_ready(pod));
     let well = ready.filter_map(|pod| lasting_volume(pod, seen)).count();

@@ -5,6 +5,7 @@
 pub mod autoscale;
 pub mod backup;
 pub mod certificate_renewal;
+mod deletion;
 pub mod former_pods;
 pub mod held_templates;
 pub mod lost_volume;
@@ -32,7 +33,7 @@ use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 
 /// The operations that act on the whole plan, in the order in which they see it.
-const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 6] = [
+const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 7] = [
     migrate_from_single_process::migrate_services,
     password_rotation::plan,
     |shop, _, plan| {
@@ -42,6 +43,7 @@ const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 6] = [
     |shop, seen, plan| plan.tasks.extend(backup::restore_point(shop, seen)),
     restore::plan,
     moves::plan,
+    deletion::gate,
 ];
 
 /// Adds the next step of each shop-wide operation to a plan that has the objects and the health of all components.

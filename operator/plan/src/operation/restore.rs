@@ -144,6 +144,15 @@ pub fn advance(
     let is_partly_restored =
         shop.restore.as_ref().is_some_and(|it| it.is_partly_restored) || is_half_switched(shop, seen);
     let mut it = match shop.restore.clone() {
+        // Any database may have switched, or may still do so, so the shop stays closed until the new restore is done.
+        Some(it) if wanted.is_some_and(|point| *point != it.point) && has_failing_switch(shop, &it, seen) => {
+            RestoreStatus {
+                point: wanted?.clone(),
+                generation: shop.generation,
+                is_partly_restored: true,
+                ..RestoreStatus::default()
+            }
+        }
         Some(it) if it.phase == Phase::Switching || Some(&it.point) == wanted => it,
         _ if wanted.is_none() && is_partly_restored => {
             let it = RestoreStatus {
@@ -213,10 +222,25 @@ pub fn advance(
         Phase::Switching => {
             let failure = emptying(shop, &id, seen).iter().find_map(|task| seen.failure_of(task));
             let pending = still_running(seen).or(failure.map(str::to_owned)).map(busy);
-            pending.or(waiting_for(&left, &id, "switching to the restored data", seen))
+            let mut pending = pending.or(waiting_for(&left, &id, "switching to the restored data", seen));
+            if let Some((_, message)) = pending.as_mut().filter(|_| has_failing_switch(shop, &it, seen)) {
+                message.push_str("; the switch is retried, or you can set spec.backup.restoreTo to another point");
+                message.extend(
+                    it.last_point
+                        .iter()
+                        .map(|it| format!(", such as {it}, which undoes this restore")),
+                );
+            }
+            pending
         }
     };
     Some((it, pending))
+}
+
+fn has_failing_switch(shop: &ValidatedShop, restore: &RestoreStatus, seen: &Observed) -> bool {
+    let order = format!("switch {} {}", restore.point, id(shop, restore));
+    let fails = |it: &Report| it.order == order && it.problem.is_some();
+    restore.phase == Phase::Switching && shards(shop).iter().filter_map(|it| report(it, seen)).any(fails)
 }
 
 fn waiting_for(shards: &[Shard<'_>], id: &str, doing: &str, seen: &Observed) -> Option<Pending> {

@@ -1,5 +1,5 @@
-//! The standbys and the memory that a database keeps when the audience is lowered, until they are set explicitly. They
-//! are recorded with the accepted spec, so the record and the edit take effect in one write.
+//! The standbys and the memory that a database keeps when the audience is lowered, and the volumes that it keeps when an
+//! expansion is reverted. They are recorded with the accepted spec, so the record and the edit take effect in one write.
 //! See docs/decisions/immutable-fields.md.
 
 use super::size::{Size, table};
@@ -14,6 +14,8 @@ use k8s_openapi::api::core::v1::Pod;
 use shop_api::{ShopDeployment, spec};
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 
+const MAX_FORMER_SIZES: usize = 32;
+
 /// What was recorded, and what the edit since the accepted spec would take away. Nothing is kept that a database never
 /// had, so a mistaken increase can be reverted.
 pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Floors {
@@ -22,6 +24,24 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
         return Floors::new();
     };
     let mut floors = accepted.floors.clone();
+    let written = [&accepted.spec, &shop.spec].map(|it| {
+        [
+            &it.postgres.catalog,
+            &it.postgres.orders.database,
+            &it.postgres.payments,
+        ]
+    });
+    for (position, name) in [CATALOG, ORDERS, PAYMENTS].into_iter().enumerate() {
+        let prefix = format!("{}-{name}-", shop.metadata.name.as_deref().unwrap_or_default());
+        let sets = shape
+            .stateful_sets
+            .keys()
+            .chain(shape.claims.keys())
+            .filter(|it| it.starts_with(&prefix));
+        let largest = sets.filter_map(|it| shape.volume(it)).map(|it| it.size).max();
+        let sizes = written.map(|it| quantity::bytes(&it[position].storage.size.as_ref()?.0).ok());
+        record_expansion(floors.entry(name.into()).or_default(), sizes, largest);
+    }
     let before = tier(&accepted.spec.audience);
     if before <= tier(&shop.spec.audience) {
         return floors;
@@ -44,6 +64,17 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
     floors
 }
 
+/// `largest` is the size of the largest volume that the database has.
+fn record_expansion(floor: &mut Floor, [before, now]: [Option<Bytes>; 2], largest: Option<Bytes>) {
+    let (sizes, Some(largest)) = (&mut floor.former_volume_bytes, largest) else {
+        return;
+    };
+    let before = before.filter(|it| now > Some(largest.max(*it)) && !sizes.contains(&it.0));
+    sizes.extend(before.map(|it| it.0));
+    sizes.retain(|it| Bytes(*it) < largest.max(now.unwrap_or_default()));
+    sizes.drain(..sizes.len().saturating_sub(MAX_FORMER_SIZES));
+}
+
 /// What the database server in a pod may use.
 pub(super) fn memory_of(pod: &Pod) -> Option<Bytes> {
     let containers = &pod.spec.as_ref()?.containers;
@@ -63,6 +94,7 @@ pub(super) fn raise(floor: Floor, size: &mut Size, written: &spec::Database) -> 
         memory_bytes: floor
             .memory_bytes
             .filter(|it| *it > size.compute.memory_limit.0 && !has_memory),
+        former_volume_bytes: floor.former_volume_bytes,
     };
     size.replicas = floor.standbys.unwrap_or(size.replicas);
     if let Some(memory) = floor.memory_bytes.map(Bytes) {
@@ -75,7 +107,7 @@ pub(super) fn raise(floor: Floor, size: &mut Size, written: &spec::Database) -> 
 pub fn record(shop: &ValidatedShop) -> Option<String> {
     let keeps = |it: &&Database| it.floor != Floor::default();
     let databases = shop.datastores.databases.iter().filter(keeps);
-    let floors = Floors::from_iter(databases.map(|it| (it.name.clone(), it.floor)));
+    let floors = Floors::from_iter(databases.map(|it| (it.name.clone(), it.floor.clone())));
     (!floors.is_empty()).then(|| serde_json::json!(floors).to_string())
 }
 

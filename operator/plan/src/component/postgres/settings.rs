@@ -43,7 +43,7 @@ pub(crate) fn database(
     } = layout;
     let field = format!("spec.postgres.{name}");
     let at = |part: &str| format!("{field}.{part}");
-    let floor = context.shape.floors.get(name).copied().unwrap_or_default();
+    let floor = context.shape.floors.get(name).cloned().unwrap_or_default();
     let floor = floor::raise(floor, &mut size, spec);
     let replicas = problems.between(&at("replicas"), spec.replicas, size.replicas, (0, MOST_STANDBYS));
     if spec.synchronous == Some(true) && replicas == 0 {

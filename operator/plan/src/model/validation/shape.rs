@@ -31,6 +31,8 @@ pub struct ImmutableShape {
     pub moves: BTreeMap<String, Journal>,
     /// Of the data in each datastore that runs, if it has told.
     pub bytes: BTreeMap<String, Option<u64>>,
+    /// The free space on the volume of each PostgreSQL primary that has reported it, by its StatefulSet.
+    pub free_percent: BTreeMap<String, u64>,
     /// The datastores were asked.
     pub is_asked: bool,
     /// The databases that must restart before they move. The caller fills this in.
@@ -81,11 +83,16 @@ impl ImmutableShape {
             .known()
             .filter(|map| map.shards.iter().any(|it| it.index == 0));
         let bytes = |view: &Seen<View>| Some(view.known()?.postgres()?.contents.as_ref()?.bytes);
+        let free_percent = |(set, view): (&String, &Seen<View>)| {
+            let (pod, bytes) = view.known()?.postgres()?.free_space()?;
+            Some((set.clone(), crate::volume::Volume::of(seen, pod)?.free_percent(bytes)))
+        };
         let views = seen.datastores.known().into_iter().flatten();
         Ok(Self {
             stateful_sets: all(&seen.stateful_sets)?.iter().map(shape).collect(),
             claims,
             moves: seen.moves.clone(),
+            free_percent: views.clone().filter_map(free_percent).collect(),
             bytes: views.map(|(set, view)| (set.clone(), bytes(view))).collect(),
             is_asked: seen.datastores.known().is_some(),
             is_encrypted: certificates::are_in_use(seen),

@@ -16,6 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Of the number of shards in one move: each server has room for only so many streams.
 const LARGEST_FACTOR: u16 = 4;
+/// With less free space, the servers that a move will remove are expanded too. The alert fires at 15 %.
+const EXPAND_BELOW_PERCENT: u64 = 20;
 
 /// What is written of a database. What is left out stays as it is.
 #[derive(Clone, Copy)]
@@ -112,6 +114,7 @@ impl Wish<'_> {
         // Also while its StatefulSet is away, smaller volumes are asked for.
         let shrinks = self
             .size
+            .filter(|_| !self.is_size_reverted())
             .zip(self.volume(from))
             .is_some_and(|(size, it)| size < it.size);
         let stays = if has_ended {
@@ -150,8 +153,19 @@ impl Wish<'_> {
     /// The layout to move to, or why there is none.
     fn begin(&self, from: Layout, problems: &mut Problems) -> Result<Layout, Option<Pending>> {
         let differences = self.differences(from);
-        if differences.is_empty() && !self.is_rehearsed() {
-            return Err(None);
+        if differences.is_empty() {
+            if let Some((size, current)) = self.smaller_size(from) {
+                let why = format!(
+                    "{} is back at {size}, which it was before the volumes were expanded to {current}: set it to \
+                     {current}, or change {} as well to move the data to smaller volumes",
+                    self.field("storage.size"),
+                    self.field("revision")
+                );
+                return Err(Some(Pending { is_refused: true, why }));
+            }
+            if !self.is_rehearsed() {
+                return Err(None);
+            }
         }
         let status = self.context.status;
         let has_servers = self
@@ -272,9 +286,8 @@ impl Wish<'_> {
         let numbers = numbers.into_iter().filter(|(_, is, written)| is != written);
         let mut all = Vec::from_iter(numbers.map(|(field, is, written)| (field, is.to_string(), written.to_string())));
         let Some(volume) = self.volume(layout) else { return all };
-        // A claim that its owner has grown holds what is written, and more.
-        let smaller = self.size.filter(|size| *size < volume.size && !volume.claimed);
-        all.extend(smaller.map(|size| ("storage.size", volume.size.to_string(), size.to_string())));
+        let smaller = self.smaller_size(layout).filter(|_| !self.is_size_reverted());
+        all.extend(smaller.map(|(size, current)| ("storage.size", current.to_string(), size.to_string())));
         // Only claims tell which class was the default.
         let claimed = |scope| self.context.shape.claims.get(&scope)?.volume.clone()?.class_name;
         let class = volume.class_name.or_else(|| self.scopes(layout).find_map(claimed));
@@ -292,6 +305,28 @@ impl Wish<'_> {
             )
         }));
         all
+    }
+
+    /// The size in the spec and that of the volumes, if these are larger.
+    fn smaller_size(&self, layout: Layout) -> Option<(Bytes, Bytes)> {
+        // A claim that its owner has grown holds what is written, and more.
+        let volume = self.volume(layout).filter(|it| !it.claimed)?;
+        Some((self.size.filter(|size| *size < volume.size)?, volume.size))
+    }
+
+    /// A GitOps sync writes such a size back without anybody having asked for smaller volumes.
+    fn is_size_reverted(&self) -> bool {
+        let floor = self.context.shape.floors.get(self.name);
+        floor
+            .zip(self.size)
+            .is_some_and(|(floor, size)| floor.former_volume_bytes.contains(&size.0))
+    }
+
+    fn is_short_of_space(&self, layout: Layout) -> bool {
+        let mut free = self
+            .scopes(layout)
+            .filter_map(|it| self.context.shape.free_percent.get(&it));
+        free.any(|percent| *percent < EXPAND_BELOW_PERCENT)
     }
 
     pub(super) fn scopes(&self, layout: Layout) -> impl Iterator<Item = String> {
@@ -312,10 +347,14 @@ impl Wish<'_> {
         volumes.min_by_key(|it| (it.claimed, it.size))
     }
 
-    /// New servers have the volumes of the `former` unless others are written. Those that are to go stay as they are.
+    /// New servers have the volumes of the `former` unless others are written. Those that are to go are expanded only
+    /// when they run short of space.
     fn storage(&self, layout: Layout, former: Layout, is_wanted: bool, sized: Bytes) -> Storage {
         let written = self.spec.storage.class_name.clone();
         let (size, class_name) = match (self.volume(layout), self.volume(former)) {
+            (Some(it), _) if !is_wanted && self.is_short_of_space(layout) => {
+                (it.size.max(self.size.unwrap_or_default()), it.class_name)
+            }
             (Some(it), _) if !is_wanted => (it.size, it.class_name),
             // As when it was created: a StatefulSet that only its claims tell of may have lost only its labels.
             (Some(it), _) if it.claimed => (self.size.unwrap_or(it.size), written.and(it.class_name)),

@@ -18,6 +18,7 @@ use crate::object::{Plan, Waiting};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 pub(crate) use layout::databases;
+pub(super) use retire::risk;
 use shop_api::moves::{MoveStatus, Phase};
 
 /// Bytes. With less, WAL alone would fill it.

@@ -14,7 +14,7 @@ use crate::template;
 use crate::volume::claim_of;
 
 /// Why these servers are not known to have a primary, all their standbys and, with `spec.backup`, a backup.
-pub(super) fn risk(shop: &ValidatedShop, servers: &Database, seen: &Observed) -> Option<String> {
+pub fn risk(shop: &ValidatedShop, servers: &Database, seen: &Observed) -> Option<String> {
     let of = |shard: &Shard<'_>| {
         let (instances, view) = (1 + u32::from(servers.replicas), shard.view(seen));
         rollout::restart_blocker(&shard.scope(), instances, shard.synchronous(), &view)

@@ -1,4 +1,5 @@
 mod overlaps;
+mod sizes;
 
 use super::*;
 use crate::datastore;

@@ -184,3 +184,42 @@ fn a_load_is_not_discarded_while_another_database_may_have_switched_to_it() {
     datastores(&mut world.seen).insert("demo-catalog-0".into(), silent);
     assert_eq!(world.work(true), ["restore"]);
 }
+
+#[test]
+fn a_switch_that_fails_can_be_replaced_by_the_restore_of_another_point() {
+    const LAST: &str = "20270101T130000Z";
+    let mut world = World::new();
+    let first = world.id();
+    let restore = world.shop.restore.as_mut().unwrap();
+    (restore.phase, restore.last_point) = (Phase::Switching, Some(LAST.into()));
+    let mut report = Report {
+        order: format!("switch 20270101T120000Z {}", first.as_ref().unwrap()),
+        loaded: first.clone(),
+        ..Report::default()
+    };
+    world.tell(.., &report);
+    world.seen.deployments = Seen::Known(Vec::new());
+    let mut edited = world.shop.spec.backup.clone();
+    edited.as_mut().unwrap().restore_to = Some(LAST.into());
+    let original = std::mem::replace(&mut world.shop.spec.backup, edited.clone());
+    assert_eq!(
+        (world.next(None), world.id()),
+        (Some(Phase::Switching), first),
+        "it has not failed"
+    );
+
+    report.problem = Some(("BackupFailed".into(), "the schema already exists".into()));
+    world.tell(..1, &report);
+    world.shop.spec.backup = original;
+    let (_, pending) = advance(&world.shop, None, &Plan::default(), &world.seen).unwrap();
+    assert!(pending.unwrap().1.contains(&format!("such as {LAST}")));
+
+    world.shop.spec.backup = edited;
+    assert_eq!(world.next(None), Some(Phase::Loading));
+    assert!(is_closed(&world.shop, &world.seen));
+    assert_eq!(world.shop.restore.as_ref().unwrap().point, LAST);
+    assert_eq!(world.work(true), ["restore"]);
+    world.withdraw();
+    world.next(None);
+    assert!(is_closed(&world.shop, &world.seen), "it cannot be cancelled");
+}

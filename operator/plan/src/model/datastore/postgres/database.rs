@@ -121,12 +121,16 @@ pub fn ids(database: &Database) -> impl Iterator<Item = ShardId> {
     })
 }
 
-/// The standbys and the memory that a database keeps when the audience is lowered.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// What a database keeps when an edit would reduce it as a side effect.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Floor {
+    /// This and the memory are kept when the audience is lowered.
     pub standbys: Option<u16>,
     pub memory_bytes: Option<u64>,
+    /// The values that `storage.size` had before the volumes were expanded. A revert to one of them starts no move.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub former_volume_bytes: Vec<u64>,
 }
 
 /// By the name of the database.
