@@ -19,12 +19,15 @@ use server::{Server, on_each};
 use shop_api::moves::{MoveStatus, Order, Phase, Report};
 use state::State;
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::{Mutex, watch};
 
 /// After a step has failed that customers notice or that reads all data. It doubles.
 const RETRY: [Duration; 2] = [Duration::from_secs(3), Duration::from_secs(60)];
+/// Recording the state usually takes milliseconds, and is reported only when it takes longer than this.
+const SLOW_COMMIT: Duration = Duration::from_secs(3);
 
 pub struct Mover {
     login: Login,
@@ -95,7 +98,10 @@ impl Mover {
             failure.map_or(RETRY[0], |it| RETRY[1].min(it.delay * 2)),
             Instant::now(),
         );
-        let done = self.take(order, &world, &step).await;
+        let done = tokio::select! {
+            done = self.take(order, &world, &step) => done,
+            never = self.report_slow_commit(order, &step) => match never {},
+        };
         // Two movers that each hold some servers would wait for each other.
         if done.is_err() || !world.missing.is_empty() {
             self.disconnect();
@@ -181,6 +187,21 @@ impl Mover {
             Step::End => work.record(|it| it.has_ended = true).await,
             Step::Clean => streams::clean(&work.serving).await,
         }
+    }
+
+    async fn report_slow_commit(&self, order: &Order, step: &Step) -> Infallible {
+        if let Step::Settle(indexes) = step {
+            tokio::time::sleep(SLOW_COMMIT).await;
+            let names = Vec::from_iter(indexes.iter().map(|it| format!("{}-{it}", order.database))).join(", ");
+            self.report.send_modify(|report| {
+                if let Some(report) = report {
+                    report.status.message = format!(
+                        "waiting for a commit on {names}, which needs the primary's disk and its synchronous standby"
+                    );
+                }
+            });
+        }
+        std::future::pending().await
     }
 
     fn tell(&self, order: &Order, world: &World, step: &Step, failure: Option<String>) {

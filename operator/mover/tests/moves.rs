@@ -4,7 +4,7 @@
 #![allow(clippy::unwrap_used)]
 
 use futures::future::{join_all, try_join_all};
-use shop_api::moves::{Layout, MoveStatus, Order, Phase};
+use shop_api::moves::{Layout, MoveStatus, Order, Phase, Report};
 use shop_contract::bucket::bucket_of_key;
 use shop_contract::shard_map::{Address, ShardMap};
 use shop_kit_config::Secret;
@@ -408,4 +408,35 @@ async fn a_database_moves_past_obstacles_and_comes_back() {
     let found = "select concat_ws(' ', count(*), count(distinct twice), (select count(*) from pg_replication_slots)) from numbers";
     assert_eq!(servers.sql(0, found).await, format!("{count} {count} 0"));
     pool.execute("alter table numbers add later int").await.unwrap();
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_commit_that_waits_for_a_standby_is_reported() {
+    let servers = Servers::start("payments", 2, &["payment"]).await;
+    let standbys = async |names: &str| {
+        servers
+            .sql(1, &format!("alter system set synchronous_standby_names = '{names}'"))
+            .await;
+        servers.sql(1, "select pg_reload_conf()").await;
+    };
+    standbys("absent").await;
+    // The checkpointer tells the other processes that commits must wait, and reloads its settings before it works.
+    servers.sql(1, "checkpoint").await;
+    let mut mover = Mover::new(Login {
+        passwords: servers.folder.path().into(),
+        tls: None,
+    });
+    let (order, mut reports) = (servers.order([0, 1, 2]), mover.reports());
+    let names_it = |it: &Option<Report>| {
+        it.as_ref()
+            .is_some_and(|it| it.status.message.contains("commit on payments-1"))
+    };
+    tokio::select! {
+        () = async { loop { mover.step(&order).await; } } => {}
+        found = tokio::time::timeout(PATIENCE, reports.wait_for(names_it)) => assert!(matches!(found, Ok(Ok(_)))),
+    }
+    drop(mover);
+    standbys("").await;
+    servers.reach(&order, Phase::Switched).await;
 }

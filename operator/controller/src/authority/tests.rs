@@ -12,7 +12,8 @@ use rustls::time_provider::TimeProvider;
 use rustls::{ClientConnection, Connection, ServerConnection};
 use serde_json::json;
 use shop_kit_tls::{Identity, Tls};
-use shop_plan::certificates::{self, Round, Wanted};
+use shop_plan::certificates::{Round, Wanted};
+use shop_plan::operation::certificate_renewal;
 use shop_plan::{Observed, Seen, ValidatedShop, component, fixtures};
 use std::sync::Arc;
 
@@ -66,7 +67,7 @@ impl World {
     }
 
     fn pass(&mut self) -> Wanted {
-        let wanted = certificates::plan(&self.shop, &component::all(&self.shop), &self.seen()).unwrap();
+        let wanted = certificate_renewal::plan(&self.shop, &component::all(&self.shop), &self.seen()).unwrap();
         for (name, values) in issue::all(&wanted, &self.known.usable, &self.known.offers, self.shop.now).unwrap() {
             self.known.learn("demo", &name, values);
         }
@@ -104,7 +105,7 @@ impl World {
         self.known.facts.given = [("mine".to_owned(), read::given(&values))].into();
         self.known.usable.insert("mine".into(), values);
         self.pass();
-        let problems = certificates::problems(&self.shop, &self.seen()).concat();
+        let problems = certificate_renewal::problems(&self.shop, &self.seen()).concat();
         (self.known.usable[GATEWAY]["public.crt"].clone(), problems)
     }
 }
@@ -166,7 +167,7 @@ fn on_any_day_of_a_year_the_operator_may_leave_for_two_weeks() {
 fn the_first_deadline_of_new_certificates_is_their_renewal() {
     let mut world = World::new("audience: {dailyActiveUsers: 10k}");
     world.server_loads();
-    let deadlines = certificates::deadlines(&world.shop, &world.seen());
+    let deadlines = certificate_renewal::deadlines(&world.shop, &world.seen());
     world.shop.now = deadlines.into_iter().min().unwrap() - SignedDuration::from_secs(1);
     assert!(world.pass().secrets.values().all(|secret| !secret.is_due));
     assert!(world.pass_after(1).secrets[SERVER].is_due);
@@ -193,7 +194,7 @@ fn a_round_waits_for_every_server_and_the_last_shuts_the_former_authority_out() 
             .unwrap()
             .ends_with("pod demo-redis-0 to load its certificate")
     );
-    assert!(certificates::problems(&world.shop, &world.seen())[0].contains("demo-redis-0 has not loaded"));
+    assert!(certificate_renewal::problems(&world.shop, &world.seen())[0].contains("demo-redis-0 has not loaded"));
     let rounds = [0, 1, 1, 60].map(|minutes| world.gentle_pass(minutes));
     assert_eq!(rounds, [Some(Round::SignWithNext), None, Some(Round::DropFormer), None]);
     let [mut client, server] = world.files();

@@ -1,4 +1,5 @@
 //! Each layer of the planner uses only the layers below it. Unit tests may use all of them.
+#![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -150,9 +150,10 @@ pub fn stand_ins(place: &Place) -> Result<(&'static str, PathBuf)> {
 const ALL_AT_ONCE: &str = "--test-threads=64";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 27] = [
+pub const LONG: [&str; 28] = [
     "engines::long_",
     "moves::",
+    "overlapping_operations::",
     "resizes::",
     "alerts_reach_their_receivers",
     "deleted_children_come_back",

@@ -35,6 +35,7 @@ mod moves;
 mod mutual_tls;
 mod object_storage;
 mod observability;
+mod overlapping_operations;
 mod patroni_authentication;
 mod patroni_drift;
 mod planned_switchovers;

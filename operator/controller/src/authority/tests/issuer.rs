@@ -16,8 +16,13 @@ fn named(name: &str) -> Option<IssuerRef> {
 
 fn signed(request: &Request, name: &str, [root, key]: &[String; 2], now: Timestamp, serves: bool) -> Value {
     let issuer = Issuer::from_ca_cert_pem(root, KeyPair::from_pem(key).unwrap()).unwrap();
-    let mut parameters =
-        issue::parameters(issue::holder(name), request.hosts.clone(), now, certificates::LIFETIME).unwrap();
+    let mut parameters = issue::parameters(
+        issue::holder(name),
+        request.hosts.clone(),
+        now,
+        certificate_renewal::LIFETIME,
+    )
+    .unwrap();
     parameters.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
     parameters
         .extended_key_usages
@@ -41,7 +46,7 @@ impl World {
     }
 
     fn answer(&mut self, root: &[String; 2]) {
-        let wanted = certificates::plan(&self.shop, &component::all(&self.shop), &self.seen()).unwrap();
+        let wanted = certificate_renewal::plan(&self.shop, &component::all(&self.shop), &self.seen()).unwrap();
         for (name, secret) in &wanted.secrets {
             if secret.request == certificates::Request::Open {
                 let (request, _) = Request::new(name, &secret.hosts, wanted.issuer.as_ref().unwrap()).unwrap();
@@ -76,7 +81,7 @@ fn a_shop_moves_to_an_issuer_follows_its_root_and_comes_back_without_a_failed_ha
     assert!(world.trusts_only(&second));
     world.shop.rotate = "authority/1".into();
     assert!(world.settle(&second).is_empty());
-    assert!(certificates::problems(&world.shop, &world.seen())[0].contains("still has the same root"));
+    assert!(certificate_renewal::problems(&world.shop, &world.seen())[0].contains("still has the same root"));
     world.shop.rotate = "authority/2".into();
     assert_eq!(world.settle(&first), ALL_ROUNDS);
 
@@ -149,7 +154,9 @@ fn a_root_that_ends_before_its_certificates_is_asked_after_in_time() {
         [354, 0].map(|age| issue::own_root(world.shop.now - SignedDuration::from_hours(24 * age)).unwrap());
     world.shop.spec.tls.issuer_ref = named("a");
     world.settle(&old);
-    assert!(certificates::problems(&world.shop, &world.seen())[0].contains("the root of issuer.cert-manager.io/a"));
+    assert!(
+        certificate_renewal::problems(&world.shop, &world.seen())[0].contains("the root of issuer.cert-manager.io/a")
+    );
     world.shop.now += SignedDuration::from_hours(3 * 24);
     assert_eq!(world.settle(&new), ALL_ROUNDS);
 }
