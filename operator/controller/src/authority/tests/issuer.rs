@@ -48,7 +48,7 @@ impl World {
     fn answer(&mut self, root: &[String; 2]) {
         let wanted = certificate_renewal::plan(&self.shop, &component::all(&self.shop), &self.seen()).unwrap();
         for (name, secret) in &wanted.secrets {
-            if secret.request == certificates::Request::Open {
+            if secret.request == shop_plan::certificates::Request::Open {
                 let (request, _) = Request::new(name, &secret.hosts, wanted.issuer.as_ref().unwrap()).unwrap();
                 match request.answer(&signed(&request, name, root, self.shop.now, true), self.shop.now) {
                     Answer::Signed(values) => self.known.offer(name, values),
