@@ -89,7 +89,10 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
         }
         // An earlier command has not seen its end.
         Some(it) if it.point == point => {}
-        _ => patch(shop, json!({"spec": {"backup": {"restoreTo": point}}}), false).await?,
+        _ => {
+            let change = json!({"metadata": {"annotations": {CONFIRM_ANNOTATION: null}}, "spec": {"backup": {"restoreTo": point}}});
+            patch(shop, change, false).await?;
+        }
     }
     note(
         "restore requested; the request stays active if this command exits, until you run kubectl shop restore \

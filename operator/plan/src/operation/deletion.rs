@@ -15,7 +15,7 @@ use crate::object::{Body, ComponentId, Plan, Waiting};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 use crate::task::Task;
-use crate::volume::CLAIM;
+use crate::volume::{CLAIM, claim_of};
 use crate::{pod, template};
 use kube::ResourceExt;
 use serde_json::{Value, json};
@@ -176,10 +176,18 @@ fn former_replicas(stateful_set: &str, seen: &Observed) -> Option<u32> {
         .ok()
 }
 
-/// The write that scales the broker down also records that the claims of the removed pods were its own.
+/// The write that scales the broker down also records that the claims of the removed pods were its own. The record
+/// ends with the last of these claims, so that it does not cover one that is restored later.
 fn record_scale_down(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     let name = rabbitmq::object_name(&shop.name);
-    let most = former_replicas(&name, seen).max(existing_replicas(seen, &name));
+    let present = existing_replicas(seen, &name);
+    let is_left =
+        |claim: &str| pod::ordinal(claim).is_some_and(|(set, it)| set == claim_of(&name) && Some(it) >= present);
+    let has_leftovers = seen
+        .claims
+        .known()
+        .is_none_or(|all| all.iter().any(|it| is_left(&it.name_any())));
+    let most = former_replicas(&name, seen).filter(|_| has_leftovers).max(present);
     for object in plan
         .objects
         .iter_mut()

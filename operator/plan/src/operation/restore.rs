@@ -72,6 +72,8 @@ fn still_running(seen: &Observed) -> Option<String> {
 
 /// So that going back can be undone. One try: customers wait.
 fn last_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
+    // A point of databases that disagree must never be offered as the way back.
+    shop.restore.as_ref().filter(|it| !it.is_partly_restored)?;
     backup::due_point(shop, seen).filter(|task| seen.done.get(&task.key()).is_none_or(|it| it.digest != task.digest()))
 }
 
@@ -150,6 +152,7 @@ pub fn advance(
                 point: wanted?.clone(),
                 generation: shop.generation,
                 is_partly_restored: true,
+                last_point: it.last_point,
                 ..RestoreStatus::default()
             }
         }
@@ -215,7 +218,10 @@ pub fn advance(
                     .done
                     .get(&task.key())
                     .filter(|it| it.succeeded && it.digest == task.digest());
-                (it.phase, it.last_point) = (Phase::Switching, made.map(|it| it.message.clone()));
+                it.phase = Phase::Switching;
+                if !it.is_partly_restored {
+                    it.last_point = made.map(|it| it.message.clone());
+                }
                 Some(busy("queues and cache are being emptied".into()))
             })
         }
@@ -228,6 +234,7 @@ pub fn advance(
                 message.extend(
                     it.last_point
                         .iter()
+                        .filter(|last| **last != it.point)
                         .map(|it| format!(", such as {it}, which undoes this restore")),
                 );
             }
@@ -244,7 +251,7 @@ fn has_failing_switch(shop: &ValidatedShop, restore: &RestoreStatus, seen: &Obse
 }
 
 fn waiting_for(shards: &[Shard<'_>], id: &str, doing: &str, seen: &Observed) -> Option<Pending> {
-    let problem = shards.iter().find_map(|shard| {
+    let problems = shards.iter().filter_map(|shard| {
         let (reason, why) = match report(shard, seen) {
             None => (
                 RESTORING,
@@ -255,6 +262,8 @@ fn waiting_for(shards: &[Shard<'_>], id: &str, doing: &str, seen: &Observed) -> 
         };
         Some((reason.into(), format!("{}: {why}", shard.words())))
     });
+    // An error comes before a database that is only slow.
+    let problem = problems.min_by_key(|(reason, _): &Pending| reason == RESTORING);
     problem.or_else(|| Some((RESTORING.into(), format!("{} is {doing}", shards.first()?.words()))))
 }
 

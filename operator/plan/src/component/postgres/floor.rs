@@ -38,9 +38,9 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
             .keys()
             .chain(shape.claims.keys())
             .filter(|it| it.starts_with(&prefix));
-        let largest = sets.filter_map(|it| shape.volume(it)).map(|it| it.size).max();
+        let volumes = Vec::from_iter(sets.filter_map(|it| shape.volume(it)).map(|it| it.size));
         let sizes = written.map(|it| quantity::bytes(&it[position].storage.size.as_ref()?.0).ok());
-        record_expansion(floors.entry(name.into()).or_default(), sizes, largest);
+        record_expansion(floors.entry(name.into()).or_default(), sizes, &volumes);
     }
     let before = tier(&accepted.spec.audience);
     if before <= tier(&shop.spec.audience) {
@@ -64,12 +64,13 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
     floors
 }
 
-/// `largest` is the size of the largest volume that the database has.
-fn record_expansion(floor: &mut Floor, [before, now]: [Option<Bytes>; 2], largest: Option<Bytes>) {
-    let (sizes, Some(largest)) = (&mut floor.former_volume_bytes, largest) else {
+/// An edit to the size that some `volumes` have already undoes a move, and expands nothing.
+fn record_expansion(floor: &mut Floor, [before, now]: [Option<Bytes>; 2], volumes: &[Bytes]) {
+    let (sizes, Some(&largest)) = (&mut floor.former_volume_bytes, volumes.iter().max()) else {
         return;
     };
-    let before = before.filter(|it| now > Some(largest.max(*it)) && !sizes.contains(&it.0));
+    let expanded_to = now.filter(|it| !volumes.contains(it));
+    let before = before.filter(|it| expanded_to > Some(*it) && !sizes.contains(&it.0));
     sizes.extend(before.map(|it| it.0));
     sizes.retain(|it| Bytes(*it) < largest.max(now.unwrap_or_default()));
     sizes.drain(..sizes.len().saturating_sub(MAX_FORMER_SIZES));

@@ -153,4 +153,12 @@ fn the_volume_of_a_removed_broker_node_is_deleted_while_the_others_are_well() {
     assert_eq!(world.delete("demo-rabbitmq-1"), "");
     world.broker().leaderless.push("orders".into());
     assert!(world.delete("demo-rabbitmq-1").contains("queue orders has no leader"));
+
+    let is_recorded = |world: &World| {
+        let plan = crate::plan(&world.shop, &world.seen).unwrap();
+        json!(plan.objects).to_string().contains(FORMER_REPLICAS_ANNOTATION)
+    };
+    assert!(is_recorded(&world));
+    world.seen.claims = Seen::Known(Vec::new());
+    assert!(!is_recorded(&world));
 }

@@ -111,10 +111,16 @@ impl Wish<'_> {
         let report = report.filter(|it| it.id == to.first).unwrap_or_default();
         let (has_ended, is_switched) = (report.status.phase.has_ended(), report.status.is_switched);
         let fits = |layout| self.differences(layout).is_empty();
+        let sizes = self.volume(from).zip(self.volume(to));
+        let only_shrinks = Layout {
+            first: to.first,
+            ..from
+        } == to
+            && sizes.is_some_and(|(from, to)| to.size < from.size);
         // Also while its StatefulSet is away, smaller volumes are asked for.
         let shrinks = self
             .size
-            .filter(|_| !self.is_size_reverted())
+            .filter(|_| only_shrinks || !self.is_size_reverted())
             .zip(self.volume(from))
             .is_some_and(|(size, it)| size < it.size);
         let stays = if has_ended {

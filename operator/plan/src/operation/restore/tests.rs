@@ -219,6 +219,22 @@ fn a_switch_that_fails_can_be_replaced_by_the_restore_of_another_point() {
     assert!(is_closed(&world.shop, &world.seen));
     assert_eq!(world.shop.restore.as_ref().unwrap().point, LAST);
     assert_eq!(world.work(true), ["restore"]);
+
+    let second = world.id();
+    let loaded = Report {
+        loaded: second.clone(),
+        ..Report::default()
+    };
+    world.tell(.., &loaded);
+    assert_eq!(world.next(second.as_deref()), Some(Phase::Stopping));
+    assert_eq!(
+        world.work(true),
+        [""; 0],
+        "no point is made of databases that may disagree"
+    );
+    let (next, _) = advance(&world.shop, second.as_deref(), &Plan::default(), &world.seen).unwrap();
+    assert_eq!((next.phase, next.last_point.as_deref()), (Phase::Switching, Some(LAST)));
+
     world.withdraw();
     world.next(None);
     assert!(is_closed(&world.shop, &world.seen), "it cannot be cancelled");

@@ -78,7 +78,10 @@ fn a_size_that_the_database_never_had_starts_a_move() {
     let mut world = World::expanded();
     assert_eq!(world.edit("storage: {size: 25Gi}"), None);
     assert_eq!((&*world.volumes(), world.size(2)), ("0123", "25Gi"));
-    assert!(!world.seen.moves["orders"].order.undo);
+    for (size, kept) in [("25Gi", "25Gi"), ("30Gi", "30Gi"), ("25Gi", "30Gi")] {
+        world.edit(&format!("storage: {{size: {size}}}"));
+        assert_eq!((world.size(2), world.seen.moves["orders"].order.undo), (kept, false));
+    }
 }
 
 #[test]
