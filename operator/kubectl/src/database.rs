@@ -136,7 +136,7 @@ pub async fn switchover(shop: &Shop, wanted: &Switchover) -> Result<String> {
     Err(refuse(format!("{failed}. Patroni reports:\n{}", told.trim())))
 }
 
-/// A file in the member's volume keeps Patroni from starting (`start.py`).
+/// A file in the member's volume keeps Patroni from starting.
 pub async fn fence(
     shop: &Shop,
     Fence {
@@ -189,8 +189,8 @@ pub async fn fence(
             "{pod} is no longer fenced; follow its start with kubectl shop shards\n"
         ));
     }
-    // Else the file would lie in wait for the next release.
-    let known = run(&format!("grep -c FENCED {FOLDER}/{START_SCRIPT} || true")).await?;
+    // Else the file would lie in wait for the next release. Pods with an instance manager have no script, and print nothing.
+    let known = run(&format!("grep -sc FENCED {FOLDER}/{START_SCRIPT} || true")).await?;
     ensure!(
         known.trim() != "0",
         refuse(format!("{pod} runs a release that does not support fencing"))

@@ -3,10 +3,19 @@
 
 use serde_json::Value;
 use shop_plan::names::RESTARTED_ANNOTATION;
+use shop_plan::object::FORMER_KEYS;
 
 /// `body` with the live value at `field`, a JSON pointer; where there is none, the planned one counts.
 pub fn with_live(body: &Value, live: &Value, field: &str) -> Value {
     let mut body = body.clone();
+    if field == FORMER_KEYS {
+        for (key, value) in live["data"].as_object().into_iter().flatten() {
+            if body["data"][key].is_null() {
+                body["data"][key] = value.clone();
+            }
+        }
+        return body;
+    }
     let live = live.pointer(field).filter(|live| !live.is_null());
     if let (Some(planned), Some(live)) = (body.pointer_mut(field), live) {
         planned.clone_from(live);
@@ -51,6 +60,15 @@ mod tests {
         live["spec"]["template"] = template;
         let again = stamped(&with_live(&planned, &live, "/spec/template"));
         assert_eq!(difference(&again, &live), []);
+    }
+
+    #[test]
+    fn former_keys_stay_beside_the_planned_ones() {
+        let planned = json!({"data": {"patroni.json": "new", "backup.json": "new"}});
+        let live = json!({"data": {"start.py": "old", "backup.json": "old"}});
+        let expected = json!({"data": {"patroni.json": "new", "backup.json": "new", "start.py": "old"}});
+        assert_eq!(with_live(&planned, &live, FORMER_KEYS), expected);
+        assert_eq!(with_live(&planned, &json!({}), FORMER_KEYS), planned);
     }
 
     #[test]

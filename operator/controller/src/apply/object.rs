@@ -45,7 +45,16 @@ pub async fn apply(
     if applied.as_ref().is_err_and(is_below_limit_range) {
         // A preflight pod requests next to nothing. Without requests it gets its limits, or the namespace's defaults.
         let mut body = body.clone();
-        body["spec"]["containers"][0]["resources"]["requests"] = Value::Null;
+        for list in ["/spec/containers", "/spec/initContainers"] {
+            for container in body
+                .pointer_mut(list)
+                .and_then(Value::as_array_mut)
+                .into_iter()
+                .flatten()
+            {
+                container["resources"]["requests"] = Value::Null;
+            }
+        }
         return try_to_apply(applier, component, &body, stays).await;
     }
     applied

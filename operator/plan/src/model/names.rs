@@ -51,6 +51,9 @@ pub const KEPT_ANNOTATIONS: [(&str, &str); 2] = [
 ];
 /// Annotation on a pod template: the digest of the config it reads, so that a change of the config replaces its pods.
 pub const CONFIG_ANNOTATION: &str = "shop-operator.io/config";
+/// Annotation on a pod template whose ConfigMap had other keys in an earlier release. While a pod with another value
+/// exists, the ConfigMap keeps the keys that are no longer planned.
+pub const FILES_ANNOTATION: &str = "shop-operator.io/files";
 
 /// Label of the pods that speak TLS.
 pub const TLS_LABEL: &str = "shop-operator.io/tls";

@@ -74,7 +74,7 @@ pub struct Waiting {
 pub struct Held {
     pub kind: String,
     pub name: String,
-    /// JSON pointer (RFC 6901).
+    /// JSON pointer (RFC 6901), or [`FORMER_KEYS`].
     pub field: String,
 }
 
@@ -84,6 +84,9 @@ pub struct AutoscalingReport {
     /// Reason and message for the condition `CapacitySufficient`.
     pub problem: Option<(&'static str, String)>,
 }
+
+/// As a held field of a ConfigMap: the live keys that are not planned. The planned keys are applied.
+pub const FORMER_KEYS: &str = "/data/*";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Plan {

@@ -7,11 +7,11 @@
 use crate::certificates;
 use crate::component::gateway;
 use crate::names;
-use crate::object::{Held, Object, Plan};
+use crate::object::{FORMER_KEYS, Held, Object, Plan};
 use crate::observed::{Observed, Seen};
 use crate::pod;
 use crate::shop::ValidatedShop;
-use crate::template::{digest, is_live, live};
+use crate::template::{annotation, digest, is_live, live};
 use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::api::core::v1::PodTemplateSpec;
 use serde_json::Value;
@@ -36,12 +36,16 @@ pub fn held(shop: &ValidatedShop, objects: &[&Object], seen: &Observed, goes_liv
             let live = live_of_deployment(seen, workload.name());
             workload.component.0 == gateway::NAME && live.is_some_and(|live| is_live(live, digest(planned)))
         };
-        if !stays && !is_running_gateway() {
+        let files = if stays || is_running_gateway() {
+            "/data"
+        } else if reads_former_files(workload, planned, seen) {
+            FORMER_KEYS
+        } else {
             continue;
-        }
+        };
         held.extend(stays.then(|| field(workload, "/spec/template")));
         let read = |object: &&Object| object.kind() == "ConfigMap" && mounts(planned, object.name());
-        held.extend(objects.iter().copied().filter(read).map(|files| field(files, "/data")));
+        held.extend(objects.iter().copied().filter(read).map(|it| field(it, files)));
     }
     held
 }
@@ -51,6 +55,17 @@ pub fn restarts_after_resuming(plan: &Plan, set: &Object) -> u32 {
     let planned = set.applied().filter(|_| plan.held_field(set).is_some());
     let noted = planned.and_then(|it| it["metadata"]["annotations"][names::REPLICAS_ANNOTATION].as_str());
     noted.and_then(|pods| pods.parse().ok()).unwrap_or_default()
+}
+
+/// Whether a pod of the StatefulSet may need files that only an earlier release put into its ConfigMaps.
+fn reads_former_files(set: &Object, planned: &Value, seen: &Observed) -> bool {
+    let Some(wanted) = planned["metadata"]["annotations"][names::FILES_ANNOTATION].as_str() else {
+        return false;
+    };
+    let template = live(seen, set.name()).and_then(|live| live.metadata.as_ref());
+    let pods = pod::of_stateful_set(seen, set.name());
+    let mut all = pods.iter().map(|pod| &pod.metadata).chain(template);
+    matches!(seen.pods, Seen::Unknown(_)) || all.any(|meta| annotation(meta, names::FILES_ANNOTATION) != Some(wanted))
 }
 
 fn lacks_image(workload: &Object, seen: &Observed) -> bool {

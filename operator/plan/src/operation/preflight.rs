@@ -134,7 +134,28 @@ fn spec(set: &PlannedSet, member: &str, old: Option<&Pod>, seen: &Observed) -> V
             spec[kept] = template[kept].clone();
         }
     }
+    add_init_containers(&mut spec, template);
     spec
+}
+
+/// The test gets the files that init containers provide for the real container.
+fn add_init_containers(spec: &mut Value, template: &Value) {
+    let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
+    let mut containers = list(&template["initContainers"]);
+    if containers.is_empty() {
+        return;
+    }
+    let shared = Vec::from_iter(containers.iter().flat_map(|it| list(&it["volumeMounts"])));
+    let only_shared = |value: &Value| {
+        let is_shared = |item: &Value| shared.iter().any(|mount| mount["name"] == item["name"]);
+        Vec::from_iter(list(value).into_iter().filter(is_shared))
+    };
+    spec["volumes"] = json!([list(&spec["volumes"]), only_shared(&template["volumes"])].concat());
+    spec["containers"][0]["volumeMounts"] = json!(only_shared(&template["containers"][0]["volumeMounts"]));
+    for container in &mut containers {
+        container["resources"] = spec["containers"][0]["resources"].clone();
+    }
+    spec["initContainers"] = json!(containers);
 }
 
 /// The volume of a pod. Not one that has yet to be made: it would be made where the test goes. Not one that somebody

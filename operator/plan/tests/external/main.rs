@@ -3,5 +3,4 @@
 mod arrows;
 mod layers;
 mod membership;
-mod scripts;
 mod test_targets;

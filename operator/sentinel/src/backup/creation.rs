@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::process::Command;
 
-/// The exit code of a refusal. A program of an earlier release lacks this command and exits with 1.
+/// The exit code of a refusal.
 const REFUSED: i32 = 2;
 
 pub fn guard() -> ! {

@@ -74,7 +74,7 @@ impl Kubernetes {
         self.request_to(method, &format!("endpoints/{}{suffix}", self.scope))
     }
 
-    fn request_to(&self, method: Method, path: &str) -> Result<RequestBuilder> {
+    pub fn request_to(&self, method: Method, path: &str) -> Result<RequestBuilder> {
         let request = self.client.request(method, format!("{}/{path}", self.url));
         Ok(request.bearer_auth(account("token")?))
     }

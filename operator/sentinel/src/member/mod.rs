@@ -1,8 +1,8 @@
 //! Beside a member. A synchronous standby counts the votes against the primary, and takes over. A primary has Patroni
 //! drop a synchronous standby that holds its commits up.
 
-mod kubernetes;
-mod patroni;
+pub mod kubernetes;
+pub mod patroni;
 mod postmaster;
 mod process;
 mod server;

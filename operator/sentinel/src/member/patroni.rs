@@ -75,9 +75,13 @@ pub async fn wake() -> Result<()> {
     answer.map(drop).context("Patroni cannot be woken")
 }
 
+fn request(method: Method, path: &str) -> Result<RequestBuilder> {
+    request_to(&variable("REST_PORT")?, method, path)
+}
+
 /// With the certificate of this moment.
 #[allow(clippy::disallowed_methods)]
-fn request(method: Method, path: &str) -> Result<RequestBuilder> {
+pub fn request_to(port: &str, method: Method, path: &str) -> Result<RequestBuilder> {
     let client = reqwest::Client::builder().no_proxy().timeout(DEADLINE);
     let (client, scheme) = match certificate_folder() {
         None => (client.tls_certs_only([]), "http"),
@@ -90,6 +94,6 @@ fn request(method: Method, path: &str) -> Result<RequestBuilder> {
             (client, "https")
         }
     };
-    let url = format!("{scheme}://127.0.0.1:{}{path}", variable("REST_PORT")?);
+    let url = format!("{scheme}://127.0.0.1:{port}{path}");
     Ok(client.build()?.request(method, url))
 }

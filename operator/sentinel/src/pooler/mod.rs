@@ -1,10 +1,13 @@
 //! Beside a pooler: probes every member, tells them its vote, and has PgBouncer connect to the address of the one that
 //! takes writes. Neither Service, DNS nor API server has to know of a new primary first.
 
+pub mod admin;
 mod console;
+pub mod lifecycle;
 mod postmaster;
 mod probe;
 mod route;
+pub mod users;
 pub mod watchdog;
 
 use crate::{Once, variable};

@@ -19,8 +19,6 @@ const ENCRYPTION_KEY: &str = "encryption-key";
 /// pgBackRest takes no backup unless it finds its own name in it.
 pub const ARCHIVE_COMMAND: &str = "test ! -d /etc/backup || ! command -v pgbackrest > /dev/null \
     || ! shop-sentinel backup version > /dev/null 2>&1 || shop-sentinel backup push %p";
-/// Shell that keeps the agent running.
-pub const BESIDE_MEMBER: &str = "while :; do nice shop-sentinel backup agent; sleep 5; done &";
 
 /// `None`: the shop's own server.
 fn store<'a>(shop: &'a ValidatedShop, repository: &'a Repository) -> Option<&'a ExternalStorage> {

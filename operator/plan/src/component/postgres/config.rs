@@ -1,6 +1,6 @@
 //! Patroni's configuration, typed. Its file is JSON, which is YAML. Two parts with different lives: the file, read at
 //! start (a change restarts pods), and the dynamic part, kept by Patroni in Endpoints and changed by a task.
-//! Passwords come by environment.
+//! The instance manager adds the hooks and the REST password, and the other passwords come from the environment.
 //! See docs/decisions/patroni.md.
 
 use super::Shard;
@@ -13,16 +13,11 @@ use serde::Serialize;
 use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, path};
 use std::collections::BTreeMap;
 
-pub const FILE: &str = "patroni.yml";
-/// What becomes Patroni.
+/// Pods of earlier releases read `patroni.yml`, which names their scripts and stays in the ConfigMap while they exist.
+pub const FILE: &str = "patroni.json";
+/// Only pods of earlier releases have this file.
 pub const START_SCRIPT: &str = "start.py";
-/// What runs around a change of the primary.
-pub const SWITCHOVER_SCRIPT: &str = "switchover.sh";
-pub const SCRIPTS: [(&str, &str); 2] = [
-    (START_SCRIPT, include_str!("start.py")),
-    (SWITCHOVER_SCRIPT, include_str!("switchover.sh")),
-];
-/// Where the file and the scripts are.
+/// Where the ConfigMap is mounted.
 pub const FOLDER: &str = "/etc/patroni";
 pub const DATA: &str = "/data";
 
@@ -197,10 +192,6 @@ struct Postgresql {
     pg_ident: [String; 2],
     authentication: BTreeMap<&'static str, Settings>,
     basebackup: BTreeMap<&'static str, &'static str>,
-    /// After events; see `switchover.sh`. `on_start` comes for the first time when a database is complete.
-    callbacks: BTreeMap<&'static str, String>,
-    /// Limited, because a primary that lost its lock must not serve any longer.
-    before_stop: String,
     /// A member that cannot be rewound is cloned from the primary instead of waiting for a person.
     remove_data_directory_on_rewind_failure: bool,
     remove_data_directory_on_diverged_timelines: bool,
@@ -288,10 +279,6 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
             pg_ident: [REPLICATION, REWIND].map(|role| format!("members {} {role}", shard.scope())),
             authentication: users.map(|(role, name)| (role, user(name))).into(),
             basebackup: [("checkpoint", "fast")].into(),
-            callbacks: ["on_start", "on_restart", "on_role_change"]
-                .map(|event| (event, switchover().join(" ")))
-                .into(),
-            before_stop: format!("/usr/bin/timeout 2 {} hold", switchover().join(" ")),
             remove_data_directory_on_rewind_failure: true,
             remove_data_directory_on_diverged_timelines: true,
         },
@@ -303,7 +290,7 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
     }
 }
 
-/// It comes by environment, and `start.py` adds it to the file: a container that restarts in an old pod reads the newest file,
+/// It comes by environment, and the instance manager adds it to the file: a container that restarts in an old pod reads the newest file,
 /// and has the old memory.
 pub fn shared_buffers(shard: &Shard<'_>) -> String {
     let mut sized = parameters(shard.database, shard.database.memory, shard.database.storage.size);
@@ -313,11 +300,6 @@ pub fn shared_buffers(shard: &Shard<'_>) -> String {
 /// Of PostgreSQL, whose major version must not change under existing data.
 pub fn programs(version: u16) -> String {
     format!("/usr/lib/postgresql/{version}/bin")
-}
-
-/// The command that runs the script; an argument follows.
-pub fn switchover() -> [String; 2] {
-    ["/bin/bash".into(), format!("{FOLDER}/{SWITCHOVER_SCRIPT}")]
 }
 
 pub fn file(shard: &Shard<'_>) -> String {

@@ -1,7 +1,7 @@
 //! A primary whose pod is being stopped, by a drain or by a person: another member takes over while the pod still runs. One
 //! database of the shop after the other, because customers notice several at once more than one; and only when the
 //! services' pods that were stopped with it have successors, because until then the nodes are busy.
-//! Without the operator each primary hands over by itself after a while (`switchover.sh`).
+//! Without the operator each primary hands over by itself after a while, in its `preStop` hook.
 
 use super::rollout::switchover;
 use crate::observed::{Observed, Seen};

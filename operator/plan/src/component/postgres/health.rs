@@ -85,7 +85,7 @@ fn without_primary(
             format!("no primary: {name} does not start: see its log for the cause"),
         );
     }
-    // The only instance tells of its empty volume itself (`start.py`).
+    // The instance manager of a single instance reports its empty volume itself.
     let instances = all
         .len()
         .max(pods.pods.len())

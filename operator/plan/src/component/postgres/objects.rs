@@ -18,10 +18,8 @@ pub fn objects(shard: &Shard<'_>, instances: u32, seen: &Observed) -> Vec<Object
     let (owner, shop, scope) = (shard.owner(), &shard.shop.name, shard.scope());
     let replica = [(config::ROLE_LABEL.to_owned(), "replica".to_owned())].into();
     let postgres = || vec![port_named(POSTGRES_PORT, POSTGRES)];
-    let scripts = config::SCRIPTS.map(|(name, text)| (name, text.to_owned()));
-    let files: Vec<(&str, String)> = scripts
+    let files: Vec<(&str, String)> = [(config::FILE, config::file(shard))]
         .into_iter()
-        .chain([(config::FILE, config::file(shard))])
         .chain(backup::file(shard).map(|text| (backup::FILE, text)))
         .collect();
     let mut objects = vec![
@@ -60,7 +58,7 @@ pub fn objects(shard: &Shard<'_>, instances: u32, seen: &Observed) -> Vec<Object
 }
 
 /// Patroni's record of who has every commit. A shop that is made again over the volumes has to begin with the newest
-/// data (see `start.py`), so the record outlives the shop, and goes with the last volume.
+/// data, so the record outlives the shop, and goes with the last volume.
 fn owned_by_claims(mut service: Object, scope: &str, seen: &Observed) -> Object {
     let volumes = claim_of(scope);
     let claims = seen.claims.known().into_iter().flatten().map(|claim| &claim.metadata);

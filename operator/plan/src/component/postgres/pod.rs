@@ -2,20 +2,21 @@
 //! See docs/decisions/interrupted-startup.md.
 
 use super::backup;
-use super::config::{self, DATA, FILE, FOLDER, PATRONI_PORT, POSTGRES_PORT, SCRIPTS, SOCKETS, START_SCRIPT};
+use super::config::{self, DATA, FILE, FOLDER, PATRONI_PORT, POSTGRES_PORT, SOCKETS};
 use super::pooler::{self, Upstream};
 use super::shards::{self, Ports};
-use super::{Shard, credentials, names, reload, sentinel};
+use super::{Shard, credentials, manager, names};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready_often, startup};
 use crate::component::fragment::volume::{self, PodVolumes};
 use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::Pod;
 use crate::datastore::postgres::CAUGHT_UP;
+use crate::names::FILES_ANNOTATION;
 use crate::task::SecretRef;
 use crate::topology::placement;
 use crate::volume::CLAIM;
-use k8s_openapi::api::core::v1::{Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
+use k8s_openapi::api::core::v1::{Container, EnvVar, PodSpec};
 
 pub const PROGRAM: &str = "/usr/bin/patroni";
 pub const CONTAINER: &str = "postgres";
@@ -54,10 +55,10 @@ pub fn pod(shard: &Shard<'_>) -> Pod {
         ..placement::stateful(&selector)
     };
     let pod = Pod::new(spec)
-        .with_config_digest(&(config::fixed(shard), SCRIPTS))
+        .with_config_digest(&config::fixed(shard))
         .with_certificate(shop, &shard.label());
-    let write_password = format!("python3 {FOLDER}/{START_SCRIPT} --password");
-    let mut pod = reload::on_change(pod, shop, credentials::PATRONI, &write_password);
+    let mut pod = manager::install(pod, shard);
+    pod.annotations.insert(FILES_ANNOTATION.into(), FILE.into());
     pod.labels.insert(names::SCOPE_LABEL.into(), shard.scope());
     pod
 }
@@ -71,21 +72,13 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
     } else {
         ProbeAction::Http
     };
-    // Before the volume is locked: the lock must end with Patroni.
-    let agent = shard.shop.spec.backup.as_ref().map_or("", |_| backup::BESIDE_MEMBER);
-    let beside = format!(r#"{}{agent} exec "$@""#, sentinel::BESIDE_MEMBER);
-    let beside = ["/bin/sh", "-c", &beside, "sentinel"].map(str::to_owned);
+    let backup = shard.shop.spec.backup.as_ref().map(|_| "--backup");
+    let launch = manager::command(["instance", "launch"].into_iter().chain(backup));
     Container {
         name: CONTAINER.into(),
         image: Some(shard.database.image.clone()),
-        command: Some([beside.into(), volume::lock_command(DATA)].concat()),
-        args: Some(vec![
-            "/usr/bin/python3".into(),
-            format!("{FOLDER}/{START_SCRIPT}"),
-            shard.scope(),
-            PROGRAM.into(),
-            format!("{FOLDER}/{FILE}"),
-        ]),
+        command: Some([launch, volume::lock_command(DATA)].concat()),
+        args: Some(manager::command(["instance", "start", PROGRAM])),
         env: Some(environment(shard)),
         ports: ports(&[(POSTGRES_PORT, postgres), (PATRONI_PORT, patroni)]),
         // Each costs Patroni a thread, a handshake and a query. The operator hears by it of a standby that has failed.
@@ -93,24 +86,12 @@ fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
         liveness_probe: Some(live(&ask("/liveness", patroni))),
         // A clone of a large database keeps Patroni's loop busy; it answers all the while.
         startup_probe: Some(startup(&ask("/liveness", patroni), 10)),
-        lifecycle: Some(pre_stop()),
+        // A primary hands over before it stops, whoever stops it.
+        lifecycle: Some(manager::pre_stop("instance")),
         resources: Some(shard.database.resources.clone()),
         security_context: Some(security::container()),
         volume_mounts: Some(volumes.mounts.clone()),
         ..Container::default()
-    }
-}
-
-/// A primary hands over before it stops, whoever stops it.
-fn pre_stop() -> Lifecycle {
-    Lifecycle {
-        pre_stop: Some(LifecycleHandler {
-            exec: Some(ExecAction {
-                command: Some(config::switchover().into_iter().chain(["leave".into()]).collect()),
-            }),
-            ..LifecycleHandler::default()
-        }),
-        ..Lifecycle::default()
     }
 }
 

@@ -4,7 +4,7 @@
 //! See docs/decisions/connection-pooling.md.
 
 use super::config::{MONITOR, OS_USER, POOLER_PORT};
-use super::{Shard, credentials, names, reload, sentinel, shards};
+use super::{Shard, credentials, manager, names, shards};
 use crate::component::common_objects::{Backends, port_named};
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
@@ -15,10 +15,11 @@ use crate::names::host;
 use crate::names::key::{ACCEPTED, LOGIN_SUFFIX, SUFFIXES, UPDATED};
 use crate::object::Object;
 use crate::topology::placement;
-use k8s_openapi::api::core::v1::{Container, ExecAction, Lifecycle, LifecycleHandler, PodSpec};
+use k8s_openapi::api::core::v1::{Container, PodSpec};
 use shop_contract::port::{PGBOUNCER, POSTGRES};
 use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY, path};
 
+const PROGRAM: &str = "/usr/sbin/pgbouncer";
 const FILE: &str = "pgbouncer.ini";
 const CONFIG: &str = "/etc/pgbouncer";
 const USERS: &str = "/run/pgbouncer";
@@ -214,56 +215,17 @@ fn pod(shard: &Shard<'_>, upstream: Upstream) -> Pod {
     let pod = Pod::new(spec)
         .with_config_digest(&config(shard, upstream))
         .with_certificate(shard.shop, &Upstream::Primary.label(shard));
-    reload::on_change(pod, shard.shop, UPDATED, r#"sh -ec "$WRITE_USERS""#)
+    manager::install(pod, shard)
 }
-
-/// `"login" "password"`, readable by PgBouncer alone. A second password is that of the other login.
-const WRITE_USERS: &str = r#"cd "$PASSWORDS"
-umask 077
-set -f
-suffix=$(cat login-suffix)
-[ -n "$suffix" ] || other=_b
-logins() { printf '"%s" "%s"\n' "$1$suffix" "$2" ${3:+"$1$other" "$3"}; }
-{
-  logins "$ROLE" $(cat "$ROLE-password.accepted")
-  logins "$ADMIN" $(cat postgres-pooler.accepted)
-  printf '"%s" "%s"\n' "$MONITOR" "$(cat postgres-monitor)"
-} > "$USERS.new"
-mv "$USERS.new" "$USERS""#;
-
-/// PgBouncer reads a file that the sentinel rewrites.
-fn start(upstream: Upstream) -> String {
-    let sentinel = match upstream {
-        Upstream::Primary => sentinel::BESIDE_POOLER,
-        Upstream::Standbys => "",
-    };
-    format!(
-        r#"sh -ec "$WRITE_USERS"
-echo "%include $BASE_FILE" > "$ROUTE_FILE"
-{sentinel}
-exec /usr/sbin/pgbouncer "$ROUTE_FILE""#
-    )
-}
-
-/// First, Services need a moment to stop sending new clients here. SIGTERM would wait for clients that never leave. This
-/// shutdown refuses new transactions and ends with the last one, but without a word to clients that are idle or wait for a
-/// server: they could not tell whether what they sent was executed. A timeout tells them, and services send it again.
-const STOP: &str = r#"sleep 2
-cd "$PASSWORDS"
-PGPASSWORD=$(cat postgres-pooler) timeout 8 psql --no-psqlrc --username "$ADMIN$(cat login-suffix)" pgbouncer \
-  --command "SET client_idle_timeout = '0.000001'" --command "SET query_wait_timeout = '0.000001'" \
-  --command 'SHUTDOWN WAIT_FOR_SERVERS' || kill -INT 1
-sleep 10"#;
 
 fn container(shard: &Shard<'_>, upstream: Upstream, volumes: &PodVolumes) -> Container {
     let port = shards::ports(&shard.id).pooler;
-    let stop = ExecAction {
-        command: Some(["/bin/sh", "-c", STOP].map(str::to_owned).into()),
-    };
+    let sentinel = (upstream == Upstream::Primary).then_some("--sentinel");
+    let start = ["pgbouncer", "start"].into_iter().chain(sentinel).chain([PROGRAM]);
     Container {
         name: "pgbouncer".into(),
         image: Some(shard.database.image.clone()),
-        command: Some(["/bin/sh", "-ec", &start(upstream)].map(str::to_owned).into()),
+        command: Some(manager::command(start)),
         env: Some(vec![
             env::plain("BASE_FILE", format!("{CONFIG}/{FILE}")),
             env::plain("ROUTE_FILE", format!("{USERS}/{FILE}")),
@@ -275,7 +237,6 @@ fn container(shard: &Shard<'_>, upstream: Upstream, volumes: &PodVolumes) -> Con
             env::plain("MEMBERS", names::pods(&shard.shop.name, &shard.id)),
             env::plain("MEMBER_PORT", shards::ports(&shard.id).postgres.to_string()),
             env::plain("PASSWORDS", passwords::FOLDER),
-            env::plain("WRITE_USERS", WRITE_USERS),
             env::plain("ROLE", shard.id.database.as_str()),
             env::plain("ADMIN", ADMIN),
             env::plain("MONITOR", MONITOR),
@@ -285,13 +246,7 @@ fn container(shard: &Shard<'_>, upstream: Upstream, volumes: &PodVolumes) -> Con
         startup_probe: Some(startup(&ProbeAction::Tcp(port), 2)),
         readiness_probe: Some(ready(&ProbeAction::Tcp(port))),
         liveness_probe: Some(live(&ProbeAction::Tcp(port))),
-        lifecycle: Some(Lifecycle {
-            pre_stop: Some(LifecycleHandler {
-                exec: Some(stop),
-                ..LifecycleHandler::default()
-            }),
-            ..Lifecycle::default()
-        }),
+        lifecycle: Some(manager::pre_stop("pgbouncer")),
         resources: Some(shard.database.pooler.resources.clone()),
         security_context: Some(security::container()),
         volume_mounts: Some(volumes.mounts.clone()),

@@ -1,7 +1,7 @@
 //! What a rollout has to know of a shard: whether an instance may be missed, which one is the primary, and who takes over.
 
 use super::handover::is_stopping;
-use super::{config, pod};
+use super::{config, manager, pod};
 use crate::contract::Rollout;
 use crate::datastore;
 use crate::datastore::postgres::{Member, Patroni, View};
@@ -12,9 +12,10 @@ pub fn rollout(scope: &str, version: u16, instances: u32, synchronous: bool, see
     let view = seen.datastore(scope, datastore::View::postgres);
     // An image with another major version has no such folder, and could not open the data.
     let versions = format!(
-        "{} --version; {}/postgres --version",
+        "{} --version; {}/postgres --version; {}",
         pod::PROGRAM,
-        config::programs(version)
+        config::programs(version),
+        manager::preflight()
     );
     Rollout {
         stateful_set: scope.into(),

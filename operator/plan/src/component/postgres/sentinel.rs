@@ -1,4 +1,4 @@
-//! The sentinels of a shard: `spec.policies.failover` as they read it, and how they are started.
+//! The sentinels of a shard: `spec.policies.failover` as they read it.
 //! See docs/failover.md.
 
 use super::Database;
@@ -72,20 +72,6 @@ pub fn count_voters(databases: &mut [Database], seen: &Observed) {
         }
     }
 }
-
-/// Shell that keeps a member's sentinel running, if the image has the program.
-pub const BESIDE_MEMBER: &str = "while command -v shop-sentinel > /dev/null; do shop-sentinel member; sleep 1; done &";
-
-/// The same for a pooler's. One that has ended or hangs leaves PgBouncer connected to the Service, and holding nobody back.
-/// The inner loop runs only in a custom image whose `shop-sentinel` lacks the subcommand `watchdog`.
-pub const BESIDE_POOLER: &str = r#"while command -v shop-sentinel > /dev/null; do
-  shop-sentinel pooler &
-  shop-sentinel watchdog || while sleep 5; rm "$HEARTBEAT_FILE"; do :; done
-  kill -KILL $! || :
-  echo "%include $BASE_FILE" > "$ROUTE_FILE"
-  kill -HUP 1
-  kill -USR2 1
-done &"#;
 
 #[cfg(test)]
 mod tests {

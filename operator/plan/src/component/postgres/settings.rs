@@ -62,6 +62,8 @@ pub(crate) fn database(
     Database {
         name: name.into(),
         image: context.image(context.spec.postgres.image.as_ref(), &image_name(version)),
+        manager_image: Some(context.image(None, super::NAME))
+            .filter(|own| context.spec.postgres.image.as_ref().is_some_and(|custom| custom != own)),
         first,
         shards,
         version,

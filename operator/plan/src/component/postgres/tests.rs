@@ -1,6 +1,7 @@
 //! Patroni's settings, the pooler, and how the health of a database is told.
 
 mod handover;
+mod manager;
 mod standby;
 
 use super::pooler::Upstream;
@@ -109,21 +110,6 @@ fn an_address_of_another_shard_is_nobodys() {
     let listens: Vec<Vec<i64>> = listens.collect();
     let all: std::collections::BTreeSet<i64> = listens.iter().flatten().copied().collect();
     assert_eq!((listens.len(), all.len()), (4, 8), "{listens:?}");
-}
-
-#[test]
-fn the_mark_that_is_set_is_the_one_that_is_taken_away() {
-    let line = |script: &str, begin: &str| {
-        let (_, text) = config::SCRIPTS.into_iter().find(|(name, _)| *name == script).unwrap();
-        text.lines().find(|line| line.starts_with(begin)).unwrap().to_owned()
-    };
-    let mark = "UNFINISHED = ";
-    assert_eq!(
-        line(config::START_SCRIPT, mark).replace([' ', '"'], ""),
-        line(config::SWITCHOVER_SCRIPT, "UNFINISHED=")
-    );
-    let data = format!("DATA = \"{}/postgres\"", config::DATA);
-    assert_eq!(line(config::START_SCRIPT, "DATA = "), data);
 }
 
 #[test]

@@ -131,3 +131,19 @@ fn a_member_that_is_away_is_tested_where_its_volume_is() {
         assert_eq!(volume["persistentVolumeClaim"]["claimName"], "data-demo-payments-0-0");
     }
 }
+
+#[test]
+fn the_test_gets_the_files_of_init_containers_but_not_the_data() {
+    let [data, binary] = ["data", "binary"].map(|name| json!({"name": name}));
+    let template = json!({
+        "initContainers": [{"volumeMounts": [binary], "resources": {"requests": {"cpu": "4"}}}],
+        "containers": [{"volumeMounts": [data, binary]}],
+        "volumes": [{"name": "config"}, binary],
+    });
+    let small = json!({"requests": {"cpu": "0m"}});
+    let mut spec = json!({"volumes": [data], "containers": [{"resources": small}]});
+    add_init_containers(&mut spec, &template);
+    let container = json!({"volumeMounts": [binary], "resources": small});
+    let expected = json!({"volumes": [data, binary], "initContainers": [container], "containers": [container]});
+    assert_eq!(spec, expected);
+}

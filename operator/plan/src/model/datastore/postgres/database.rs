@@ -16,6 +16,9 @@ pub struct Database {
     /// `catalog`, `orders` or `payments`.
     pub name: String,
     pub image: String,
+    /// The installation's image, if the instance manager has to be copied from it into a custom `image`.
+    #[serde(skip)]
+    pub manager_image: Option<String>,
     /// These four are its [`Layout`].
     pub first: u16,
     pub shards: u16,
