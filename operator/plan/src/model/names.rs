@@ -61,6 +61,8 @@ pub const TLS_LABEL: &str = "shop-operator.io/tls";
 pub const CERTIFICATE_ANNOTATION: &str = "shop-operator.io/certificate";
 /// Annotation on a pod that reads the Secret in use: the key of the step that it was made for, or `files`.
 pub const PASSWORDS_ANNOTATION: &str = "shop-operator.io/passwords";
+/// Annotation that the instance manager sets on its pod: the patches that the image's Patroni lacks, or `unknown`.
+pub const MISSING_PATCHES_ANNOTATION: &str = "shop-operator.io/missing-patches";
 /// Annotation on the pod of a member of a database, while a person keeps it from starting.
 pub const FENCED_ANNOTATION: &str = "shop-operator.io/fenced";
 /// Annotation on a shop, by which a person asks for new certificates or passwords.

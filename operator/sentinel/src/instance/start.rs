@@ -4,7 +4,7 @@
 use super::api::{Api, annotation};
 use super::bootstrap::{Member, WAIT_FOR_OTHERS};
 use super::volume::Volume;
-use super::{patroni_file, probes};
+use super::{patches, patroni_file, probes};
 use crate::member::kubernetes::Kubernetes;
 use crate::{own_binary, variable};
 use anyhow::{Context, Result};
@@ -19,6 +19,7 @@ use tokio::time::sleep;
 /// The Secrets of `spec.restoreFrom` are mounted here.
 const RESTORE: &str = "/etc/restore";
 const FENCED: &str = "shop-operator.io/fenced";
+const MISSING_PATCHES: &str = "shop-operator.io/missing-patches";
 
 pub async fn run(patroni: &str) -> Result<()> {
     exit_on_sigterm()?;
@@ -31,6 +32,7 @@ pub async fn run(patroni: &str) -> Result<()> {
     };
     wait_while_fenced(&member).await?;
     forget_old_address(&member, &variable("POD_IP")?).await?;
+    report_patches(&member, patches::missing(Path::new(patroni))).await?;
     member.wait_for_turn(WAIT_FOR_OTHERS).await?;
     let may_start = if Path::new(RESTORE).exists() {
         probes::answer_during(restore(&member, async || backup("restore").await)).await?
@@ -92,6 +94,19 @@ async fn forget_old_address(member: &Member<impl Api>, address: &str) -> Result<
         member.api.annotate(&member.pod(), json!({"status": null})).await?;
     }
     Ok(())
+}
+
+/// A pod's image does not change, so the annotation never has to be removed.
+async fn report_patches(member: &Member<impl Api>, missing: Option<String>) -> Result<()> {
+    match missing {
+        Some(names) => {
+            member
+                .api
+                .annotate(&member.pod(), json!({MISSING_PATCHES: names}))
+                .await
+        }
+        None => Ok(()),
+    }
 }
 
 /// The first member restores the backup, and the others clone it. They must not start Patroni on an empty volume before

@@ -7,6 +7,7 @@ use super::{NAME, Shard, tasks};
 use crate::component::workload_status::{WorkloadStatus, only_rolls_out, services_exist, stateless};
 use crate::datastore::postgres::{CAUGHT_UP, FAR_BEHIND, Member, View};
 use crate::health::{Health, ShardStatus, State};
+use crate::names::MISSING_PATCHES_ANNOTATION;
 use crate::observed::{Observed, Seen};
 use crate::pod;
 use crate::task::Task;
@@ -14,7 +15,13 @@ use crate::volume::claim_of;
 
 pub fn health(shards: &[Shard<'_>], seen: &Observed) -> Health {
     let each: Vec<Health> = shards.iter().map(|shard| of_shard(shard, seen)).collect();
-    let rank = |health: &&Health| (severity(health.state), !only_rolls_out(health));
+    let rank = |health: &&Health| {
+        (
+            severity(health.state),
+            !only_rolls_out(health),
+            !health.message.is_empty(),
+        )
+    };
     let worst = each.iter().max_by_key(rank).cloned();
     let mut health = worst.unwrap_or_else(|| Health::new(State::Ready, "", 0, 0));
     health.ready = each.iter().map(|health| health.ready).sum();
@@ -169,8 +176,22 @@ fn with_primary(
     let mut readers = readers.map(|upstream| pooler(shard, seen, *upstream));
     match readers.find(|health| health.state != State::Ready) {
         Some(lost) => degraded(lost.message),
-        None => (State::Ready, String::new()),
+        None => (State::Ready, missing_patches(shard, pods).unwrap_or_default()),
     }
+}
+
+/// The database works without the patches, so it stays Ready.
+fn missing_patches(shard: &Shard<'_>, pods: &WorkloadStatus<'_>) -> Option<String> {
+    let mut annotations = pods.pods.iter().filter_map(|it| it.metadata.annotations.as_ref());
+    let missing = annotations.find_map(|all| all.get(MISSING_PATCHES_ANNOTATION))?;
+    let field = match shard.shop.spec.postgres.image {
+        Some(_) => "spec.postgres.image",
+        None => "the chart's PostgreSQL image",
+    };
+    Some(format!(
+        "Patroni in {field} lacks patches that failover relies on ({missing}): build the image from this release's \
+         PostgreSQL image, or apply the patches in images/postgres"
+    ))
 }
 
 fn pooler(shard: &Shard<'_>, seen: &Observed, upstream: Upstream) -> Health {

@@ -164,6 +164,24 @@ fn all_well_is_ready_and_plans_no_database_twice() {
 }
 
 #[test]
+fn an_image_without_the_patches_is_reported_and_stays_ready() {
+    let mut shop = shop();
+    shop.spec.postgres.image = Some("mine:17".into());
+    let mut seen = running(&shop);
+    if let Seen::Known(pods) = &mut seen.pods {
+        let annotation = (
+            crate::names::MISSING_PATCHES_ANNOTATION.to_owned(),
+            "recheck-lock".to_owned(),
+        );
+        pods[0].metadata.annotations = Some([annotation].into());
+    }
+    let crate::Health { state, message, .. } = orders().health(&shop, &seen);
+    assert_eq!(state, State::Ready);
+    assert!(message.contains("spec.postgres.image lacks patches"), "{message}");
+    assert!(message.contains("(recheck-lock)"), "{message}");
+}
+
+#[test]
 fn tasks_wait_for_a_primary() {
     let shop = shop();
     let first = orders().plan(&shop, &empty_world()).unwrap();
