@@ -253,7 +253,12 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
             }],
         },
         restapi: with_tls(
-            &[("listen", &format!("*:{}", ports.patroni))],
+            &[
+                ("listen", &format!("*:{}", ports.patroni)),
+                // Patroni 4.1 would drop a client on a busy node after 2 s and 5 s. Earlier versions ignore both settings.
+                ("handshake_timeout", "10"),
+                ("request_timeout", "10"),
+            ],
             ["cafile", "certfile", "keyfile"],
             // For whatever changes something.
             &[("verify_client", "optional")],

@@ -28,7 +28,7 @@ impl State {
         record.extend(serde_json::from_value::<BTreeMap<_, _>>(values).unwrap());
     }
 
-    /// `Ha._run_cycle` of Patroni 4.0: `load_cluster_from_dcs`, `update_lock`, `process_sync_replication`.
+    /// `Ha._run_cycle` of Patroni 4.0 and 4.1: `load_cluster_from_dcs`, `update_lock`, `process_sync_replication`.
     fn run_primary(&mut self, until: usize) {
         while self.steps.get(self.step).is_some_and(|before| *before <= until) {
             let [lock, sync, _] = &self.records;
