@@ -6,7 +6,7 @@ mod api;
 mod bootstrap;
 #[cfg(test)]
 mod fixtures;
-mod patches;
+pub mod patches;
 pub mod patroni_file;
 mod poolers;
 mod probes;

@@ -6,11 +6,13 @@ use std::process::Command;
 
 /// Where the project's image has Patroni.
 const PACKAGE: &str = "/usr/lib/python3/dist-packages/patroni";
+const RECHECK_LOCK: &str = "recheck-lock";
+const UNKNOWN: &str = "unknown";
 
 /// The name of each patch in `images/postgres`, a file that it changes, and text that it adds there. Images of earlier
 /// releases made their changes with `sed`, and have the same text.
 const PATCHES: [(&str, &str, &str); 7] = [
-    ("recheck-lock", "ha.py", "lost the lock again"),
+    (RECHECK_LOCK, "ha.py", "lost the lock again"),
     (
         "recover-before-rewind",
         "ha.py",
@@ -42,9 +44,14 @@ pub fn missing(patroni: &Path) -> Option<String> {
         Ok(names) => (!names.is_empty()).then(|| names.join(", ")),
         Err(error) => {
             log!("WARNING", "cannot check Patroni's patches: {error:#}");
-            Some("unknown".into())
+            Some(UNKNOWN.into())
         }
     }
+}
+
+/// Without `recheck-lock`, Patroni can go on as the leader after a sentinel has given the lock to another member.
+pub fn allow_takeover(missing: Option<&str>) -> bool {
+    missing.is_none_or(|names| names != UNKNOWN && !names.contains(RECHECK_LOCK))
 }
 
 fn missing_in(package: &Path) -> Result<Vec<&'static str>> {
@@ -95,6 +102,17 @@ mod tests {
         }
         assert_eq!(count, PATCHES.len());
         package
+    }
+
+    #[test]
+    fn a_sentinel_takes_over_only_if_patroni_is_known_to_check_its_lock_again() {
+        let missing = [
+            None,
+            Some("keep-address"),
+            Some("recheck-lock, keep-address"),
+            Some(UNKNOWN),
+        ];
+        assert_eq!(missing.map(allow_takeover), [true, true, false, false]);
     }
 
     #[test]

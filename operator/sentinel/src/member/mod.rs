@@ -9,11 +9,13 @@ mod server;
 mod takeover;
 mod verdict;
 
+use crate::instance::patches;
 use crate::{Once, beat, variable};
 use anyhow::{Context, Result, ensure};
 use kubernetes::Kubernetes;
 use process::Process;
 use server::{Role, Server};
+use std::path::Path;
 use std::time::{Duration, Instant};
 use takeover::{Case, Records};
 use tokio::sync::mpsc;
@@ -29,6 +31,7 @@ const URGENT: Duration = Duration::from_millis(50);
 const REST: Duration = Duration::from_secs(1);
 /// A standby whose disk takes longer is no better than its primary.
 const OWN_WRITE: Duration = Duration::from_secs(1);
+const PATRONI: &str = "/usr/bin/patroni";
 
 pub async fn run() -> Result<()> {
     let _ = rustls::crypto::ring::default_provider().install_default();
@@ -36,6 +39,7 @@ pub async fn run() -> Result<()> {
     let (mut server, mut judge, mut reason) = (Server::new()?, Judge::default(), Once::default());
     let (tell, mut deletions) = mpsc::channel(1);
     let mut replication = Process::default();
+    let is_patched = patches::allow_takeover(patches::missing(Path::new(PATRONI)).as_deref());
     tokio::spawn(api.clone().watch_deletions(tell));
     loop {
         if deletions.try_recv().is_ok() {
@@ -96,7 +100,9 @@ pub async fn run() -> Result<()> {
                     policy: &policy,
                     failure,
                 };
-                take_over(&api, &case, &mut server).await.context("not taking over")
+                take_over(&api, &case, &mut server, is_patched)
+                    .await
+                    .context("not taking over")
             }
         };
         match acted {
@@ -128,7 +134,8 @@ async fn drop_standby(api: &Kubernetes, me: &str, server: &mut Server) -> Result
     patroni::wake().await
 }
 
-async fn take_over(api: &Kubernetes, case: &Case<'_>, server: &mut Server) -> Result<()> {
+async fn take_over(api: &Kubernetes, case: &Case<'_>, server: &mut Server, is_patched: bool) -> Result<()> {
+    ensure!(is_patched, "Patroni is not known to have the patch recheck-lock");
     let (written, runs) = tokio::join!(timeout(OWN_WRITE, patroni::write_to_disk()), patroni::runs());
     ensure!(
         matches!(written, Ok(Ok(()))),

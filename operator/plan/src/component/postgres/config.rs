@@ -255,7 +255,9 @@ pub fn fixed(shard: &Shard<'_>) -> Static {
         restapi: with_tls(
             &[
                 ("listen", &format!("*:{}", ports.patroni)),
-                // Patroni 4.1 would drop a client on a busy node after 2 s and 5 s. Earlier versions ignore both settings.
+                // Patroni 4.1 would drop a client on a busy node after 2 s and 5 s, and five slow clients would hold up
+                // failsafe mode. Earlier versions ignore these settings.
+                ("thread_pool_size", "32"),
                 ("handshake_timeout", "10"),
                 ("request_timeout", "10"),
             ],

@@ -11,7 +11,7 @@ use crate::component::fragment::probe::{ProbeAction, live, ready_often, startup}
 use crate::component::fragment::volume::{self, PodVolumes};
 use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::Pod;
-use crate::datastore::postgres::CAUGHT_UP;
+use crate::datastore::postgres::FAR_BEHIND;
 use crate::names::FILES_ANNOTATION;
 use crate::task::SecretRef;
 use crate::topology::placement;
@@ -66,7 +66,8 @@ pub fn pod(shard: &Shard<'_>) -> Pod {
 fn container(shard: &Shard<'_>, volumes: &PodVolumes) -> Container {
     let Ports { postgres, patroni, .. } = shards::ports(&shard.id);
     // The primary, and standbys that follow it closely: whoever merely runs must not count when a node is drained.
-    let caught_up = format!("/read-only?lag={CAUGHT_UP}");
+    // Patroni compares with the primary's current position, so the limit must allow for a burst of writes.
+    let caught_up = format!("/read-only?lag={FAR_BEHIND}");
     let ask = if shard.shop.is_encrypted {
         ProbeAction::Https
     } else {
