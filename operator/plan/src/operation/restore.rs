@@ -11,13 +11,16 @@ use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
 use crate::{digest, names, pod};
+use kube::ResourceExt;
 use shop_api::backup::{CONFIRM_ANNOTATION, Phase, RestoreStatus};
 use shop_api::condition::RESTORING;
 
 /// Whoever writes, or remembers what was read.
 const STOPPED: [&str; 2] = [service::NAME, gateway::NAME];
+const ID_LENGTH: usize = 8;
 const PARTLY_RESTORED: &str = "an interrupted restore switched only some databases, so the shop stays closed: set \
     spec.backup.restoreTo to restore all of them";
+const AWAITS_DATABASES: &str = "the services start when the databases have reported that no restore was interrupted";
 
 fn report<'a>(shard: &Shard<'_>, seen: &'a Observed) -> Option<&'a Report> {
     shard.view(seen).known()?.backup.as_ref()?.restore.as_ref()
@@ -25,21 +28,36 @@ fn report<'a>(shard: &Shard<'_>, seen: &'a Observed) -> Option<&'a Report> {
 
 /// Also the confirmation: one that an old manifest brings back fits no later request.
 fn id(shop: &ValidatedShop, it: &RestoreStatus) -> String {
-    digest::digest_of(&(&shop.uid, &it.point, it.generation))[..8].into()
+    digest::digest_of(&(&shop.uid, &it.point, it.generation))[..ID_LENGTH].into()
 }
 
 fn is_live(shard: &Shard<'_>, id: &str, seen: &Observed) -> bool {
     report(shard, seen).is_some_and(|it| it.live.as_deref() == Some(id))
 }
 
-/// Whether one database still has a load that another has switched to. The databases tell this even without a status.
+/// The ID of the restore that the data comes from. Any other comment on the schema, such as the default one, is no ID.
+fn restored_by(report: &Report) -> Option<&str> {
+    let is_id = |it: &&str| it.len() == ID_LENGTH && it.bytes().all(|byte| byte.is_ascii_hexdigit());
+    report.live.as_deref().filter(is_id)
+}
+
+/// Whether a database with a load lacks a restore that another has switched to. The databases tell this even without a
+/// status, and also after a later request has replaced the load.
 fn is_half_switched(shop: &ValidatedShop, seen: &Observed) -> bool {
     if shop.spec.backup.is_none() {
         return false;
     }
-    let reports = Vec::from_iter(shards(shop).iter().filter_map(|it| report(it, seen)));
-    let mut waiting = reports.iter().filter(|it| it.loaded.is_some() && it.loaded != it.live);
-    waiting.any(|it| reports.iter().any(|other| other.live == it.loaded))
+    let shards = shards(shop);
+    let reports = Vec::from_iter(shards.iter().filter_map(|it| Some((it, report(it, seen)?))));
+    let is_behind = |shard: &Shard<'_>, own: &Report, other: &Report| {
+        // The servers of a move may be younger than the other's restore.
+        let is_comparable = shard.database.first == 0 || restored_by(own).is_some();
+        other.live == own.loaded || (is_comparable && restored_by(other).is_some_and(|it| Some(it) != restored_by(own)))
+    };
+    let mut waiting = reports
+        .iter()
+        .filter(|(_, it)| it.loaded.is_some() && it.loaded != it.live);
+    waiting.any(|(shard, own)| reports.iter().any(|(_, other)| is_behind(shard, own, other)))
 }
 
 pub fn is_closed(shop: &ValidatedShop, seen: &Observed) -> bool {
@@ -50,7 +68,33 @@ pub fn is_closed(shop: &ValidatedShop, seen: &Observed) -> bool {
 
 pub fn stops(shop: &ValidatedShop, component: &ComponentId, seen: &Observed) -> bool {
     let kind = component.0.split('/').next();
-    kind.is_some_and(|kind| STOPPED.contains(&kind)) && is_closed(shop, seen)
+    kind.is_some_and(|kind| STOPPED.contains(&kind)) && (is_closed(shop, seen) || awaits_databases(shop, seen))
+}
+
+/// Whether a stopped shop must stay stopped, because a database that has not answered may disagree with the others.
+/// Every database loads a restore point before any switches, so one that has never seen a restore rules this out.
+fn awaits_databases(shop: &ValidatedShop, seen: &Observed) -> bool {
+    let is_restored = shop.restore.as_ref().is_some_and(|it| it.phase == Phase::Done);
+    let mut deployments = seen
+        .deployments
+        .known()
+        .into_iter()
+        .flatten()
+        .filter(|it| {
+            let kind = it.labels().get(names::COMPONENT);
+            kind.is_some_and(|kind| STOPPED.contains(&kind.as_str()))
+        })
+        .peekable();
+    let is_stopped =
+        deployments.peek().is_some() && deployments.all(|it| it.spec.as_ref().is_some_and(|it| it.replicas == Some(0)));
+    if shop.spec.backup.is_none() || is_restored || !is_stopped {
+        return false;
+    }
+    let has_primary = |shard: &Shard<'_>| shard.view(seen).known().is_some_and(|it| it.primary().is_some());
+    let has_restore =
+        |shard: &Shard<'_>| report(shard, seen).is_some_and(|it| it.loaded.is_some() || restored_by(it).is_some());
+    let (answering, silent): (Vec<_>, Vec<_>) = shards(shop).into_iter().partition(has_primary);
+    !silent.is_empty() && answering.iter().all(has_restore)
 }
 
 /// In words.
@@ -110,6 +154,9 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
         };
         let component = NAME.into();
         plan.waiting.insert(0, Waiting { component, reason });
+    } else if awaits_databases(shop, seen) {
+        let (component, reason) = (NAME.into(), AWAITS_DATABASES.into());
+        plan.waiting.push(Waiting { component, reason });
     }
     // An earlier load is the only evidence of an interrupted switch, so it stays until the status has recorded that.
     let may_replace_load = shop.restore.as_ref().is_some_and(|it| it.is_partly_restored)
