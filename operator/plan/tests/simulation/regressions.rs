@@ -1,0 +1,68 @@
+//! Lists of events with which the search has found a fault. They stay the same when the meaning of the seeds changes.
+
+use crate::edits::Edit;
+use crate::events::Pause::{Minutes, UntilQuiet, UntilSwitch};
+use crate::events::{Event, Pause, Step};
+use crate::scenario::Start;
+use crate::world::Coverage;
+use shop_api::spec::Count;
+use shop_contract::database::{ORDERS, PAYMENTS};
+
+fn play(start: Start, steps: &[(Event, Pause)]) -> Coverage {
+    let steps = Vec::from_iter(steps.iter().cloned().map(|(event, pause)| Step { event, pause }));
+    let mut world = start.world();
+    if let Err(violation) = world.play(&steps) {
+        panic!("{violation:?}\n{}", world.history.join("\n"));
+    }
+    world.coverage
+}
+
+#[test]
+fn claims_that_come_back_are_not_taken_for_a_cancelled_move() {
+    let event = Event::EarlierClaimsReturn {
+        database: ORDERS,
+        gap: 0,
+        is_slow: true,
+    };
+    assert_eq!(play(Start::Tiny, &[(event, UntilQuiet)])["manual actions"], 1);
+}
+
+#[test]
+fn an_undone_move_waits_for_the_hold_and_keeps_its_volumes_while_a_standby_is_down() {
+    let steps = [
+        (Event::Edit(Edit::Revision(PAYMENTS, Some(1))), UntilSwitch),
+        (Event::StandbyFails(PAYMENTS, 0), UntilQuiet),
+        (Event::Edit(Edit::Hold(true)), UntilQuiet),
+        (Event::UndoMoves, UntilQuiet),
+        (Event::Edit(Edit::Hold(false)), Minutes(25 * 60)),
+    ];
+    assert_eq!(play(Start::TinyWithStandbys, &steps)["cutovers back"], 1);
+}
+
+#[test]
+fn a_smaller_audience_keeps_the_standbys() {
+    let event = Event::Edit(Edit::Audience(Some(Count(10_000))));
+    assert_eq!(play(Start::Small, &[(event, UntilQuiet)])["shops converged"], 1);
+}
+
+#[test]
+fn a_partly_restored_shop_that_is_recreated_twice_stays_closed() {
+    let steps = [
+        (Event::RequestRestore, UntilQuiet),
+        (Event::ConfirmRestore, UntilSwitch),
+        (Event::RecreateShop, UntilQuiet),
+        (Event::RecreateShop, UntilQuiet),
+    ];
+    assert_eq!(play(Start::Tiny, &steps)["restores finished"], 1);
+}
+
+#[test]
+fn a_partly_restored_shop_that_is_recreated_while_suspended_stays_closed_when_it_resumes() {
+    let steps = [
+        (Event::RequestRestore, UntilQuiet),
+        (Event::ConfirmRestore, UntilSwitch),
+        (Event::Edit(Edit::Suspend(true)), UntilQuiet),
+        (Event::RecreateShop, UntilQuiet),
+    ];
+    assert_eq!(play(Start::Tiny, &steps)["restores finished"], 1);
+}
