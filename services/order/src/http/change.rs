@@ -146,7 +146,8 @@ impl Command {
             None => {
                 let found = order::find_in_all_shards(&state.shards, self.id).await?;
                 let (_, stored) = found.ok_or_else(|| no_order(self.id))?;
-                // Kept as the customer's, so that it moves with the order. No key of a client has a space.
+                // The key is stored under the customer, so that it moves with the order. No key of a client has a space.
+                // The migration `0007_staff_keys` converts the keys of release 0.1.0 to this form.
                 (stored.order.user_id, key.map(|key| format!("{} {key}", self.actor)))
             }
         };
