@@ -1,6 +1,7 @@
 //! The program `shop-server`: reads the environment and starts what was asked for. No rule lives here.
 
 use crate::all::{Apis, Schemas, Workers};
+use crate::legacy::databases::Databases;
 use crate::service::{self, Service};
 use clap::{Parser, Subcommand, ValueEnum};
 use shop_contract::api::Role;
@@ -55,6 +56,12 @@ enum Verb {
         /// Seconds to keep trying while a database does not answer
         #[arg(long, default_value_t = 300)]
         deadline: u64,
+    },
+    /// Convert the databases of a shop that was created with commit baa0d5db; stop its services first
+    MigrateLegacy {
+        /// Convert the databases and roll the conversion back
+        #[arg(long)]
+        dry_run: bool,
     },
     /// Give an account a role, which its next access token has
     Grant {
@@ -131,6 +138,7 @@ async fn run(verb: Verb) -> ExitCode {
         Verb::Migrate { service, deadline } => {
             finish(migrate(service, Instant::now() + Duration::from_secs(deadline)).await)
         }
+        Verb::MigrateLegacy { dry_run } => finish(migrate_legacy(dry_run).await),
         Verb::Grant { email, role } => finish(grant_role(&email, role).await),
         Verb::Recover { email } => finish(recover(&email).await),
         Verb::PreviewMail { kind, html } => finish(preview_mail(kind.as_deref(), html)),
@@ -215,6 +223,11 @@ async fn migrate(service: Option<&Service>, deadline: Instant) -> anyhow::Result
     let (own, tables) = settings(service.tables)?;
     logs(&own)?;
     tables(deadline).await
+}
+
+async fn migrate_legacy(dry_run: bool) -> anyhow::Result<()> {
+    let (_, databases) = settings(Databases::read)?;
+    databases.convert(dry_run).await
 }
 
 async fn grant_role(email: &str, role: Role) -> anyhow::Result<()> {

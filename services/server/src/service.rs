@@ -1,6 +1,7 @@
 //! The built-in services in one table. Each brings an API, workers and tables; what they need is read from the environment
 //! first, so that all that is missing is told at once, and started afterwards.
 
+use crate::legacy::api::Aliases;
 use anyhow::Result;
 use axum::Router;
 use futures::FutureExt;
@@ -32,9 +33,13 @@ macro_rules! service {
         Service {
             name: $name,
             api: |env| {
-                let config = $service::config::ApiConfig::read(env)?;
+                let (config, aliases) = $service::config::ApiConfig::read(env).zip(Aliases::read(env))?;
                 Some(Box::new(move |registry, stop| {
-                    async move { $service::start::api(config, &registry, stop).await }.boxed()
+                    async move {
+                        let api = $service::start::api(config, &registry, stop).await?;
+                        Ok(aliases.add_to($name, api))
+                    }
+                    .boxed()
                 }))
             },
             workers: |env| {
