@@ -2,6 +2,7 @@
 
 mod budgets;
 mod collector;
+mod datastores;
 mod environment;
 mod fits;
 mod process;
@@ -10,3 +11,4 @@ mod sells;
 mod shop;
 mod stories;
 mod traces;
+mod upgrades;

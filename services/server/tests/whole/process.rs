@@ -20,6 +20,9 @@ static STARTING: Mutex<()> = Mutex::const_new(());
 /// Of user, product, order, inventory and payment.
 const OUTBOXES: usize = 5;
 
+/// The binary that is built from the current source.
+pub const SERVER: &str = env!("CARGO_BIN_EXE_shop-server");
+
 /// One process of one service.
 pub struct Launch {
     /// For example `["work", "order"]`.
@@ -38,7 +41,7 @@ impl Process {
     /// Starts all services in one process. Returns when it is ready and its workers have reached their databases.
     pub async fn start(environment: Vec<(&str, String)>, folder: &Path) -> Result<Self> {
         let _turn = STARTING.lock().await;
-        let this = Self::spawn(&["serve"], environment, folder.join("output")).await?;
+        let this = Self::spawn(SERVER, &["serve"], environment, folder.join("output")).await?;
         let measured = async || anyhow::Ok(this.metrics().await?.matches("shop_outbox_oldest_seconds{").count());
         until(measured, |outboxes| *outboxes >= OUTBOXES).await?;
         Ok(this)
@@ -50,16 +53,21 @@ impl Process {
         let mut started = Vec::new();
         for Launch { arguments, environment } in launches {
             let output = folder.join(format!("output-{}", started.len()));
-            let process = Self::spawn(&arguments, environment, output).await;
+            let process = Self::spawn(SERVER, &arguments, environment, output).await;
             started.push(process.with_context(|| format!("starting `{}`", arguments.join(" ")))?);
         }
         Ok(started)
     }
 
     /// Returns when the process is ready.
-    async fn spawn(arguments: &[&str], environment: Vec<(&str, String)>, output: PathBuf) -> Result<Self> {
+    pub async fn spawn(
+        program: &str,
+        arguments: &[&str],
+        environment: Vec<(&str, String)>,
+        output: PathBuf,
+    ) -> Result<Self> {
         let (admin, file) = (free_address()?, File::create(&output)?);
-        let mut command = Command::new(env!("CARGO_BIN_EXE_shop-server"));
+        let mut command = Command::new(program);
         command.args(arguments).env_clear().envs(environment);
         command.env(env::LISTEN_ADMIN, admin.to_string());
         let _child = command

@@ -1,22 +1,21 @@
 //! A whole shop in one process, on real servers of its own: migrated, serving on a loopback port, working.
 
-use crate::environment::{DATABASE_PASSWORD, Servers, environment, mail_settings, token_seed};
-use crate::process::{Process, free_address, free_wake_address};
+use crate::datastores::Datastores;
+use crate::environment::token_seed;
+use crate::process::Process;
 use anyhow::{Context, Result, ensure};
 use shop_client::Client;
 use shop_contract::api::Role;
 use shop_contract::api::product::NewProduct;
-use shop_contract::shard_map::Address;
-use shop_contract::{database, env};
+use shop_contract::env;
 use shop_kit_telemetry::trace::SpanContext;
 use shop_kit_testbed::{Postgres, Redis};
 use shop_kit_testbroker::TestBroker;
 use shop_kit_testshards::TIMEOUT;
 use shop_kit_token::{Claims, Signer};
 use shop_stories::MailServer;
-use sqlx::{AssertSqlSafe, Connection, PgConnection};
+use sqlx::{Connection, PgConnection};
 use std::fmt::Debug;
-use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 use uuid::Uuid;
@@ -32,6 +31,7 @@ pub struct Shop {
     postgres: Postgres,
     pub mail: MailServer,
     pub environment: Vec<(&'static str, String)>,
+    _redis: Redis,
     _folder: TempDir,
 }
 
@@ -46,43 +46,20 @@ impl Shop {
     }
 
     pub async fn with(more: &[(&'static str, &str)]) -> Result<Self> {
-        let (postgres, broker, redis) = (
-            Postgres::start().await?,
-            TestBroker::start().await,
-            Redis::shared().await?,
-        );
-        for name in database::ALL {
-            make_database(&postgres, name).await?;
-        }
-        let own = free_address()?.to_string();
-        let at = Address {
-            host: postgres.host().to_owned(),
-            port: postgres.port(),
-        };
-        let servers = Servers::new(at, redis, &broker, own.clone());
-        let (folder, mail) = (
-            tempfile::tempdir()?,
-            MailServer::start(Ipv4Addr::LOCALHOST.into()).await,
-        );
-        let mut environment = environment(&servers, folder.path());
-        environment.extend(mail_settings(&mail));
-        let wake = free_wake_address()?.to_string();
-        let settings = [
-            (env::WORKERS, wake.as_str()),
-            (env::LISTEN_WAKE, wake.as_str()),
-            (env::LOG, "trace"),
-            ("WEBHOOKS_PRIVATE", "allow"),
-        ];
-        environment.extend(
-            settings
-                .iter()
-                .chain(more)
-                .map(|&(name, value)| (name, value.to_owned())),
-        );
-        let (http, url) = (
-            shop_kit_tls::http_client(None).timeout(TIMEOUT),
-            format!("http://{own}"),
-        );
+        Self::on(Datastores::start(more).await?).await
+    }
+
+    pub async fn on(datastores: Datastores) -> Result<Self> {
+        let Datastores {
+            url,
+            postgres,
+            redis,
+            broker,
+            mail,
+            environment,
+            folder,
+        } = datastores;
+        let http = shop_kit_tls::http_client(None).timeout(TIMEOUT);
         Ok(Self {
             api: Client::new(http.build()?, &url),
             url,
@@ -92,6 +69,7 @@ impl Shop {
             postgres,
             mail,
             environment,
+            _redis: redis,
             _folder: folder,
         })
     }
@@ -173,15 +151,4 @@ fn secrets(environment: &[(&str, String)]) -> Vec<String> {
     };
     let secrets = environment.iter().filter(|(name, _)| is_secret(name));
     secrets.map(|(_, value)| value.clone()).collect()
-}
-
-async fn make_database(server: &Postgres, name: &str) -> Result<()> {
-    let mut connection = PgConnection::connect(&server.url("postgres")).await?;
-    for statement in [
-        format!("create role {name} login password '{DATABASE_PASSWORD}'"),
-        format!("create database {name} owner {name} template template0"),
-    ] {
-        sqlx::query(AssertSqlSafe(statement)).execute(&mut connection).await?;
-    }
-    Ok(connection.close().await?)
 }
