@@ -67,7 +67,9 @@ pub async fn load(commit: &str, datastores: &Datastores) -> Result<Recording> {
     let renew =
         |name: &str| anyhow::Ok(shift_times(&read(name)?, age)?.replace(&old_id.to_string(), &new_id.to_string()));
     for name in database::ALL {
-        let mut dump = renew(&format!("{name}.sql"))?;
+        // Since PostgreSQL 17, a partition inherits identity columns. A dump of an earlier version does not override them.
+        let dump = renew(&format!("{name}.sql"))?.replace(" OVERRIDING SYSTEM VALUE", "");
+        let mut dump = dump.replace(" VALUES\n", " OVERRIDING SYSTEM VALUE VALUES\n");
         if name == database::ORDERS {
             // The dump inserts the order and its lines directly into the partitions of their old ID.
             dump = dump.replace(&format!("\t('{new_id}'"), &format!("\t('{old_id}'"));
