@@ -20,7 +20,6 @@ const STOPPED: [&str; 2] = [service::NAME, gateway::NAME];
 const ID_LENGTH: usize = 8;
 const PARTLY_RESTORED: &str = "an interrupted restore switched only some databases, so the shop stays closed: set \
     spec.backup.restoreTo to restore all of them";
-const AWAITS_DATABASES: &str = "the services start when the databases have reported that no restore was interrupted";
 
 fn report<'a>(shard: &Shard<'_>, seen: &'a Observed) -> Option<&'a Report> {
     shard.view(seen).known()?.backup.as_ref()?.restore.as_ref()
@@ -50,8 +49,9 @@ fn is_half_switched(shop: &ValidatedShop, seen: &Observed) -> bool {
     let shards = shards(shop);
     let reports = Vec::from_iter(shards.iter().filter_map(|it| Some((it, report(it, seen)?))));
     let is_behind = |shard: &Shard<'_>, own: &Report, other: &Report| {
-        // The servers of a move may be younger than the other's restore.
-        let is_comparable = shard.database.first == 0 || restored_by(own).is_some();
+        // The servers of a move may be younger than the other's restore. So may a shard that was replaced, and a shop
+        // that has sold since must not close for an unconfirmed request.
+        let is_comparable = !shop.has_sold && (shard.database.first == 0 || restored_by(own).is_some());
         other.live == own.loaded || (is_comparable && restored_by(other).is_some_and(|it| Some(it) != restored_by(own)))
     };
     let mut waiting = reports
@@ -68,12 +68,13 @@ pub fn is_closed(shop: &ValidatedShop, seen: &Observed) -> bool {
 
 pub fn stops(shop: &ValidatedShop, component: &ComponentId, seen: &Observed) -> bool {
     let kind = component.0.split('/').next();
-    kind.is_some_and(|kind| STOPPED.contains(&kind)) && (is_closed(shop, seen) || awaits_databases(shop, seen))
+    kind.is_some_and(|kind| STOPPED.contains(&kind))
+        && (is_closed(shop, seen) || awaited_database(shop, seen).is_some())
 }
 
-/// Whether a stopped shop must stay stopped, because a database that has not answered may disagree with the others.
+/// A database that keeps a stopped shop stopped, because it has not answered and may disagree with the others.
 /// Every database loads a restore point before any switches, so one that has never seen a restore rules this out.
-fn awaits_databases(shop: &ValidatedShop, seen: &Observed) -> bool {
+fn awaited_database(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
     let is_restored = shop.restore.as_ref().is_some_and(|it| it.phase == Phase::Done);
     let mut deployments = seen
         .deployments
@@ -88,13 +89,20 @@ fn awaits_databases(shop: &ValidatedShop, seen: &Observed) -> bool {
     let is_stopped =
         deployments.peek().is_some() && deployments.all(|it| it.spec.as_ref().is_some_and(|it| it.replicas == Some(0)));
     if shop.spec.backup.is_none() || is_restored || !is_stopped {
-        return false;
+        return None;
     }
     let has_primary = |shard: &Shard<'_>| shard.view(seen).known().is_some_and(|it| it.primary().is_some());
-    let has_restore =
-        |shard: &Shard<'_>| report(shard, seen).is_some_and(|it| it.loaded.is_some() || restored_by(it).is_some());
-    let (answering, silent): (Vec<_>, Vec<_>) = shards(shop).into_iter().partition(has_primary);
-    !silent.is_empty() && answering.iter().all(has_restore)
+    let has_restore = |it: &&Report| it.loaded.is_some() || restored_by(it).is_some();
+    let shards = shards(shop);
+    let reports = Vec::from_iter(shards.iter().filter_map(|it| report(it, seen)));
+    // If primaries run and none has reported, they may have no backup agent, and then they have no restore either.
+    let may_disagree = if reports.is_empty() {
+        !shards.iter().any(has_primary)
+    } else {
+        reports.iter().all(has_restore)
+    };
+    let silent = shards.iter().find(|it| may_disagree && report(it, seen).is_none());
+    silent.map(Shard::words)
 }
 
 /// In words.
@@ -154,8 +162,12 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
         };
         let component = NAME.into();
         plan.waiting.insert(0, Waiting { component, reason });
-    } else if awaits_databases(shop, seen) {
-        let (component, reason) = (NAME.into(), AWAITS_DATABASES.into());
+    } else if let Some(database) = awaited_database(shop, seen) {
+        let reason = format!(
+            "the services start when {database} has reported that no restore was interrupted; to start them without \
+             that, remove spec.backup"
+        );
+        let component = NAME.into();
         plan.waiting.push(Waiting { component, reason });
     }
     // An earlier load is the only evidence of an interrupted switch, so it stays until the status has recorded that.

@@ -239,3 +239,38 @@ fn a_switch_that_fails_can_be_replaced_by_the_restore_of_another_point() {
     world.next(None);
     assert!(is_closed(&world.shop, &world.seen), "it cannot be cancelled");
 }
+
+#[test]
+fn a_shop_that_sells_stays_open_for_a_load_although_a_replaced_shard_lacks_an_earlier_restore() {
+    let mut world = World::new();
+    let mut report = Report {
+        loaded: world.id(),
+        live: Some("0123abcd".into()),
+        ..Report::default()
+    };
+    world.tell(.., &report);
+    report.live = None;
+    world.tell(..1, &report);
+    assert!(!is_closed(&world.shop, &world.seen));
+    world.shop.has_sold = false;
+    assert!(is_closed(&world.shop, &world.seen));
+}
+
+#[test]
+fn a_stopped_shop_that_was_restored_waits_for_the_report_of_every_database() {
+    let mut world = World::new();
+    world.shop.restore = None;
+    let stopped = serde_json::json!([{"metadata": {"labels": {names::COMPONENT: "gateway"}}, "spec": {"replicas": 0, "selector": {}, "template": {}}}]);
+    world.seen.deployments = Seen::Known(serde_json::from_value(stopped).unwrap());
+    let restored = Report {
+        live: Some("0123abcd".into()),
+        ..Report::default()
+    };
+    for (others, awaited) in [(Report::default(), None), (restored, Some("orders shard 0"))] {
+        world.tell(.., &others);
+        assert_eq!(awaited_database(&world.shop, &world.seen), None);
+        let without_report = View::Postgres(postgres::View::healthy("demo-orders-0", 2, 0));
+        datastores(&mut world.seen).insert("demo-orders-0".into(), Seen::Known(without_report));
+        assert_eq!(awaited_database(&world.shop, &world.seen).as_deref(), awaited);
+    }
+}
