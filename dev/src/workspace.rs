@@ -109,7 +109,11 @@ fn sync(original: &Path, copy: &Path, checkout: &Path, cache: &Path) -> Result<(
             remove(&path)?;
         }
     }
-    for name in names(original)? {
+    let wanted = names(original)?;
+    // Cargo watches the migrations that it has embedded, but not their directory. Copying them again makes it notice a
+    // new one.
+    let has_new_migration = copy.ends_with("migrations") && wanted.iter().any(|name| !copy.join(name).exists());
+    for name in wanted {
         let (path, source) = (copy.join(&name), original.join(&name));
         if source == cache {
             continue;
@@ -120,7 +124,7 @@ fn sync(original: &Path, copy: &Path, checkout: &Path, cache: &Path) -> Result<(
             }
         } else if source.is_dir() {
             sync(&source, &path, checkout, cache)?;
-        } else if source.is_file() && !same(&source, &path) {
+        } else if source.is_file() && (has_new_migration || !same(&source, &path)) {
             std::fs::copy(&source, &path).with_context(|| format!("cannot copy {}", source.display()))?;
             user::chown(&path)?;
         }
@@ -199,6 +203,23 @@ mod tests {
         let copied = cache.path().join("workspace/lib.rs");
         assert_eq!(std::fs::read_to_string(&copied).unwrap(), "other");
         assert!(time(copied) >= first && first > old);
+    }
+
+    #[test]
+    fn a_new_migration_renews_the_others_and_nothing_else() {
+        let [checkout, cache] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+        let old = ["migrations/1_a.sql", "src/a.rs"];
+        old.iter().for_each(|name| write(checkout.path(), name, "x"));
+        drop(Workspace::of(checkout.path(), cache.path()).unwrap());
+        let copies = old.map(|name| cache.path().join("workspace").join(name));
+        for copy in &copies {
+            let file = File::options().write(true).open(copy).unwrap();
+            file.set_modified(SystemTime::UNIX_EPOCH).unwrap();
+        }
+        write(checkout.path(), "migrations/2_b.sql", "x");
+        write(checkout.path(), "src/b.rs", "x");
+        drop(Workspace::of(checkout.path(), cache.path()).unwrap());
+        assert_eq!(copies.map(|copy| time(copy) > SystemTime::UNIX_EPOCH), [true, false]);
     }
 
     #[test]
