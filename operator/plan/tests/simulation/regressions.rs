@@ -66,3 +66,14 @@ fn a_partly_restored_shop_that_is_recreated_while_suspended_stays_closed_when_it
     ];
     assert_eq!(play(Start::Tiny, &steps)["restores finished"], 1);
 }
+
+#[test]
+fn a_repeated_cutover_does_not_wait_for_the_upgrade_that_waits_for_it() {
+    let steps = [
+        (Event::Edit(Edit::Revision(ORDERS, Some(3))), UntilQuiet),
+        (Event::UpgradeOperator, UntilQuiet),
+        (Event::UndoMoves, UntilQuiet),
+        (Event::Edit(Edit::Revision(ORDERS, Some(3))), UntilQuiet),
+    ];
+    assert_eq!(play(Start::Tiny, &steps)["shops converged"], 1);
+}

@@ -41,7 +41,10 @@ fn is_other_ready(moving: &Move, shop: &ValidatedShop, seen: &Observed) -> bool 
 /// What the cutover waits for. Undoing a move is the way out of every other wait, so only an explicit hold delays it.
 fn hold(shop: &ValidatedShop, moving: &Move, seen: &Observed) -> Option<String> {
     let new = Shard::all_of(shop, &moving.other);
-    let blocker = shop.blocker_of(&Operation::of_database(Stage::Cutover, &moving.other.name));
+    // A repeated cutover belongs to the undo window, for which an upgrade waits in turn.
+    let name = &moving.other.name;
+    let undo_window = Operation::of_move(name, &moving.report.status).filter(|it| it.stage == Stage::UndoWindow);
+    let blocker = shop.blocker_of(&undo_window.unwrap_or_else(|| Operation::of_database(Stage::Cutover, name)));
     Some(match () {
         () if moving.is_rehearsal => "nothing: this is a rehearsal".into(),
         () if shop.spec.postgres.moves.as_ref().is_some_and(|it| it.hold) => {
