@@ -268,7 +268,8 @@ spec:
                       `processHang` freezes the processes of the pod. `diskHang` freezes the volume of a primary. `slowNetwork` drops
                       10% of the pod's packets. `dependencyDown` makes all pods of `redis`, `rabbitmq`, `kafka` or `opensearch` refuse
                       client connections. `nodeCut` disconnects the pod's node from the network, which affects every workload on that
-                      node. `nodeKill` does the same and also kills the shop's processes on the node.
+                      node. `nodeKill` does the same and also kills the shop's processes on the node. `zoneLoss` disconnects every
+                      node of the pod's zone that runs a pod of the shop, and requires `spec.failureDomain: Zone` in the shop.
 
                       Two actions inject no fault. `restore` tests the backups by restoring the newest restore point into another
                       namespace; of the hypothesis and the guards, it uses only `hypothesis.restoreTime` and `guards.windows`. `move`
@@ -284,6 +285,7 @@ spec:
                     - nodeKill
                     - restore
                     - move
+                    - zoneLoss
                     type: string
                   component:
                     default: orders

@@ -20,7 +20,7 @@ spec:
   opensearch: {}
   gateway:
     serviceType: LoadBalancer
-    externalTrafficPolicy: Local            # the gateway sees the customers' addresses
+    externalTrafficPolicy: Local            # for a passthrough load balancer; see docs/load-balancers.md
     hostname: shop.example.com
     tls:
       secretRef: {name: shop-example-com}   # with tls.crt and tls.key

@@ -16,9 +16,32 @@ images: {}
 # pod, the chart also creates a PodDisruptionBudget.
 replicas: 1
 
-# Restricts the operator to one namespace, where it gets a Role instead of a ClusterRole. If empty, the operator
-# watches all namespaces.
+# Restricts the operator to up to 64 existing namespaces, in each of which it gets a Role instead of a ClusterRole. If
+# both this list and `watchNamespace` are empty, the operator watches all namespaces.
+watchNamespaces: []
+# One namespace to watch, in addition to those in `watchNamespaces`.
 watchNamespace: ""
+# Lets an operator that is restricted to some namespaces list Nodes and read PersistentVolumes. It needs this to replace
+# the local volumes of a deleted node, and before Kubernetes 1.35 also for shops with `spec.failureDomain: Zone`.
+readNodes: false
+
+# The namespaces whose shops can stop a faulty release from reaching larger shops. A shop in any other namespace holds up
+# only the shops in its own namespace. If empty, every shop can hold up the upgrade of all others.
+canaryNamespaces: []
+# The images that a ShopDeployment may name, where `*` matches any text, for example `[registry.example.com/shops/*]`.
+# A ValidatingAdmissionPolicy rejects all others, unless the shop already names them. An empty list allows only the
+# chart's own images.
+allowedImages: ["*"]
+# The names of the cert-manager issuers that a ShopDeployment may use, in the same format as `allowedImages`. The list
+# applies to every kind except `Issuer`, which belongs to the shop's own namespace.
+allowedClusterIssuers: ["*"]
+
+# The user and group IDs of the operator and the drill runner.
+podSecurity:
+  # Leaves the IDs to the cluster, as OpenShift requires.
+  assignedIds: false
+  # The user and group ID, unless `assignedIds` is true.
+  runAsUser: 1000
 
 # The text of the price list for cost estimates, for example from `--set-file prices=examples/prices/azure.yaml`. If
 # empty, the chart uses its own `files/prices.yaml`. Changing the price list restarts no pods.
@@ -74,10 +97,9 @@ dashboards:
 drills:
   # The shops that drills may target, as `namespace/name`, for example `[shops/acme]`. Each namespace must exist.
   shops: []
-  # The actions that drills may use. `processHang`, `diskHang`, `slowNetwork`, `dependencyDown`, `nodeCut` and
-  # `nodeKill` run privileged pods in the operator's namespace. `nodeCut` and `nodeKill` affect every workload on the
-  # node, including workloads that do not belong to a shop. `restore` runs a restore test, and requires an operator
-  # that watches all namespaces.
+  # The actions that drills may use. `processHang`, `diskHang`, `slowNetwork`, `dependencyDown`, `nodeCut`,
+  # `nodeKill` and `zoneLoss` run privileged pods in the operator's namespace. The last three affect every workload on
+  # their nodes, including workloads that do not belong to a shop. `restore` runs a restore test.
   actions: [podKill, switchover]
   # For the `restore` action, the names of the Secrets that `spec.backup` of the listed shops refers to. The drill
   # runner gets permission to read them.
@@ -85,6 +107,10 @@ drills:
   # For the `restore` action, the namespace in which restore tests run. The chart creates this namespace, and deletes
   # it together with its contents. If empty, the name is the operator's namespace followed by `-rehearsals`.
   rehearsalNamespace: ""
+  # The resource requests and limits of the drill runner's container.
+  resources:
+    requests: {cpu: 50m, memory: 32Mi}
+    limits: {memory: 512Mi}
 
 # Installs a ValidatingAdmissionPolicy that rejects the deletion of a ShopDeployment whose `spec.deletionProtection`
 # is true. The policy also rejects the deletion of the ShopDeployment CRD.
@@ -101,7 +127,7 @@ nodeSelector: {}
 tolerations:
   - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
   - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
-# The affinity rules of the operator's pods.
+# The affinity rules of the operator's pods. If empty, the pods prefer different zones.
 affinity: {}
 # The PriorityClass of the operator's pods.
 priorityClassName: ""

@@ -9,6 +9,7 @@ from patroni.__main__ import Patroni
 from patroni.dcs import Member
 from patroni.dcs.kubernetes import Kubernetes, KubernetesError, k8s_client
 from patroni.ha import Ha
+from patroni.postgresql import sync
 from patroni.utils import Retry
 
 
@@ -103,6 +104,25 @@ class FewerPodUpdates(unittest.TestCase):
     def test_only_a_small_advance_is_not_written(self):
         self.assertEqual([self.updates(advance) for advance in (0, 65535, 65536, -1)], [False, False, True, True])
         self.assertTrue(self.updates(1, timeline=2))
+
+
+class SyncAcrossZones(unittest.TestCase):
+    def preferred(self, zones):
+        """The primary is `me`, and `near` is its synchronous standby, which is ahead of `far`."""
+        rows = [
+            {"pid": 1, "application_name": "near", "sync_state": "sync", "flush_lsn": 2},
+            {"pid": 2, "application_name": "far", "sync_state": "async", "flush_lsn": 1},
+        ]
+        primary = MagicMock(**{"pg_stat_replication.return_value": rows})
+        primary.name = "me"
+        cluster = MagicMock(members=[Member(1, name, None, {"state": "running"}) for name in ("near", "far")])
+        with patch.object(sync, "global_config", MagicMock(get={"member_zones": zones}.get)):
+            return sync._ReplicaList(primary, cluster)[0].application_name
+
+    def test_only_a_standby_that_is_known_to_be_elsewhere_replaces_the_present_one(self):
+        self.assertEqual(self.preferred({"me": "a", "near": "a", "far": "b"}), "far")
+        for zones in (None, {"me": "a", "near": "a"}, {"me": "a", "near": "c", "far": "b"}):
+            self.assertEqual(self.preferred(zones), "near")
 
 
 if __name__ == "__main__":

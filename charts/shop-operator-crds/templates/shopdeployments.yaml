@@ -155,8 +155,8 @@ spec:
                 properties:
                   bucket:
                     description: >-
-                      The name of the bucket that holds the backups. If `store` is set, the bucket
-                      must already exist.
+                      The name of the bucket or Azure container that holds the backups. If `store` is
+                      set, the bucket must already exist.
                     maxLength: 63
                     minLength: 3
                     pattern: ^[a-z0-9][a-z0-9.-]*[a-z0-9]$
@@ -193,6 +193,14 @@ spec:
                     required:
                     - name
                     type: object
+                  parallelism:
+                    description: |-
+                      The number of files that each database transfers at the same time, from 1 to 64. Each transfer needs about 30 MiB
+                      of the database's memory. Defaults to one for each 128 MiB of that memory, between 2 and 16. A database uses at
+                      most one for each 64 MiB. Changing it does not restart any pods.
+                    maximum: 64.0
+                    minimum: 1.0
+                    type: integer
                   path:
                     description: |-
                       The directory of the backups in the bucket. Only one shop may write to it. Defaults to `/<namespace>/<name>` of
@@ -218,30 +226,51 @@ spec:
                     type: integer
                   store:
                     description: |-
-                      The S3-compatible object store that holds the backups. It must use HTTPS. Defaults to the store in
+                      The object store that holds the backups. It must use HTTPS. Defaults to the store in
                       `spec.storage`, which must then list the bucket.
                     properties:
+                      addressingStyle:
+                        description: |-
+                          Where requests name an S3 bucket or an Azure account: `Path` or `VirtualHost`. With `VirtualHost`, the name of a
+                          bucket is prefixed to the host name of `endpoint`. Defaults to `Path` for S3, and to `VirtualHost` for Azure.
+                        enum:
+                        - Path
+                        - VirtualHost
+                        - null
+                        type: string
                       endpoint:
-                        description: >-
-                          The URL of the object store without a bucket name, such as
-                          `https://s3.eu-central-1.amazonaws.com`.
+                        description: |-
+                          The URL of the object store without a bucket name, such as `https://s3.eu-central-1.amazonaws.com`,
+                          `https://storage.googleapis.com` or `https://ACCOUNT.blob.core.windows.net`.
                         maxLength: 253
                         minLength: 8
                         pattern: ^https?://[A-Za-z0-9.:\[\]-]+$
                         type: string
+                      provider:
+                        description: |-
+                          The API of the object store: `S3`, `GCS` for Google Cloud Storage, or `Azure` for Azure Blob Storage.
+                          `spec.storage.external` supports only `S3`. Defaults to `S3`.
+                        enum:
+                        - S3
+                        - GCS
+                        - Azure
+                        - null
+                        type: string
                       region:
-                        description: >-
-                          The region of the object store. Defaults to `us-east-1`, which most stores
-                          other than Amazon S3 accept.
+                        description: |-
+                          The region of an S3 store. Defaults to the region in the name of an Amazon S3 endpoint, and otherwise to
+                          `us-east-1`, which most other stores accept.
                         maxLength: 63
                         minLength: 1
                         pattern: ^[a-z0-9-]+$
                         type: string
                       secretRef:
                         description: |-
-                          A Secret in the shop's namespace with the keys `access-key` and `secret-key`, which must be valid for all
-                          buckets. The optional key `ca.crt` contains PEM-encoded CA certificates for verifying the endpoint. They are
-                          trusted in addition to the public CAs, except for backups, where they replace the public CAs.
+                          A Secret in the shop's namespace with credentials that are valid for all buckets. S3 uses the keys `access-key`
+                          and `secret-key`, and for backups also an optional `session-token`. GCS uses `service-account.json`. Azure uses
+                          `account-key` or `sas-token`, and with `Path` addressing also `account`. The optional key `ca.crt` contains PEM-encoded CA
+                          certificates for verifying the endpoint. They are trusted in addition to the public CAs, except for backups,
+                          where they replace the public CAs. With `workloadIdentity`, only `ca.crt` is read.
                         properties:
                           name:
                             description: The name of the Secret.
@@ -252,14 +281,42 @@ spec:
                         required:
                         - name
                         type: object
+                      workloadIdentity:
+                        description: |-
+                          Authenticates with temporary credentials for the pods' ServiceAccounts instead of a stored key. It supports IAM
+                          roles for service accounts (IRSA) for S3, and Workload Identity Federation for GKE for GCS.
+                        properties:
+                          serviceAccountAnnotations:
+                            additionalProperties:
+                              type: string
+                            description: |-
+                              Up to 16 annotations for the ServiceAccounts of the pods that use the store, such as
+                              `eks.amazonaws.com/role-arn`. Changing them triggers a rolling restart of these pods.
+                            maxProperties: 16
+                            type: object
+                            x-kubernetes-validations:
+                            - message: annotations starting with shop-operator.io/ are reserved for the operator
+                              rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                        type: object
                     required:
                     - endpoint
-                    - secretRef
                     type: object
+                    x-kubernetes-validations:
+                    - message: must set secretRef or workloadIdentity
+                      rule: has(self.secretRef) || has(self.workloadIdentity)
                 required:
                 - bucket
                 - keySecretRef
                 type: object
+              defaultCpuLimit:
+                description: |-
+                  The CPU limit of every container that has no limit of its own, such as `2`. Set it if a ResourceQuota or a policy
+                  requires CPU limits. A container that requests more is limited to its request. By default, containers have no
+                  CPU limit. Changing it triggers a rolling restart of all pods.
+                maxLength: 24
+                minimum: 0.0
+                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                x-kubernetes-int-or-string: true
               deletionProtection:
                 default: true
                 description: |-
@@ -336,6 +393,18 @@ spec:
                 - fieldPath: .secretRef
                   message: "needs tls starttls or tls: a password is not sent in clear text"
                   rule: "!has(self.secretRef) || !has(self.tls) || self.tls != 'none'"
+              failureDomain:
+                description: |-
+                  The largest failure that the shop must survive: `Node` or `Zone`. With `Zone`, the scheduler must spread the pods
+                  of each component over the zones, synchronous standbys and Redis replicas are chosen in another zone than their
+                  primary, and the `Redundant` condition checks the result. It requires at least three zones, and the label
+                  `topology.kubernetes.io/zone` on the nodes. Defaults to `Node`. Changing it triggers a rolling update of the
+                  stateless pods. Datastores are not restarted, and their volumes stay in their zones.
+                enum:
+                - Node
+                - Zone
+                - null
+                type: string
               gateway:
                 default:
                   ipFamilyPolicy: SingleStack
@@ -669,6 +738,19 @@ spec:
                     - fieldPath: .allowCredentials
                       message: "needs named origins: with * any web page could act with a customer's cookies"
                       rule: "!self.allowCredentials || !('*' in self.allowOrigins)"
+                  drainTime:
+                    description: |-
+                      How long a terminating gateway pod continues to accept connections, from `5s` to `10m`. It must be longer than
+                      your load balancer needs to stop sending to the pod. Defaults to `45s` if `externalTrafficPolicy` is `Local`, and
+                      to `5s` otherwise. Changing it triggers a rolling update of the gateway, in which the old pods use the old value.
+                    maxLength: 12
+                    minLength: 2
+                    pattern: >-
+                      ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be between 5s and 10m
+                      rule: duration(self) >= duration('5s') && duration(self) <= duration('10m')
                   externalTrafficPolicy:
                     description: |-
                       The external traffic policy of the gateway's Service. With `Cluster`, every node forwards traffic, and the
@@ -749,6 +831,25 @@ spec:
                         - message: must be between 1s and 1h
                           rule: duration(self) >= duration('1s') && duration(self) <= duration('1h')
                     type: object
+                  loadBalancerClass:
+                    description: |-
+                      The load balancer implementation, such as `service.k8s.aws/nlb`. It requires the `serviceType` `LoadBalancer`,
+                      and can be changed only together with `serviceType`. By default, the cluster's default implementation is used.
+                    maxLength: 317
+                    minLength: 1
+                    pattern: >-
+                      ^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$
+                    type: string
+                  loadBalancerSourceRanges:
+                    description: |-
+                      Up to 256 client networks that the load balancer admits, in CIDR notation. It requires the `serviceType`
+                      `LoadBalancer`. By default, all clients are admitted. Changing the list does not restart any pods.
+                    items:
+                      format: cidr
+                      maxLength: 49
+                      type: string
+                    maxItems: 256
+                    type: array
                   nodePort:
                     description: |-
                       The node port for HTTP, from 30000 to 32767. It requires the `serviceType` `NodePort` or `LoadBalancer`. By
@@ -1091,6 +1192,11 @@ spec:
                 - fieldPath: .externalTrafficPolicy
                   message: needs serviceType NodePort or LoadBalancer
                   rule: "!has(self.externalTrafficPolicy) || self.serviceType != 'ClusterIP'"
+                - message: loadBalancerClass and loadBalancerSourceRanges need serviceType LoadBalancer
+                  rule: "!has(self.loadBalancerClass) && !has(self.loadBalancerSourceRanges) || self.serviceType == 'LoadBalancer'"
+                - fieldPath: .loadBalancerClass
+                  message: "cannot be changed for an existing load balancer: set serviceType to ClusterIP first, which deletes the load balancer"
+                  rule: "self.serviceType != 'LoadBalancer' || oldSelf.serviceType != 'LoadBalancer' || (has(self.loadBalancerClass) ? self.loadBalancerClass : '') == (has(oldSelf.loadBalancerClass) ? oldSelf.loadBalancerClass : '')"
                 - fieldPath: .aliases
                   message: needs spec.gateway.hostname
                   rule: "!has(self.aliases) || size(self.aliases) == 0 || has(self.hostname)"
@@ -2646,6 +2752,28 @@ spec:
                     secretRef is required for the provider stripe and not allowed for the provider
                     test
                   rule: (self.provider == 'stripe') == has(self.secretRef)
+              podSecurity:
+                description: |-
+                  The user and group IDs of all pods. They own the files on the volumes, so they cannot be changed once the
+                  shop's pods have run.
+                properties:
+                  assignedIds:
+                    description: |-
+                      If true, the pods name no user, group or `fsGroup`, so that the cluster can assign them, as OpenShift does.
+                      Defaults to false.
+                    type: boolean
+                  runAsUser:
+                    description: |-
+                      The ID that all pods use as their user, group and `fsGroup`, from 1000 to 2147483647. It cannot be combined with
+                      `assignedIds`. By default, PostgreSQL and PgBouncer use 26, and all other pods use 1000.
+                    maximum: 2147483647.0
+                    minimum: 1000.0
+                    type: integer
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .runAsUser
+                  message: cannot be combined with assignedIds
+                  rule: "!has(self.runAsUser) || !has(self.assignedIds) || !self.assignedIds"
               pods:
                 description: |-
                   Scheduling constraints, labels and annotations for all pods of the shop. By default, pods can run on any node.
@@ -3455,6 +3583,55 @@ spec:
                             maxItems: 32
                             type: array
                         type: object
+                      pooler:
+                        description: Configures the PgBouncer connection poolers of this database.
+                        properties:
+                          resources:
+                            default:
+                              limits: {}
+                              requests: {}
+                            description: |-
+                              The compute resources of each pooler, and of the pod that coordinates a move of the database. Unset values are
+                              derived from `spec.audience`. Changing them triggers a rolling update of the poolers.
+                            properties:
+                              limits:
+                                default: {}
+                                description: |-
+                                  The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                                  memory limit defaults to the request.
+                                properties:
+                                  cpu:
+                                    description: The CPU in cores, such as `2` or `500m`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    description: The memory in bytes, such as `1Gi` or `512Mi`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                              requests:
+                                default: {}
+                                description: The resources that the scheduler reserves.
+                                properties:
+                                  cpu:
+                                    description: The CPU in cores, such as `2` or `500m`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    description: The memory in bytes, such as `1Gi` or `512Mi`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                            type: object
+                        type: object
                       replicas:
                         description: |-
                           The number of standbys for each primary, from 0 to 8. The default is derived from `spec.audience`. Changing it
@@ -3843,6 +4020,55 @@ spec:
                             maxItems: 32
                             type: array
                         type: object
+                      pooler:
+                        description: Configures the PgBouncer connection poolers of this database.
+                        properties:
+                          resources:
+                            default:
+                              limits: {}
+                              requests: {}
+                            description: |-
+                              The compute resources of each pooler, and of the pod that coordinates a move of the database. Unset values are
+                              derived from `spec.audience`. Changing them triggers a rolling update of the poolers.
+                            properties:
+                              limits:
+                                default: {}
+                                description: |-
+                                  The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                                  memory limit defaults to the request.
+                                properties:
+                                  cpu:
+                                    description: The CPU in cores, such as `2` or `500m`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    description: The memory in bytes, such as `1Gi` or `512Mi`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                              requests:
+                                default: {}
+                                description: The resources that the scheduler reserves.
+                                properties:
+                                  cpu:
+                                    description: The CPU in cores, such as `2` or `500m`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    description: The memory in bytes, such as `1Gi` or `512Mi`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                            type: object
+                        type: object
                       replicas:
                         description: |-
                           The number of standbys for each primary, from 0 to 8. The default is derived from `spec.audience`. Changing it
@@ -4190,6 +4416,55 @@ spec:
                               type: object
                             maxItems: 32
                             type: array
+                        type: object
+                      pooler:
+                        description: Configures the PgBouncer connection poolers of this database.
+                        properties:
+                          resources:
+                            default:
+                              limits: {}
+                              requests: {}
+                            description: |-
+                              The compute resources of each pooler, and of the pod that coordinates a move of the database. Unset values are
+                              derived from `spec.audience`. Changing them triggers a rolling update of the poolers.
+                            properties:
+                              limits:
+                                default: {}
+                                description: |-
+                                  The most that a container can use. A container that exceeds its memory limit is terminated. For datastores, the
+                                  memory limit defaults to the request.
+                                properties:
+                                  cpu:
+                                    description: The CPU in cores, such as `2` or `500m`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    description: The memory in bytes, such as `1Gi` or `512Mi`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                              requests:
+                                default: {}
+                                description: The resources that the scheduler reserves.
+                                properties:
+                                  cpu:
+                                    description: The CPU in cores, such as `2` or `500m`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    description: The memory in bytes, such as `1Gi` or `512Mi`.
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                            type: object
                         type: object
                       replicas:
                         description: |-
@@ -5153,8 +5428,8 @@ spec:
                 properties:
                   bucket:
                     description: >-
-                      The name of the bucket that holds the backups. If `store` is set, the bucket
-                      must already exist.
+                      The name of the bucket or Azure container that holds the backups. If `store` is
+                      set, the bucket must already exist.
                     maxLength: 63
                     minLength: 3
                     pattern: ^[a-z0-9][a-z0-9.-]*[a-z0-9]$
@@ -5173,6 +5448,14 @@ spec:
                     required:
                     - name
                     type: object
+                  parallelism:
+                    description: |-
+                      The number of files that each database transfers at the same time, from 1 to 64. Each transfer needs about 30 MiB
+                      of the database's memory. Defaults to one for each 128 MiB of that memory, between 2 and 16. A database uses at
+                      most one for each 64 MiB. Changing it does not restart any pods.
+                    maximum: 64.0
+                    minimum: 1.0
+                    type: integer
                   path:
                     description: |-
                       The directory of the backups in the bucket. Only one shop may write to it. Defaults to `/<namespace>/<name>` of
@@ -5196,30 +5479,51 @@ spec:
                     type: boolean
                   store:
                     description: |-
-                      The S3-compatible object store that holds the backups. It must use HTTPS. Defaults to the store in
+                      The object store that holds the backups. It must use HTTPS. Defaults to the store in
                       `spec.storage`, which must then list the bucket.
                     properties:
+                      addressingStyle:
+                        description: |-
+                          Where requests name an S3 bucket or an Azure account: `Path` or `VirtualHost`. With `VirtualHost`, the name of a
+                          bucket is prefixed to the host name of `endpoint`. Defaults to `Path` for S3, and to `VirtualHost` for Azure.
+                        enum:
+                        - Path
+                        - VirtualHost
+                        - null
+                        type: string
                       endpoint:
-                        description: >-
-                          The URL of the object store without a bucket name, such as
-                          `https://s3.eu-central-1.amazonaws.com`.
+                        description: |-
+                          The URL of the object store without a bucket name, such as `https://s3.eu-central-1.amazonaws.com`,
+                          `https://storage.googleapis.com` or `https://ACCOUNT.blob.core.windows.net`.
                         maxLength: 253
                         minLength: 8
                         pattern: ^https?://[A-Za-z0-9.:\[\]-]+$
                         type: string
+                      provider:
+                        description: |-
+                          The API of the object store: `S3`, `GCS` for Google Cloud Storage, or `Azure` for Azure Blob Storage.
+                          `spec.storage.external` supports only `S3`. Defaults to `S3`.
+                        enum:
+                        - S3
+                        - GCS
+                        - Azure
+                        - null
+                        type: string
                       region:
-                        description: >-
-                          The region of the object store. Defaults to `us-east-1`, which most stores
-                          other than Amazon S3 accept.
+                        description: |-
+                          The region of an S3 store. Defaults to the region in the name of an Amazon S3 endpoint, and otherwise to
+                          `us-east-1`, which most other stores accept.
                         maxLength: 63
                         minLength: 1
                         pattern: ^[a-z0-9-]+$
                         type: string
                       secretRef:
                         description: |-
-                          A Secret in the shop's namespace with the keys `access-key` and `secret-key`, which must be valid for all
-                          buckets. The optional key `ca.crt` contains PEM-encoded CA certificates for verifying the endpoint. They are
-                          trusted in addition to the public CAs, except for backups, where they replace the public CAs.
+                          A Secret in the shop's namespace with credentials that are valid for all buckets. S3 uses the keys `access-key`
+                          and `secret-key`, and for backups also an optional `session-token`. GCS uses `service-account.json`. Azure uses
+                          `account-key` or `sas-token`, and with `Path` addressing also `account`. The optional key `ca.crt` contains PEM-encoded CA
+                          certificates for verifying the endpoint. They are trusted in addition to the public CAs, except for backups,
+                          where they replace the public CAs. With `workloadIdentity`, only `ca.crt` is read.
                         properties:
                           name:
                             description: The name of the Secret.
@@ -5230,10 +5534,29 @@ spec:
                         required:
                         - name
                         type: object
+                      workloadIdentity:
+                        description: |-
+                          Authenticates with temporary credentials for the pods' ServiceAccounts instead of a stored key. It supports IAM
+                          roles for service accounts (IRSA) for S3, and Workload Identity Federation for GKE for GCS.
+                        properties:
+                          serviceAccountAnnotations:
+                            additionalProperties:
+                              type: string
+                            description: |-
+                              Up to 16 annotations for the ServiceAccounts of the pods that use the store, such as
+                              `eks.amazonaws.com/role-arn`. Changing them triggers a rolling restart of these pods.
+                            maxProperties: 16
+                            type: object
+                            x-kubernetes-validations:
+                            - message: annotations starting with shop-operator.io/ are reserved for the operator
+                              rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                        type: object
                     required:
                     - endpoint
-                    - secretRef
                     type: object
+                    x-kubernetes-validations:
+                    - message: must set secretRef or workloadIdentity
+                      rule: has(self.secretRef) || has(self.workloadIdentity)
                 required:
                 - bucket
                 - keySecretRef
@@ -5469,6 +5792,29 @@ spec:
                       x-kubernetes-validations:
                       - message: names starting with SHOP_ are set by the operator
                         rule: self.all(name, !name.startsWith('SHOP_'))
+                    envFrom:
+                      description: |-
+                        Up to 16 Secrets in the shop's namespace whose entries become environment variables of a custom service. Entries
+                        of `env` take precedence. A pod reads the Secrets when it starts. It is not allowed for a built-in service.
+                      items:
+                        properties:
+                          secretRef:
+                            description: The Secret, which must exist before the pods can start.
+                            properties:
+                              name:
+                                description: The name of the Secret.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                                type: string
+                            required:
+                            - name
+                            type: object
+                        required:
+                        - secretRef
+                        type: object
+                      maxItems: 16
+                      type: array
                     image:
                       description: |-
                         The container image. It is required for a custom service. For a built-in service, it overrides the operator's
@@ -6087,29 +6433,50 @@ spec:
                   external:
                     description: |-
                       An existing S3-compatible object store to use. If set, the shop runs no storage server, and the operator creates
-                      any missing buckets in that store. By default, the shop runs its own server.
+                      any missing buckets in that store, unless it uses `workloadIdentity`. By default, the shop runs its own server.
                     properties:
+                      addressingStyle:
+                        description: |-
+                          Where requests name an S3 bucket or an Azure account: `Path` or `VirtualHost`. With `VirtualHost`, the name of a
+                          bucket is prefixed to the host name of `endpoint`. Defaults to `Path` for S3, and to `VirtualHost` for Azure.
+                        enum:
+                        - Path
+                        - VirtualHost
+                        - null
+                        type: string
                       endpoint:
-                        description: >-
-                          The URL of the object store without a bucket name, such as
-                          `https://s3.eu-central-1.amazonaws.com`.
+                        description: |-
+                          The URL of the object store without a bucket name, such as `https://s3.eu-central-1.amazonaws.com`,
+                          `https://storage.googleapis.com` or `https://ACCOUNT.blob.core.windows.net`.
                         maxLength: 253
                         minLength: 8
                         pattern: ^https?://[A-Za-z0-9.:\[\]-]+$
                         type: string
+                      provider:
+                        description: |-
+                          The API of the object store: `S3`, `GCS` for Google Cloud Storage, or `Azure` for Azure Blob Storage.
+                          `spec.storage.external` supports only `S3`. Defaults to `S3`.
+                        enum:
+                        - S3
+                        - GCS
+                        - Azure
+                        - null
+                        type: string
                       region:
-                        description: >-
-                          The region of the object store. Defaults to `us-east-1`, which most stores
-                          other than Amazon S3 accept.
+                        description: |-
+                          The region of an S3 store. Defaults to the region in the name of an Amazon S3 endpoint, and otherwise to
+                          `us-east-1`, which most other stores accept.
                         maxLength: 63
                         minLength: 1
                         pattern: ^[a-z0-9-]+$
                         type: string
                       secretRef:
                         description: |-
-                          A Secret in the shop's namespace with the keys `access-key` and `secret-key`, which must be valid for all
-                          buckets. The optional key `ca.crt` contains PEM-encoded CA certificates for verifying the endpoint. They are
-                          trusted in addition to the public CAs, except for backups, where they replace the public CAs.
+                          A Secret in the shop's namespace with credentials that are valid for all buckets. S3 uses the keys `access-key`
+                          and `secret-key`, and for backups also an optional `session-token`. GCS uses `service-account.json`. Azure uses
+                          `account-key` or `sas-token`, and with `Path` addressing also `account`. The optional key `ca.crt` contains PEM-encoded CA
+                          certificates for verifying the endpoint. They are trusted in addition to the public CAs, except for backups,
+                          where they replace the public CAs. With `workloadIdentity`, only `ca.crt` is read.
                         properties:
                           name:
                             description: The name of the Secret.
@@ -6120,10 +6487,29 @@ spec:
                         required:
                         - name
                         type: object
+                      workloadIdentity:
+                        description: |-
+                          Authenticates with temporary credentials for the pods' ServiceAccounts instead of a stored key. It supports IAM
+                          roles for service accounts (IRSA) for S3, and Workload Identity Federation for GKE for GCS.
+                        properties:
+                          serviceAccountAnnotations:
+                            additionalProperties:
+                              type: string
+                            description: |-
+                              Up to 16 annotations for the ServiceAccounts of the pods that use the store, such as
+                              `eks.amazonaws.com/role-arn`. Changing them triggers a rolling restart of these pods.
+                            maxProperties: 16
+                            type: object
+                            x-kubernetes-validations:
+                            - message: annotations starting with shop-operator.io/ are reserved for the operator
+                              rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                        type: object
                     required:
                     - endpoint
-                    - secretRef
                     type: object
+                    x-kubernetes-validations:
+                    - message: must set secretRef or workloadIdentity
+                      rule: has(self.secretRef) || has(self.workloadIdentity)
                   image:
                     description: |-
                       The container image of the storage server. It must contain `/usr/bin/versitygw`. Defaults to the image that the
@@ -6497,8 +6883,9 @@ spec:
                     default: true
                     description: |-
                       If true, the datastores, services and gateway communicate over mutual TLS with certificates that the operator
-                      issues and renews, and the gateway serves HTTPS. Set it to false if a service mesh already encrypts the traffic.
-                      Defaults to true. A change takes effect the next time the shop is suspended.
+                      issues and renews, and the gateway serves HTTPS. Keep it enabled with a service mesh, which may not encrypt
+                      connections to pod addresses. Defaults to true. A change takes effect the next time the shop is
+                      suspended.
                     type: boolean
                   issuerRef:
                     description: |-

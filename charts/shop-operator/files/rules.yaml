@@ -19,6 +19,10 @@
 - apiGroups: [""]
   resources: [endpoints]
   verbs: [get, list, watch, create, update, patch, delete]
+# Patroni's Role grants it for OpenShift, which otherwise refuses Endpoints with a pod's address.
+- apiGroups: [""]
+  resources: [endpoints/restricted]
+  verbs: [create]
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]

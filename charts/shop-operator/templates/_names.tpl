@@ -42,3 +42,31 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- $drills.rehearsalNamespace | default (printf "%s-rehearsals" .Release.Namespace) -}}
 {{- end -}}
 {{- end }}
+
+{{- /* The watched namespaces, separated by commas, or nothing for all. */ -}}
+{{- define "shop-operator.watched" -}}
+{{- $named := append (.Values.watchNamespaces | default list) .Values.watchNamespace | compact -}}
+{{- if $named -}}
+{{- $rehearsals := ternary (include "shop-operator.rehearsals" .) "" (not (empty (.Values.drills | default dict).shops)) -}}
+{{- append $named $rehearsals | compact | uniq | join "," -}}
+{{- end -}}
+{{- end }}
+
+{{- /* Limits the binding of an admission policy to the watched namespaces. */ -}}
+{{- define "shop-operator.matchWatched" -}}
+{{- with include "shop-operator.watched" . -}}
+matchResources:
+  namespaceSelector:
+    matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: {{ splitList "," . | toJson }}}]
+{{- end -}}
+{{- end }}
+
+{{- define "shop-operator.securityContext" -}}
+{{- $wanted := .Values.podSecurity | default dict -}}
+{{- $context := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") -}}
+{{- if not $wanted.assignedIds -}}
+{{- $id := $wanted.runAsUser | default 1000 | int -}}
+{{- $context = merge $context (dict "runAsUser" $id "runAsGroup" $id) -}}
+{{- end -}}
+{{- toJson $context -}}
+{{- end }}

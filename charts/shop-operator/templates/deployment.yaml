@@ -34,11 +34,7 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {{ include "shop-operator.securityContext" . }}
       containers:
         - name: operator
           image: {{ include "shop-operator.image" . }}
@@ -59,7 +55,11 @@ spec:
               value: "{{ range $at, $secret := . }}{{ if $at }},{{ end }}{{ $secret.name }}{{ end }}"
             {{- end }}
             - name: SHOP_OPERATOR_WATCH_NAMESPACE
-              value: {{ .Values.watchNamespace | quote }}
+              value: {{ include "shop-operator.watched" . | quote }}
+            {{- with .Values.canaryNamespaces }}
+            - name: SHOP_OPERATOR_CANARY_NAMESPACES
+              value: {{ join "," . | quote }}
+            {{- end }}
             - name: SHOP_OPERATOR_PRICES
               value: /etc/shop-operator/prices.yaml
             - name: SHOP_OPERATOR_LOG
@@ -100,10 +100,17 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.affinity }}
       affinity:
+        {{- with .Values.affinity }}
         {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- else }}
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector: {matchLabels: {{ include "shop-operator.selector" . | fromYaml | toJson }}}
+        {{- end }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname

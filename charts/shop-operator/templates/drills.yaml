@@ -6,7 +6,7 @@
 {{- $actions := $drills.actions | default (list "podKill" "switchover") }}
 {{- $injects := without $actions "podKill" "switchover" "restore" "move" }}
 {{- $rehearsals := include "shop-operator.rehearsals" . }}
-{{- $hitsNodes := or (has "nodeCut" $actions) (has "nodeKill" $actions) }}
+{{- $hitsNodes := or (has "nodeCut" $actions) (has "nodeKill" $actions) (has "zoneLoss" $actions) }}
 {{- $selector := dict "app.kubernetes.io/name" "shop-drill" "app.kubernetes.io/instance" .Release.Name }}
 {{- $labels := merge (dict) $selector (include "shop-operator.labels" . | fromYaml) | toJson }}
 {{- $subjects := list (dict "kind" "ServiceAccount" "name" $name "namespace" .Release.Namespace) | toJson }}
@@ -19,7 +19,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: {{ $name }}, namespace: {{ .Release.Namespace }}, labels: {{ $labels }}}
 spec:
-  # One of them is not on the node that is cut off.
+  # One of them is not on the node or in the zone that is cut off.
   replicas: {{ $hitsNodes | ternary 2 1 }}
   revisionHistoryLimit: 3
   strategy: {type: Recreate}
@@ -31,7 +31,7 @@ spec:
     spec:
       serviceAccountName: {{ $name }}
       enableServiceLinks: false
-      securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
+      securityContext: {{ include "shop-operator.securityContext" . }}
       containers:
         - name: runner
           image: {{ $image }}
@@ -48,17 +48,17 @@ spec:
           env:
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-          resources:
-            requests: {cpu: 50m, memory: 32Mi}
-            limits: {memory: 512Mi}
+          resources: {{ $drills.resources | default (fromYaml "{requests: {cpu: 50m, memory: 32Mi}, limits: {memory: 512Mi}}") | toJson }}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
+            {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
             - weight: 100
-              podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {{ toJson $selector }}}}
+              podAffinityTerm: {topologyKey: {{ . }}, labelSelector: {matchLabels: {{ toJson $selector }}}}
+            {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -79,7 +79,7 @@ subjects: {{ $subjects }}
 {{- if $hitsNodes }}
 {{- $wide := printf "%s.%s" $name .Release.Namespace }}
 ---
-# To spare the control plane.
+# To spare the control plane, and to find the nodes of a zone.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: {{ $wide }}, labels: {{ $labels }}}
@@ -93,7 +93,6 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $wide
 subjects: {{ $subjects }}
 {{- end }}
 {{- if $rehearsals }}
-{{- if .Values.watchNamespace }}{{ fail "the action restore needs an operator for all namespaces" }}{{ end }}
 {{- range append $drills.shops (printf "%s/operator" .Release.Namespace) }}
 {{- if eq (dir .) $rehearsals }}{{ fail "drills.rehearsalNamespace has to be a namespace of its own" }}{{ end }}
 {{- end }}

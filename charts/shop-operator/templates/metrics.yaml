@@ -47,8 +47,8 @@ metadata:
     {{- end }}
 spec:
   namespaceSelector:
-    {{- if .Values.watchNamespace }}
-    matchNames: [{{ .Values.watchNamespace }}]
+    {{- with include "shop-operator.watched" . }}
+    matchNames: {{ splitList "," . | toJson }}
     {{- else }}
     any: true
     {{- end }}

@@ -48,9 +48,5 @@ metadata:
 spec:
   policyName: {{ $name }}
   validationActions: [Deny]
-  {{- with .Values.watchNamespace }}
-  matchResources:
-    namespaceSelector:
-      matchLabels: {kubernetes.io/metadata.name: {{ . | quote }}}
-  {{- end }}
+  {{- include "shop-operator.matchWatched" . | nindent 2 }}
 {{- end }}

@@ -1,5 +1,7 @@
 {{- $name := include "shop-operator.name" . -}}
-{{- $scoped := ne .Values.watchNamespace "" -}}
+{{- $watched := include "shop-operator.watched" . -}}
+{{- $scoped := ne $watched "" -}}
+{{- $subjects := list (dict "kind" "ServiceAccount" "name" $name "namespace" .Release.Namespace) | toJson -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -7,45 +9,57 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "shop-operator.labels" . | nindent 4 }}
+{{- range splitList "," $watched }}
+{{- $kind := $scoped | ternary "Role" "ClusterRole" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
-kind: {{ $scoped | ternary "Role" "ClusterRole" }}
+kind: {{ $kind }}
 metadata:
   name: {{ $name }}
   {{- if $scoped }}
-  namespace: {{ .Values.watchNamespace }}
+  namespace: {{ quote . }}
   {{- end }}
+  labels:
+    {{- include "shop-operator.labels" $ | nindent 4 }}
+rules:
+  {{- $.Files.Get "files/rules.yaml" | nindent 2 }}
+  {{- if not $scoped }}
+  {{- $.Files.Get "files/node-rules.yaml" | nindent 2 }}
+  {{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}Binding
+metadata:
+  name: {{ $name }}
+  {{- if $scoped }}
+  namespace: {{ quote . }}
+  {{- end }}
+  labels:
+    {{- include "shop-operator.labels" $ | nindent 4 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $name }}}
+subjects: {{ $subjects }}
+{{- end }}
+{{- if and $scoped .Values.readNodes }}
+{{- $wide := printf "%s-nodes.%s" $name .Release.Namespace }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $wide }}
   labels:
     {{- include "shop-operator.labels" . | nindent 4 }}
 rules:
-  {{- .Files.Get "files/rules.yaml" | nindent 2 }}
-  {{- if not $scoped }}
-  # To replace a local volume whose node was deleted.
-  - apiGroups: [""]
-    resources: [persistentvolumes]
-    verbs: [get]
-  - apiGroups: [""]
-    resources: [nodes]
-    verbs: [list]
-  {{- end }}
+  {{- .Files.Get "files/node-rules.yaml" | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
-kind: {{ $scoped | ternary "RoleBinding" "ClusterRoleBinding" }}
+kind: ClusterRoleBinding
 metadata:
-  name: {{ $name }}
-  {{- if $scoped }}
-  namespace: {{ .Values.watchNamespace }}
-  {{- end }}
+  name: {{ $wide }}
   labels:
     {{- include "shop-operator.labels" . | nindent 4 }}
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: {{ $scoped | ternary "Role" "ClusterRole" }}
-  name: {{ $name }}
-subjects:
-  - kind: ServiceAccount
-    name: {{ $name }}
-    namespace: {{ .Release.Namespace }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $wide }}}
+subjects: {{ $subjects }}
+{{- end }}
 ---
 # The Lease by which one process leads, one for each installation.
 apiVersion: rbac.authorization.k8s.io/v1

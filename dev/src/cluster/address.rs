@@ -94,6 +94,11 @@ impl Node {
         format!("node{}", self.0)
     }
 
+    /// The nodes take turns in three zones.
+    pub fn zone(self) -> &'static str {
+        ["zone-c", "zone-a", "zone-b"][usize::from(self.0 % 3)]
+    }
+
     /// Its IPv4 address, which it has in every cluster.
     pub fn address(self) -> String {
         format!("198.18.0.1{}", self.0)

@@ -132,6 +132,7 @@ impl Nodes<'_> {
             format!("--kubeconfig={}", text(&setup.pki.join(format!("{name}.conf")))),
             format!("--hostname-override={name}"),
             format!("--node-ip={}", setup.node.address_in(self.family)),
+            format!("--node-labels=topology.kubernetes.io/zone={}", setup.node.zone()),
             format!("--root-dir={}", text(&setup.root.join("kubelet"))),
             format!("--cert-dir={}", text(&setup.root.join("kubelet/pki"))),
             "--housekeeping-interval=30s".into(),

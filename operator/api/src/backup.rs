@@ -43,11 +43,11 @@ pub struct Backup {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Repository {
-    /// The S3-compatible object store that holds the backups. It must use HTTPS. Defaults to the store in
+    /// The object store that holds the backups. It must use HTTPS. Defaults to the store in
     /// `spec.storage`, which must then list the bucket.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub store: Option<ExternalStorage>,
-    /// The name of the bucket that holds the backups. If `store` is set, the bucket must already exist.
+    /// The name of the bucket or Azure container that holds the backups. If `store` is set, the bucket must already exist.
     #[schemars(length(min = 3, max = 63), regex(pattern = r"^[a-z0-9][a-z0-9.-]*[a-z0-9]$"))]
     pub bucket: String,
     /// The directory of the backups in the bucket. Only one shop may write to it. Defaults to `/<namespace>/<name>` of
@@ -58,6 +58,12 @@ pub struct Repository {
     /// A Secret in the shop's namespace whose `encryption-key` entry contains a long random key. The backups cannot be
     /// restored without this key. Using a different key requires a different `path`.
     pub key_secret_ref: StorageSecretRef,
+    /// The number of files that each database transfers at the same time, from 1 to 64. Each transfer needs about 30 MiB
+    /// of the database's memory. Defaults to one for each 128 MiB of that memory, between 2 and 16. A database uses at
+    /// most one for each 64 MiB. Changing it does not restart any pods.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 64))]
+    pub parallelism: Option<u16>,
 }
 
 /// The backups of another shop, or of an earlier one. They are only read.

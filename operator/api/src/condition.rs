@@ -9,7 +9,8 @@ pub const READY: &str = "Ready";
 pub const VALID: &str = "Valid";
 /// At least one component is not working as intended, whether or not customers are affected.
 pub const DEGRADED: &str = "Degraded";
-/// The shop stays available, and loses no acknowledged order, if any single node or volume is lost.
+/// The shop stays available, and loses no acknowledged order, if any single node or volume is lost. If
+/// `spec.failureDomain` is `Zone`, the same must hold for any single zone.
 pub const REDUNDANT: &str = "Redundant";
 /// A restore point from the last five minutes would survive the loss of the cluster. The condition is absent unless
 /// `spec.backup` is set.
@@ -48,6 +49,8 @@ pub const REPLACING_AUTHORITY: &str = "ReplacingAuthority";
 pub const WAITING_FOR_ISSUER: &str = "WaitingForIssuer";
 /// [`DEGRADED`] is true only because a rollout is in progress: the pods are ready, but some are still outdated.
 pub const ROLLING_OUT: &str = "RollingOut";
+/// [`REDUNDANT`] is true, also for the loss of a zone.
+pub const SPREAD_OVER_ZONES: &str = "SpreadOverZones";
 /// [`STALLED`] is true only because the node of one or more datastore pods has been lost.
 pub const NODE_LOST: &str = "NodeLost";
 

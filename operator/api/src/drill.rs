@@ -94,7 +94,8 @@ pub struct Target {
     /// `processHang` freezes the processes of the pod. `diskHang` freezes the volume of a primary. `slowNetwork` drops
     /// 10% of the pod's packets. `dependencyDown` makes all pods of `redis`, `rabbitmq`, `kafka` or `opensearch` refuse
     /// client connections. `nodeCut` disconnects the pod's node from the network, which affects every workload on that
-    /// node. `nodeKill` does the same and also kills the shop's processes on the node.
+    /// node. `nodeKill` does the same and also kills the shop's processes on the node. `zoneLoss` disconnects every
+    /// node of the pod's zone that runs a pod of the shop, and requires `spec.failureDomain: Zone` in the shop.
     ///
     /// Two actions inject no fault. `restore` tests the backups by restoring the newest restore point into another
     /// namespace; of the hypothesis and the guards, it uses only `hypothesis.restoreTime` and `guards.windows`. `move`
@@ -131,6 +132,7 @@ pub enum Action {
     NodeKill,
     Restore,
     Move,
+    ZoneLoss,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -326,7 +328,7 @@ pub struct DrillSummary {
 }
 
 impl Action {
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::PodKill,
         Self::Switchover,
         Self::ProcessHang,
@@ -335,6 +337,7 @@ impl Action {
         Self::DependencyDown,
         Self::NodeCut,
         Self::NodeKill,
+        Self::ZoneLoss,
         Self::Restore,
         Self::Move,
     ];
@@ -349,7 +352,7 @@ impl Action {
     }
 
     pub fn hits_node(self) -> bool {
-        matches!(self, Self::NodeCut | Self::NodeKill)
+        matches!(self, Self::NodeCut | Self::NodeKill | Self::ZoneLoss)
     }
 }
 

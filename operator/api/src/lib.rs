@@ -3,6 +3,7 @@
 
 pub mod autoscaling;
 pub mod backup;
+mod cluster;
 pub mod component;
 pub mod condition;
 mod crd;

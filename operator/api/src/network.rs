@@ -39,8 +39,9 @@ impl Default for NetworkPolicy {
 #[serde(rename_all = "camelCase", default)]
 pub struct Tls {
     /// If true, the datastores, services and gateway communicate over mutual TLS with certificates that the operator
-    /// issues and renews, and the gateway serves HTTPS. Set it to false if a service mesh already encrypts the traffic.
-    /// Defaults to true. A change takes effect the next time the shop is suspended.
+    /// issues and renews, and the gateway serves HTTPS. Keep it enabled with a service mesh, which may not encrypt
+    /// connections to pod addresses. Defaults to true. A change takes effect the next time the shop is
+    /// suspended.
     pub enabled: bool,
     /// A cert-manager issuer that signs the internal certificates. By default, the shop has its own certificate
     /// authority (CA). Use a separate issuer for each shop. The issuer must provide its root certificate, which ACME

@@ -1,9 +1,11 @@
 //! Admission rules (CEL, `x-kubernetes-validations`), each with the message a user reads after `kubectl apply`.
 //! Every rule is cheap: lists, maps and strings it walks are bounded, so that the API server's cost budget admits it.
 
+mod cluster;
 mod payment;
 mod traffic;
 
+pub use cluster::*;
 pub use payment::*;
 pub use traffic::*;
 

@@ -6,6 +6,7 @@
 
 pub use crate::autoscaling::{Autoscaling, Worker};
 use crate::backup::{Backup, RestoreFrom};
+pub use crate::cluster::{FailureDomain, PodSecurity};
 pub use crate::component::email::{Email, EmailSecretRef, EmailTls};
 pub use crate::component::gateway::{
     AuthorizationRule, Cidr, ClientAddress, Cors, ExternalTrafficPolicy, Gateway, GatewayHttp, GatewayLimits,
@@ -15,12 +16,14 @@ pub use crate::component::kafka::{Kafka, Subscriber};
 pub use crate::component::members::Members;
 pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};
-pub use crate::component::postgres::{Database, Postgres, ReplicationSlot, ShardedDatabase};
+pub use crate::component::postgres::{Database, Pooler, Postgres, ReplicationSlot, ShardedDatabase};
 pub use crate::component::rabbitmq::RabbitMq;
 pub use crate::component::redis::Redis;
 pub use crate::component::resources::{ResourceList, Resources, Storage};
-pub use crate::component::service::Service;
-pub use crate::component::storage::{ExternalStorage, ObjectStorage, StorageSecretRef};
+pub use crate::component::service::{EnvFrom, Service};
+pub use crate::component::storage::{
+    AddressingStyle, ExternalStorage, ObjectStorage, StorageSecretRef, StoreProvider, WorkloadIdentity,
+};
 pub use crate::component::storefront::{Storefront, StorefrontLink};
 pub use crate::integration::{EventWebhook, GroupRole, Payment, PaymentProvider, StaffLogin};
 pub use crate::maintenance::{Day, MaintenanceWindow};
@@ -111,6 +114,22 @@ pub struct ShopDeploymentSpec {
     /// request 5% of the CPU and a quarter of the memory that they are sized for. Limits and explicitly set requests
     /// are not affected. Defaults to false. Changing it triggers a rolling restart of all pods.
     pub overcommit: bool,
+    /// The CPU limit of every container that has no limit of its own, such as `2`. Set it if a ResourceQuota or a policy
+    /// requires CPU limits. A container that requests more is limited to its request. By default, containers have no
+    /// CPU limit. Changing it triggers a rolling restart of all pods.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub default_cpu_limit: Option<Quantity>,
+    /// The largest failure that the shop must survive: `Node` or `Zone`. With `Zone`, the scheduler must spread the pods
+    /// of each component over the zones, synchronous standbys and Redis replicas are chosen in another zone than their
+    /// primary, and the `Redundant` condition checks the result. It requires at least three zones, and the label
+    /// `topology.kubernetes.io/zone` on the nodes. Defaults to `Node`. Changing it triggers a rolling update of the
+    /// stateless pods. Datastores are not restarted, and their volumes stay in their zones.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure_domain: Option<FailureDomain>,
+    /// The user and group IDs of all pods. They own the files on the volumes, so they cannot be changed once the
+    /// shop's pods have run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pod_security: Option<PodSecurity>,
     /// Scheduling constraints, labels and annotations for all pods of the shop. By default, pods can run on any node.
     /// Each component also has a `pods` field, which is merged with this one and takes precedence. Changing it triggers
     /// a rolling restart of all pods.
@@ -219,6 +238,10 @@ pub struct ShopDeploymentSpec {
 }
 
 impl ShopDeploymentSpec {
+    pub fn spans_zones(&self) -> bool {
+        self.failure_domain == Some(FailureDomain::Zone)
+    }
+
     /// Those of all datastores.
     fn volumes_mut(&mut self) -> impl Iterator<Item = &mut Storage> {
         let own_store = self.storage.as_mut().map(|store| &mut store.volume);
@@ -262,10 +285,15 @@ impl ShopDeploymentSpec {
         if let Some(it) = &mut self.backup {
             (it.full_schedule, it.incremental_schedule, it.retention_days) = Default::default();
             (it.repository.path, it.key_is_kept_elsewhere, it.restore_to) = Default::default();
+            it.repository.parallelism = None;
+        }
+        if let Some(it) = &mut self.restore_from {
+            it.repository.parallelism = None;
         }
         (self.policies.failover, self.policies.autoscaling) = Default::default();
         self.audience.growth_percent_per_year = None;
         (self.gateway.tls.secret_ref, self.gateway.tls.issuer_ref) = (None, None);
+        self.gateway.load_balancer_source_ranges = None;
         let Self { postgres, redis, .. } = self;
         for database in [
             &mut postgres.catalog,
@@ -297,6 +325,9 @@ impl Default for ShopDeploymentSpec {
         Self {
             audience: Audience::default(),
             overcommit: false,
+            default_cpu_limit: None,
+            failure_domain: None,
+            pod_security: None,
             pods: None,
             service_metadata: ServiceMetadata::default(),
             postgres: Postgres::default(),

@@ -29,12 +29,31 @@ impl fmt::Display for ShopKey {
     }
 }
 
+/// The scope of a watch on the whole cluster. Any other scope is a namespace.
+pub const ALL_NAMESPACES: &str = "";
+
+/// The scopes in which a kind has been listed.
+#[derive(Default)]
+struct Listed(HashSet<String>);
+
+impl Listed {
+    fn covers(&self, namespace: &str) -> bool {
+        self.0.contains(ALL_NAMESPACES) || self.0.contains(namespace)
+    }
+}
+
+impl ShopKey {
+    fn is_in(&self, scope: &str) -> bool {
+        scope == ALL_NAMESPACES || scope == self.namespace
+    }
+}
+
 pub type ObjectKey = (KindIndex, String);
 
 #[derive(Default)]
 struct Inner {
     shops: HashMap<ShopKey, shops::Kept>,
-    shops_listed: bool,
+    shops_listed: Listed,
 }
 
 pub struct Cache {
@@ -86,29 +105,29 @@ impl Cache {
         self.store(kind).remove(&shop, is_it).then_some(shop)
     }
 
-    /// The first (or a renewed) list of a kind is complete: what it did not hold is gone.
-    pub fn listed(&self, kind: KindIndex, seen: &HashSet<(ShopKey, String)>) -> Vec<ShopKey> {
+    /// The first (or a renewed) list of a kind in a scope is complete: what it did not hold is gone.
+    pub fn listed(&self, kind: KindIndex, scope: &str, seen: &HashSet<(ShopKey, String)>) -> Vec<ShopKey> {
         let mut changed = self.store(kind).that_may_lose(seen);
         changed.retain(|shop| {
-            self.store(kind)
-                .remove(shop, |name, _| !seen.contains(&(shop.clone(), name.clone())))
+            let is_gone = |name: &String, _: &Entry| !seen.contains(&(shop.clone(), name.clone()));
+            shop.is_in(scope) && self.store(kind).remove(shop, is_gone)
         });
-        self.store(kind).is_listed = true;
+        self.store(kind).listed.0.insert(scope.into());
         changed
     }
 
-    /// All first lists are in.
-    pub fn complete(&self) -> bool {
-        self.shops_known() && self.missing().is_empty()
+    /// All first lists of a namespace or scope are in.
+    pub fn complete(&self, scope: &str) -> bool {
+        self.shops_known(scope) && self.missing(scope).is_empty()
     }
 
-    pub fn known(&self, kind: KindIndex) -> bool {
-        self.store(kind).is_listed
+    pub fn known(&self, shop: &ShopKey, kind: KindIndex) -> bool {
+        self.store(kind).listed.covers(&shop.namespace)
     }
 
     /// Kinds whose first list is still awaited, for messages.
-    pub fn missing(&self) -> Vec<&'static str> {
-        ALL.filter(|kind| !self.known(*kind))
+    pub fn missing(&self, scope: &str) -> Vec<&'static str> {
+        ALL.filter(|kind| !self.store(*kind).listed.covers(scope))
             .map(|kind| kind_at(kind).kind)
             .collect()
     }
@@ -130,7 +149,7 @@ impl Cache {
         let Some(index) = index_of(kind) else {
             return Seen::Unknown(format!("{kind} is not watched"));
         };
-        if !self.known(index) {
+        if !self.known(shop, index) {
             return Seen::Unknown(format!("{kind}: the first list is not complete"));
         }
         // Copied, so that nobody waits for the lock while objects are parsed.

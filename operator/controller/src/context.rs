@@ -1,24 +1,24 @@
 //! What a pass may reach: one value made at the start of the process and handed to every step. Holds no decisions.
 
 use crate::cache::{Cache, ShopKey};
+use crate::execute::permits::Permits;
 use crate::memory::Memory;
 use crate::metrics::Metrics;
+use crate::observe::zones::Zones;
 use crate::prices::PriceList;
 use crate::queue::Queue;
 use kube::Client;
 use kube::runtime::events::Reporter;
 use shop_plan::Inputs;
 use shop_plan::inputs::Images;
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
-use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 /// The name under which the operator applies fields.
 pub const FIELD_MANAGER: &str = "shop-operator";
-/// Tasks running at once, over all shops.
-const PARALLEL_TASKS: usize = 16;
 
 /// What the process was started with.
 #[derive(Clone, Debug)]
@@ -29,8 +29,10 @@ pub struct Settings {
     pub namespace: String,
     /// Name of the Lease in it.
     pub lease: String,
-    /// Empty: all namespaces.
-    pub watch_namespace: String,
+    /// Each has watches of its own. [`ALL_NAMESPACES`](crate::cache::ALL_NAMESPACES) stands alone.
+    pub scopes: BTreeSet<String>,
+    /// The namespaces whose shops can hold up the upgrade of shops elsewhere. Empty: all.
+    pub canary_namespaces: Vec<String>,
     /// Name of the operator's pod.
     pub identity: String,
     /// The file with the price list, which may change at any time.
@@ -41,6 +43,11 @@ impl Settings {
     /// Names this installation for as long as its release exists, whatever its version.
     pub fn installation(&self) -> String {
         format!("{}/{}", self.namespace, self.lease)
+    }
+
+    /// Whether a shop in the namespace `other` can hold up the upgrade of one in `own`.
+    pub fn may_hold_up(&self, other: &str, own: &str) -> bool {
+        other == own || self.canary_namespaces.is_empty() || self.canary_namespaces.iter().any(|it| it == other)
     }
 }
 
@@ -58,8 +65,8 @@ pub struct Context {
     pub memory: Memory,
     pub metrics: Metrics,
     pub reporter: Reporter,
-    /// Bounds what runs in the background over all shops.
-    pub background: Arc<Semaphore>,
+    pub permits: Permits,
+    pub zones: Zones,
     pub tasks: TaskTracker,
     pub stop: CancellationToken,
 }
@@ -81,11 +88,22 @@ impl Context {
                 controller: "shop-operator".to_owned(),
                 instance: Some(settings.identity.clone()),
             },
-            background: Arc::new(Semaphore::new(PARALLEL_TASKS)),
+            permits: Permits::default(),
+            zones: Zones::default(),
             tasks: TaskTracker::new(),
             stop: CancellationToken::new(),
             settings,
         })
+    }
+
+    /// The kinds that the operator still waits for before it can work. One complete scope is enough, because a tenant
+    /// can delete a watched namespace together with the operator's Role in it.
+    pub fn missing_lists(&self) -> Option<String> {
+        let scopes = &self.settings.scopes;
+        let first = scopes
+            .first()
+            .filter(|_| !scopes.iter().any(|it| self.cache.complete(it)))?;
+        Some(self.cache.missing(first).join(", "))
     }
 
     /// The surroundings of one decision.

@@ -36,10 +36,9 @@ pub async fn serve(context: Shared, listen: Option<SocketAddr>) -> anyhow::Resul
 
 /// Ready when the watches have listed everything, whether leading or standing by.
 async fn ready(State(context): State<Shared>) -> (StatusCode, String) {
-    if context.cache.complete() {
+    let Some(missing) = context.missing_lists() else {
         return (StatusCode::OK, "ok\n".to_owned());
-    }
-    let missing = context.cache.missing().join(", ");
+    };
     (
         StatusCode::SERVICE_UNAVAILABLE,
         format!("waiting for the first list of: {missing}\n"),

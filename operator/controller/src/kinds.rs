@@ -197,6 +197,7 @@ mod tests {
         let besides = [
             // So that Patroni's Role may be given them, and for what it leaves of a deleted shop.
             "endpoints",
+            "endpoints/restricted",
             // For the collector's Role.
             "pods/log",
             // For the gateway's.

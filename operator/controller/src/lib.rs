@@ -36,6 +36,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 use context::Settings;
 use kubeconfig::Kubeconfig;
 use shop_plan::inputs::Images;
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::process::ExitCode;
 
@@ -82,9 +83,12 @@ struct RunArguments {
     /// Comma-separated image pull Secrets for a shop's pods; each must exist in the shop's namespace.
     #[arg(long, env = "SHOP_OPERATOR_IMAGE_PULL_SECRETS", value_delimiter = ',')]
     image_pull_secrets: Vec<String>,
-    /// Watch one namespace only; empty for all.
+    /// Comma-separated namespaces to watch; empty for all.
     #[arg(long, env = "SHOP_OPERATOR_WATCH_NAMESPACE", default_value = "")]
     watch_namespace: String,
+    /// Comma-separated namespaces whose shops can hold up the upgrade of shops elsewhere; default: all.
+    #[arg(long, env = "SHOP_OPERATOR_CANARY_NAMESPACES", value_delimiter = ',')]
+    canary_namespaces: Vec<String>,
     /// Log filter, such as `info` or `info,shop_operator=debug`.
     #[arg(long, env = "SHOP_OPERATOR_LOG", default_value = "info")]
     log: String,
@@ -101,6 +105,15 @@ struct RunArguments {
 
 fn images(text: &str) -> Result<Images, String> {
     serde_json::from_str(text).map_err(|error| format!("expected a JSON object with all images: {error}"))
+}
+
+fn scopes(namespaces: &str) -> BTreeSet<String> {
+    let named = namespaces.split(',').map(str::trim).filter(|it| !it.is_empty());
+    let named = BTreeSet::from_iter(named.map(str::to_owned));
+    match named.is_empty() {
+        true => [cache::ALL_NAMESPACES.into()].into(),
+        false => named,
+    }
 }
 
 pub fn main() -> ExitCode {
@@ -120,18 +133,22 @@ fn run(arguments: RunArguments) -> ExitCode {
         images,
         image_pull_secrets,
         watch_namespace,
+        canary_namespaces,
         log,
         identity,
         prices,
         listen,
     } = arguments;
     telemetry::start(&log);
+    // It keeps connections to the datastores of all shops, and some container runtimes allow only 1,024 open files.
+    let _ = rlimit::increase_nofile_limit(65_536);
     let settings = Settings {
         images,
         image_pull_secrets,
         namespace,
         lease,
-        watch_namespace,
+        scopes: scopes(&watch_namespace),
+        canary_namespaces,
         identity,
         prices,
     };

@@ -1,6 +1,7 @@
 //! What the process remembers about each shop between two passes: what it applied, how tasks went, what the datastores
 //! said last. All of it can be lost at any moment and is then found out again; nothing here is the truth about anything.
 
+use crate::apply::Admitted;
 use crate::cache::{Entry, ShopKey};
 use crate::execute::repeat::Repeats;
 use crate::observe::certificates;
@@ -44,8 +45,8 @@ impl SecretValues {
 
 #[derive(Debug)]
 pub struct Shop {
-    /// By `Kind/name`: the fingerprint of what was applied and the version the object had then.
-    pub applied: Packed<BTreeMap<String, (u64, String)>>,
+    /// By `Kind/name`.
+    pub applied: Packed<BTreeMap<String, Admitted>>,
     /// By `Kind/name`: objects of which a field stays as it is for now, as they were seen last.
     pub stayed: Packed<BTreeMap<String, Entry>>,
     pub secrets: Packed<BTreeMap<String, SecretValues>>,

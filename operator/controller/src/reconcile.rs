@@ -57,16 +57,22 @@ pub async fn reconcile(context: &Shared, key: &ShopKey) -> Option<Duration> {
 async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &memory::Shared) -> Option<Duration> {
     let step = |name| context.metrics.timer(name);
     // No event tells when a failed read would succeed, or when the first list of a kind is complete.
-    let mut is_busy = !context.cache.complete();
+    let mut is_busy = !context.cache.complete(&key.namespace);
     if let Err(error) = secrets::refresh_all(context, key, memory).await {
         tracing::warn!(%error, "cannot read Secrets");
         is_busy = true;
     }
     certificates::refresh_given(context, key, shop, memory).await;
-    let seen = step("observe").of(|| Observed {
+    let mut seen = step("observe").of(|| Observed {
         others: context.cache.peers(key, &context.settings.installation()),
         ..observe::observe(&context.cache, key, memory)
     });
+    seen.others
+        .retain(|other| context.settings.may_hold_up(&other.namespace, &key.namespace));
+    context
+        .zones
+        .label(&context.client, &mut seen.pods, shop.spec.spans_zones())
+        .await;
     certificates::choose_tls(key, memory, &seen);
     let begun = Instant::now();
     let (planned, refused) = decided(context, shop, &seen);
@@ -173,7 +179,7 @@ fn retry_delay(memory: &memory::Shared, applied: &Applied) -> Option<Duration> {
 
 /// Kubernetes removes what belongs to a deleted shop. Left to us is what we remember, and what nobody owns.
 async fn gone(context: &Shared, key: &ShopKey) -> Option<Duration> {
-    if !context.cache.shops_known() {
+    if !context.cache.shops_known(&key.namespace) {
         return None;
     }
     context.metrics.forget(&key.namespace, &key.name);

@@ -23,6 +23,8 @@ const GRACE: Duration = Duration::from_secs(15);
 /// A pass that panicked is tried again after this.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
 const FIRST_LISTS_TIMEOUT: Duration = Duration::from_secs(120);
+/// After this, a watched namespace that cannot be listed no longer holds up the others.
+const EVERY_NAMESPACE_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub async fn run(settings: Settings, listen: Option<SocketAddr>) -> anyhow::Result<()> {
     let metrics = Metrics::new()?;
@@ -130,14 +132,17 @@ async fn reconcile_catching_panic(context: &Shared, key: &ShopKey) -> Option<Dur
 
 /// Until all kinds are listed; a kind that cannot be (missing rights, say) holds it up for a while and is named.
 async fn first_lists(context: &Shared) {
-    let deadline = Instant::now() + FIRST_LISTS_TIMEOUT;
-    while !context.cache.complete() && Instant::now() < deadline {
+    let begun = Instant::now();
+    let is_waiting = || match begun.elapsed() {
+        waited if waited < EVERY_NAMESPACE_TIMEOUT => {
+            !context.settings.scopes.iter().all(|it| context.cache.complete(it))
+        }
+        waited => waited < FIRST_LISTS_TIMEOUT && context.missing_lists().is_some(),
+    };
+    while is_waiting() {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    if !context.cache.complete() {
-        tracing::error!(
-            missing = context.cache.missing().join(", "),
-            "some kinds cannot be listed: check the ClusterRole"
-        );
+    if let Some(missing) = context.missing_lists() {
+        tracing::error!(missing, "some kinds cannot be listed: check the ClusterRole");
     }
 }

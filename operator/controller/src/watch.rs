@@ -1,7 +1,7 @@
-//! Watches → cache and queue. One watch per kind, restricted to our label; shops themselves without. Big fields are
+//! Watches → cache and queue. One watch per kind and scope, restricted to our label; shops themselves without. Big fields are
 //! dropped on arrival. Reads only; a broken watch is resumed with growing delays and never ends the process.
 
-use crate::cache::{ShopKey, shop_of};
+use crate::cache::{ALL_NAMESPACES, ShopKey, shop_of};
 use crate::context::{Context, Shared};
 use crate::kinds::{KINDS, Keep, KindIndex, kind_at};
 use futures::{FutureExt, StreamExt};
@@ -25,19 +25,26 @@ const DEBOUNCE: Duration = Duration::from_millis(400);
 
 /// Starts all watches.
 pub fn start(context: &Shared) {
-    let tracker = &context.tasks;
-    let shops = context.clone();
-    tracker.spawn(async move { until_stopped(&shops, watch_shops(&shops)).await });
-    for index in 0..KINDS.len() as KindIndex {
-        let context = context.clone();
-        tracker.clone().spawn(async move {
-            match kind_at(index).keep {
-                Keep::Whole => until_stopped(&context, watch::<DynamicObject>(&context, index)).await,
-                Keep::Metadata => {
-                    until_stopped(&context, watch::<PartialObjectMeta<DynamicObject>>(&context, index)).await;
+    for scope in &context.settings.scopes {
+        let (shops, of_shops) = (context.clone(), scope.clone());
+        context
+            .tasks
+            .spawn(async move { until_stopped(&shops, watch_shops(&shops, &of_shops)).await });
+        for index in 0..KINDS.len() as KindIndex {
+            let (context, scope) = (context.clone(), scope.clone());
+            context.tasks.clone().spawn(async move {
+                match kind_at(index).keep {
+                    Keep::Whole => until_stopped(&context, watch::<DynamicObject>(&context, &scope, index)).await,
+                    Keep::Metadata => {
+                        until_stopped(
+                            &context,
+                            watch::<PartialObjectMeta<DynamicObject>>(&context, &scope, index),
+                        )
+                        .await;
+                    }
                 }
-            }
-        });
+            });
+        }
     }
 }
 
@@ -52,19 +59,19 @@ async fn until_stopped(context: &Context, work: impl Future<Output = ()>) {
     }
 }
 
-fn api<K>(context: &Context, resource: &ApiResource) -> Api<K>
+fn api<K>(context: &Context, scope: &str, resource: &ApiResource) -> Api<K>
 where
     K: Resource<DynamicType = ApiResource, Scope = kube::core::DynamicResourceScope>,
 {
     let client = context.client.clone();
-    match context.settings.watch_namespace.as_str() {
-        "" => Api::all_with(client, resource),
+    match scope {
+        ALL_NAMESPACES => Api::all_with(client, resource),
         namespace => Api::namespaced_with(client, namespace, resource),
     }
 }
 
 /// A kind of child. Both shapes end as an object of which the cache keeps what its kind says.
-async fn watch<K>(context: &Context, kind: KindIndex)
+async fn watch<K>(context: &Context, scope: &str, kind: KindIndex)
 where
     K: Resource<DynamicType = ApiResource, Scope = kube::core::DynamicResourceScope>
         + Clone
@@ -77,7 +84,7 @@ where
     let config = watcher::Config::default()
         .labels(names::MANAGED_SELECTOR)
         .page_size(PAGE_SIZE);
-    let stream = watcher(api::<K>(context, &kind_at(kind).resource()), config).default_backoff();
+    let stream = watcher(api::<K>(context, scope, &kind_at(kind).resource()), config).default_backoff();
     let mut stream = std::pin::pin!(stream);
     let mut listing: HashSet<(ShopKey, String)> = HashSet::new();
     while let Some(event) = stream.next().await {
@@ -92,7 +99,7 @@ where
             }
             Ok(Event::InitDone) => {
                 let listed = std::mem::take(&mut listing);
-                wake(context, context.cache.listed(kind, &listed));
+                wake(context, context.cache.listed(kind, scope, &listed));
             }
             Ok(Event::Apply(object)) => {
                 let DynamicChild(object) = object.into();
@@ -102,7 +109,7 @@ where
                 let DynamicChild(object) = object.into();
                 wake(context, context.cache.remove(kind, &object.metadata));
             }
-            Err(error) => tracing::warn!(kind = kind_at(kind).kind, %error, "watch interrupted"),
+            Err(error) => tracing::warn!(kind = kind_at(kind).kind, scope, %error, "watch interrupted"),
         }
     }
 }
@@ -133,10 +140,10 @@ impl From<PartialObjectMeta<DynamicObject>> for DynamicChild {
 }
 
 /// The shops. An edit is worked on at once.
-async fn watch_shops(context: &Context) {
+async fn watch_shops(context: &Context, scope: &str) {
     let resource = ApiResource::erase::<ShopDeployment>(&());
     let config = watcher::Config::default().page_size(PAGE_SIZE);
-    let stream = watcher(api::<DynamicObject>(context, &resource), config).default_backoff();
+    let stream = watcher(api::<DynamicObject>(context, scope, &resource), config).default_backoff();
     let mut stream = std::pin::pin!(stream);
     let mut listing: HashSet<ShopKey> = HashSet::new();
     while let Some(event) = stream.next().await {
@@ -150,7 +157,7 @@ async fn watch_shops(context: &Context) {
                 let listed = std::mem::take(&mut listing);
                 context
                     .cache
-                    .shops_listed(&listed)
+                    .shops_listed(scope, &listed)
                     .into_iter()
                     .for_each(|key| context.queue.wake_now(key));
             }
@@ -161,7 +168,7 @@ async fn watch_shops(context: &Context) {
                     context.queue.wake_now(key);
                 }
             }
-            Err(error) => tracing::warn!(kind = "ShopDeployment", %error, "watch interrupted"),
+            Err(error) => tracing::warn!(kind = "ShopDeployment", scope, %error, "watch interrupted"),
         }
     }
 }

@@ -3,12 +3,11 @@
 use crate::lock::Lock;
 use crate::run::{Work, rehearsal};
 use crate::victim::{self, Victim};
-use crate::world::World;
+use crate::world::{self, World};
 use crate::{Context, ask, fault, record, run, schedule};
 use anyhow::{Result, bail, ensure};
 use futures::StreamExt;
 use jiff::Timestamp;
-use k8s_openapi::api::core::v1::Node;
 use kube::api::ListParams;
 use kube::core::DeserializeGuard;
 use kube::runtime::{WatchStreamExt, watcher};
@@ -193,13 +192,14 @@ impl Runner {
             "the target was looked up recently"
         );
         self.targets_sought.insert(as_written, Instant::now());
-        let world = World::read(&self.context, record::namespace(drill), &drill.spec.shop).await?;
+        let mut world = World::read(&self.context, record::namespace(drill), &drill.spec.shop).await?;
         if drill.spec.target.action == Action::Restore {
             let why = rehearsal::Source::read(&self.context, &world).await.err();
             return Ok(why.map(|why| format!("{why:#}")));
         }
         // Else the shop may be getting that part.
         victim::is_well(&world)?;
+        world.add_zones(&self.context, drill.spec.target.action).await?;
         let victim = Victim::of(&drill.spec.target, 1, &world);
         Ok(victim.err().map(|why| format!("{why:#}")))
     }
@@ -217,7 +217,7 @@ impl Runner {
     async fn admit(&mut self, drill: &FailoverDrill, run: &Run, due: &schedule::Due) -> Result<Option<(World, Work)>> {
         self.is_allowed(drill)?;
         let (context, spec) = (&self.context, &drill.spec);
-        let world = World::read(context, record::namespace(drill), &spec.shop).await?;
+        let mut world = World::read(context, record::namespace(drill), &spec.shop).await?;
         // Without pods it would be said to lack the target.
         ensure!(world.spec["suspend"] != true, "{} is suspended", world.name);
         if spec.target.action == Action::Restore {
@@ -236,25 +236,28 @@ impl Runner {
             victim::is_in_window(spec, Timestamp::now())?;
             return Ok(Some((world, Work::Move(spec.target.component.clone()))));
         }
+        world.add_zones(context, spec.target.action).await?;
         let victim = Victim::of(&spec.target, run.number, &world)?;
         victim::guards(spec, &victim, &world, Timestamp::now())?;
         if due.is_scheduled {
             victim::is_calm(&world, Timestamp::now())?;
         }
-        if let Some(name) = victim.node() {
-            let node = ask(Api::<Node>::all(context.kube.clone()).get_metadata(name)).await?;
+        let mut is_hit = false;
+        for name in victim.nodes() {
             ensure!(
-                !node.labels().contains_key(CONTROL_PLANE),
+                !world::node_labels(context, name).await?.contains_key(CONTROL_PLANE),
                 "{name} belongs to the control plane"
             );
-            if name == context.settings.node {
-                self.left_to_others.retain(|_, since| since.elapsed() < 10 * OTHERS_GET);
-                let since = self.left_to_others.entry((drill.uid(), run.number));
-                if since.or_insert_with(Instant::now).elapsed() < OTHERS_GET {
-                    return Ok(None);
-                }
-                bail!("no runner on a node other than {name} has picked up the run");
+            is_hit |= name == context.settings.node;
+        }
+        if is_hit {
+            self.left_to_others.retain(|_, since| since.elapsed() < 10 * OTHERS_GET);
+            let since = self.left_to_others.entry((drill.uid(), run.number));
+            if since.or_insert_with(Instant::now).elapsed() < OTHERS_GET {
+                return Ok(None);
             }
+            let nodes = Vec::from_iter(victim.nodes()).join(", ");
+            bail!("no runner on a node other than {nodes} has picked up the run");
         }
         Ok(Some((world, Work::Fault(victim))))
     }

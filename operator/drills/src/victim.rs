@@ -4,13 +4,14 @@ use crate::world::World;
 use anyhow::{Context as _, Result, ensure};
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::core::v1::Pod;
-use shop_api::condition::{DEGRADED, READY, RECONCILING, REDUNDANT, STALLED};
+use shop_api::condition::{DEGRADED, READY, RECONCILING, REDUNDANT, SPREAD_OVER_ZONES, STALLED};
 use shop_api::drill::{Action, FailoverDrillSpec, Target};
 use shop_contract::database::ORDERS;
 use shop_plan::arbiter::{self, Operation, Stage};
 use shop_plan::component::postgres::records::{Role, Shard};
 use shop_plan::operation::maintenance;
 use shop_plan::{names, pod};
+use std::collections::BTreeSet;
 
 /// Over all shards. Each is kept in memory, and read again in the end.
 const MOST_ORDERS_PER_SECOND: usize = 512;
@@ -68,8 +69,15 @@ impl Victim {
                 parts.join(", ")
             )
         })?;
+        ensure!(
+            *action != Action::ZoneLoss || pod::zone(meant).is_some(),
+            "the node of {} has no label {}",
+            pod::name(meant),
+            names::ZONE_LABEL
+        );
         let goes_too = |pod: &&Pod| match action {
             Action::NodeCut | Action::NodeKill => pod::node(pod) == pod::node(meant),
+            Action::ZoneLoss => pod::zone(pod) == pod::zone(meant),
             Action::DependencyDown => pod::label(pod, names::NAME) == Some(component),
             Action::PodKill
             | Action::Switchover
@@ -87,14 +95,19 @@ impl Victim {
         })
     }
 
-    /// Which goes away as a whole.
-    pub fn node(&self) -> Option<&str> {
-        pod::node(&self.pods[0]).filter(|_| self.action.hits_node())
+    /// Those that go away as a whole.
+    pub fn nodes(&self) -> BTreeSet<&str> {
+        let pods = self.pods.iter().filter(|_| self.action.hits_node());
+        pods.filter_map(pod::node).collect()
+    }
+
+    pub fn zone(&self) -> Option<&str> {
+        pod::zone(&self.pods[0]).filter(|_| self.action == Action::ZoneLoss)
     }
 
     pub fn words(&self) -> String {
         let (action, meant, others) = (self.action, pod::name(&self.pods[0]), self.pods.len() - 1);
-        match (self.node(), others) {
+        match (self.zone().or(self.nodes().first().copied()), others) {
             (Some(node), _) => format!("{action} of {node}, with {meant} and {others} more pods of the shop"),
             (None, 0) => format!("{action} of {meant}"),
             (None, _) => format!("{action} of {meant} and {others} more"),
@@ -242,6 +255,11 @@ fn is_redundant(victim: &Victim, world: &World, now: Timestamp) -> Result<()> {
         "{} is not redundant: {}",
         world.name,
         redundant.message
+    );
+    ensure!(
+        victim.action != Action::ZoneLoss || redundant.reason == SPREAD_OVER_ZONES,
+        "{} is not meant to survive the loss of a zone: set its spec.failureDomain to Zone",
+        world.name
     );
     let part = pod::label(&victim.pods[0], names::NAME).unwrap_or_default();
     let has_other = world

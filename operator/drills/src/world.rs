@@ -2,11 +2,12 @@
 
 use crate::{Context, ask};
 use anyhow::{Context as _, Result};
-use k8s_openapi::api::core::v1::{ConfigMap, Endpoints, Pod, Secret};
+use k8s_openapi::api::core::v1::{ConfigMap, Endpoints, Node, Pod, Secret};
 use kube::Api;
 use kube::api::{ApiResource, DynamicObject, ListParams};
 use serde::Deserialize;
 use shop_api::condition::ENCRYPTED;
+use shop_api::drill::Action;
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 use shop_contract::shard_map::{self, ShardMap};
 use shop_kit_tls::{Identity, Tls};
@@ -67,6 +68,29 @@ impl World {
             status,
             pods,
         })
+    }
+
+    /// Before Kubernetes 1.35, only the nodes have the zone label.
+    pub async fn add_zones(&mut self, context: &Context, action: Action) -> Result<()> {
+        let mut zones = BTreeMap::new();
+        for it in self
+            .pods
+            .iter_mut()
+            .filter(|it| action == Action::ZoneLoss && pod::zone(it).is_none())
+        {
+            let Some(node) = pod::node(it).map(str::to_owned) else {
+                continue;
+            };
+            if !zones.contains_key(&node) {
+                zones.insert(
+                    node.clone(),
+                    node_labels(context, &node).await?.remove(names::ZONE_LABEL),
+                );
+            }
+            let label = zones[&node].clone().map(|zone| (names::ZONE_LABEL.to_owned(), zone));
+            it.metadata.labels.get_or_insert_default().extend(label);
+        }
+        Ok(())
     }
 
     /// Why a sentinel has replaced the primary of this shard, if one has.
@@ -165,6 +189,11 @@ impl World {
             (now < wanted).then(|| format!("{now} of {had} pods of {part} are ready"))
         })
     }
+}
+
+pub async fn node_labels(context: &Context, name: &str) -> Result<BTreeMap<String, String>> {
+    let node = ask(Api::<Node>::all(context.kube.clone()).get_metadata(name)).await?;
+    Ok(node.metadata.labels.unwrap_or_default())
 }
 
 async fn patroni(context: &Context, namespace: &str, shop: &str) -> Result<Vec<Endpoints>> {

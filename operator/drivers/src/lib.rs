@@ -7,6 +7,7 @@
 pub mod cause;
 mod connections;
 pub mod handshake;
+mod limit;
 mod observability;
 pub mod outcome;
 pub mod postgres;
@@ -41,7 +42,7 @@ pub enum Error {
     #[error(transparent)]
     Storage(#[from] storage::StorageError),
     #[error(transparent)]
-    Observability(reqwest::Error),
+    Observability(Box<dyn std::error::Error + Send + Sync>),
 }
 
 impl Error {

@@ -11,7 +11,8 @@ pub async fn read<T: DeserializeOwned>(urls: &BTreeMap<String, String>) -> BTree
     let client = &shop_kit_tls::plain_http_client();
     let asked = urls.iter().map(|(pod, url)| async move {
         let answer = client.get(url).timeout(DEADLINE).send().await.ok()?;
-        Some((pod.clone(), answer.error_for_status().ok()?.json().await.ok()?))
+        let body = shop_kit_tls::read_body(answer.error_for_status().ok()?, crate::limit::REPORT).await;
+        Some((pod.clone(), serde_json::from_slice(&body.ok()?).ok()?))
     });
     join_all(asked).await.into_iter().flatten().collect()
 }

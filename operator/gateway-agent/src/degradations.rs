@@ -2,7 +2,7 @@
 
 use crate::envoy;
 use shop_contract::degradation::Degradation;
-use shop_contract::gateway::Report;
+use shop_contract::gateway::{Report, SHARED_ADDRESS};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 use tokio::sync::watch;
@@ -10,7 +10,7 @@ use tokio::sync::watch;
 const INTERVAL: Duration = Duration::from_secs(10);
 /// A count is told for so many intervals: the operator asks every 30 s.
 const REMEMBERED: usize = 4;
-const NAMES: &str = r"^shop\.degraded|\.(ejections_active|upstream_rq_(active|pending)_overflow|membership_healthy|failure_mode_allowed)$";
+const NAMES: &str = r"^shop\.(degraded|clients)|\.(ejections_active|upstream_rq_(active|pending)_overflow|membership_healthy|failure_mode_allowed)$";
 
 type Statistics = BTreeMap<String, u64>;
 
@@ -52,7 +52,21 @@ fn between(before: &Statistics, now: &Statistics) -> BTreeSet<String> {
         };
         Some(format!("{service}: {words}"))
     };
-    now.iter().filter_map(words).collect()
+    let shared = shares_address(before, now).then(|| SHARED_ADDRESS.to_owned());
+    now.iter().filter_map(words).chain(shared).collect()
+}
+
+/// Envoy counts a tenth of the requests, so ten samples stand for as many as one customer may send in a minute.
+fn shares_address(before: &Statistics, now: &Statistics) -> bool {
+    let [private, public] = ["private", "public"].map(|origin| {
+        let count = |all: &Statistics| {
+            all.get(&format!("shop.clients.origin.{origin}"))
+                .copied()
+                .unwrap_or_default()
+        };
+        count(now).saturating_sub(count(before))
+    });
+    private >= 10 && private >= 9 * public
 }
 
 #[cfg(test)]
@@ -73,5 +87,18 @@ mod tests {
         };
         let named = |before, now| String::from_iter(between(&of(before), &of(now)).iter().map(|words| &words[..1]));
         assert_eq!([named(3, 4), named(4, 4)], ["abcg", "b"]);
+    }
+
+    #[test]
+    fn customers_seem_to_share_an_address_when_nearly_all_recent_requests_are_private() {
+        let of = |private, public| {
+            let counts = [("private", private), ("public", public)];
+            Statistics::from(counts.map(|(origin, count)| (format!("shop.clients.origin.{origin}"), count)))
+        };
+        let warns = |now| between(&of(100, 100), &now).contains(SHARED_ADDRESS);
+        assert_eq!(
+            [of(190, 110), of(190, 111), of(109, 100)].map(warns),
+            [true, false, false]
+        );
     }
 }

@@ -12,6 +12,7 @@ mod logs;
 mod moves;
 mod operations;
 mod order;
+mod promote;
 mod report;
 mod request;
 mod shards;
@@ -113,6 +114,8 @@ enum Command {
     Psql(database::Psql),
     /// Promote a standby to primary in a planned switchover
     Switchover(database::Switchover),
+    /// Force the promotion of a standby after the primary and its synchronous standby were lost; can lose data
+    Promote(promote::Promote),
     /// Stop PostgreSQL on a database member and keep it stopped, preserving its data
     Fence(database::Fence),
     /// Run failover drills, which inject a fault and measure the recovery
@@ -217,7 +220,8 @@ async fn run(
         Command::Check { pre: true, format, .. } => check::answer(&check::cluster(&cluster().await?).await?, format),
         Command::Check { named, format, .. } => {
             let shop = find(&named.name).await?;
-            check::answer(&check::shop(&shop, &shop.operator(cluster::TIMEOUT).await), format)
+            let (operator, surroundings) = tokio::join!(shop.operator(cluster::TIMEOUT), check::surroundings(&shop));
+            check::answer(&[check::shop(&shop, &operator), surroundings].concat(), format)
         }
         Command::Capacity { named, format } => capacity::show(&find(&named.name).await?, format).await?,
         Command::Shards(it) => shards::show(&find(&it.named.name).await?, &it).await?.into(),
@@ -229,6 +233,7 @@ async fn run(
         Command::Report(it) => report::write(&find(&it.named.name).await?, &it).await?.into(),
         Command::Psql(it) => database::psql(&find(&None).await?, &it, &kubeconfig).await?.into(),
         Command::Switchover(it) => database::switchover(&find(&None).await?, &it).await?.into(),
+        Command::Promote(it) => promote::promote(&find(&None).await?, &it).await?.into(),
         Command::Fence(it) => database::fence(&find(&None).await?, &it).await?.into(),
         Command::Drill(it) => drill::carry_out(&find(&None).await?, it).await?,
         Command::Backup(it) => backup::carry_out(&find(&None).await?, it).await?.into(),

@@ -1,6 +1,9 @@
 //! The whole plan with all its components: what it consists of, and what holds whatever was seen.
 
+mod clusters;
 mod migration;
+mod stores;
+mod zones;
 
 use crate::capacity::Part;
 use crate::component::postgres::shards::even_map;

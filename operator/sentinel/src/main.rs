@@ -12,6 +12,7 @@ macro_rules! log {
 
 mod backup;
 mod beat;
+mod container;
 mod instance;
 mod member;
 mod pooler;

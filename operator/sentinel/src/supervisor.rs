@@ -5,7 +5,7 @@
 use crate::instance::patroni_file;
 use crate::pooler::{users, watchdog};
 use crate::reload::{self, Watcher};
-use crate::{certificate_folder, name_process, own_binary, signal_server, variable};
+use crate::{certificate_folder, container, name_process, own_binary, signal_server, variable};
 use anyhow::{Context, Result};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -71,6 +71,7 @@ pub fn launch(helpers: Helpers, command: &[&str]) -> Result<()> {
 }
 
 pub fn spawn(helpers: Helpers) -> Result<()> {
+    container::prepare()?;
     let mut supervisor = Command::new(own_binary()?);
     supervisor.args(["supervise", helpers.name()]).stdin(Stdio::null());
     supervisor.env(LOADED, reload::contents(&helpers.watched_files()?));

@@ -1,6 +1,6 @@
 //! Why a call did not give what it should: what was asked, and what came back instead.
 
-use reqwest::{Method, Response, StatusCode};
+use reqwest::{Method, StatusCode};
 use shop_contract::problem::Problem;
 use std::borrow::Cow;
 use std::fmt;
@@ -31,17 +31,13 @@ impl Error {
         }
     }
 
-    pub(crate) async fn refused(method: Method, path: Cow<'static, str>, answer: Response) -> Self {
-        let status = answer.status();
-        match answer.text().await {
-            Ok(body) => Self {
-                method,
-                path,
-                status: Some(status),
-                problem: serde_json::from_str(&body).ok(),
-                text: body.chars().take(SHOWN_LENGTH).collect(),
-            },
-            Err(error) => Self::no_answer(method, path, &error),
+    pub(crate) fn refused(method: Method, path: Cow<'static, str>, status: StatusCode, body: &[u8]) -> Self {
+        Self {
+            method,
+            path,
+            status: Some(status),
+            problem: serde_json::from_slice(body).ok(),
+            text: String::from_utf8_lossy(body).chars().take(SHOWN_LENGTH).collect(),
         }
     }
 
@@ -49,7 +45,7 @@ impl Error {
         method: Method,
         path: Cow<'static, str>,
         status: StatusCode,
-        error: &serde_json::Error,
+        error: &dyn std::fmt::Display,
     ) -> Self {
         Self {
             method,

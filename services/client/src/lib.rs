@@ -12,7 +12,7 @@ pub use error::Error;
 pub use order::{at_any_price, one_piece};
 pub use reqwest::StatusCode;
 
-use reqwest::{Method, RequestBuilder, Response};
+use reqwest::{Method, RequestBuilder};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use shop_contract::probe::SYNTHETIC_HEADER;
@@ -29,6 +29,9 @@ pub mod payment_token {
     pub const FLAKY: &str = "tok_flaky";
 }
 
+/// In bytes. The responses to a synthetic customer have a few hundred.
+pub const SYNTHETIC_RESPONSE_LIMIT: usize = 64 << 10;
+
 /// One caller of one shop. Clones are cheap and share the connections. Not `Debug`: it holds secrets.
 #[derive(Clone)]
 pub struct Client {
@@ -37,6 +40,8 @@ pub struct Client {
     token: Option<Arc<str>>,
     synthetic_key: Option<Arc<str>>,
     traceparent: Option<Arc<str>>,
+    /// In bytes.
+    response_limit: usize,
 }
 
 impl Client {
@@ -48,7 +53,13 @@ impl Client {
             token: None,
             synthetic_key: None,
             traceparent: None,
+            response_limit: usize::MAX,
         }
+    }
+
+    /// The same caller for a shop that it does not trust. A response with more bytes is an error.
+    pub fn with_response_limit(self, response_limit: usize) -> Self {
+        Self { response_limit, ..self }
     }
 
     /// The same shop for the owner of an access token.
@@ -119,7 +130,12 @@ impl Client {
         if let Some(traceparent) = &self.traceparent {
             request = request.header("traceparent", &**traceparent);
         }
-        Request { method, path, request }
+        Request {
+            method,
+            path,
+            request,
+            response_limit: self.response_limit,
+        }
     }
 }
 
@@ -128,6 +144,7 @@ struct Request {
     method: Method,
     path: Cow<'static, str>,
     request: RequestBuilder,
+    response_limit: usize,
 }
 
 impl Request {
@@ -144,13 +161,8 @@ impl Request {
 
     /// The body of a success.
     async fn read<T: DeserializeOwned>(self) -> Result<T, Error> {
-        let (method, path, answer) = self.answer().await?;
-        let status = answer.status();
-        match answer.bytes().await {
-            Ok(body) => serde_json::from_slice(&body).map_err(|error| Error::unreadable(method, path, status, &error)),
-            // An answer that breaks off in its body is no answer.
-            Err(error) => Err(Error::no_answer(method, path, &error)),
-        }
+        let (method, path, status, body) = self.answer().await?;
+        serde_json::from_slice(&body).map_err(|error| Error::unreadable(method, path, status, &error))
     }
 
     /// A success without a body.
@@ -158,11 +170,32 @@ impl Request {
         self.answer().await.map(drop)
     }
 
-    async fn answer(self) -> Result<(Method, Cow<'static, str>, Response), Error> {
-        let Self { method, path, request } = self;
-        match request.send().await {
-            Ok(answer) if answer.status().is_success() => Ok((method, path, answer)),
-            Ok(answer) => Err(Error::refused(method, path, answer).await),
+    async fn answer(self) -> Result<(Method, Cow<'static, str>, StatusCode, Vec<u8>), Error> {
+        let Self {
+            method,
+            path,
+            request,
+            response_limit,
+        } = self;
+        let receive = async {
+            let (mut answer, mut body) = (request.send().await?, Vec::new());
+            while body.len() <= response_limit
+                && let Some(chunk) = answer.chunk().await?
+            {
+                body.extend_from_slice(&chunk);
+            }
+            Ok((answer.status(), body))
+        };
+        match receive.await {
+            Ok((status, body)) if body.len() > response_limit => Err(Error::unreadable(
+                method,
+                path,
+                status,
+                &format!("it has more than {response_limit} bytes"),
+            )),
+            Ok((status, body)) if status.is_success() => Ok((method, path, status, body)),
+            Ok((status, body)) => Err(Error::refused(method, path, status, &body)),
+            // An answer that breaks off in its body is no answer.
             Err(error) => Err(Error::no_answer(method, path, &error)),
         }
     }

@@ -76,3 +76,17 @@ async fn an_order_is_waited_for_until_it_is_settled_or_time_is_over() {
     let settled = shop.wait_for_order(Uuid::nil(), Duration::from_secs(30)).await.unwrap();
     assert_eq!(settled.status, OrderStatus::Confirmed);
 }
+
+#[tokio::test]
+async fn a_response_beyond_the_limit_is_an_error() {
+    let read = async |limit| {
+        stub()
+            .await
+            .with_response_limit(limit)
+            .get::<Value>("/api/v1/orders/1")
+            .await
+    };
+    read(1000).await.unwrap();
+    let error = read(100).await.unwrap_err().to_string();
+    assert!(error.contains("it has more than 100 bytes"), "{error}");
+}

@@ -73,6 +73,10 @@ pub const STORAGE_AUTHORITY: &str = "SHOP_STORAGE_AUTHORITY";
 pub const STORAGE_REGION: &str = "SHOP_STORAGE_REGION";
 pub const STORAGE_ACCESS_KEY: &str = "SHOP_STORAGE_ACCESS_KEY";
 pub const STORAGE_SECRET_KEY: &str = "SHOP_STORAGE_SECRET_KEY";
+/// `true` if requests name the bucket in the host name instead of the path.
+pub const STORAGE_VIRTUAL_HOST: &str = "SHOP_STORAGE_VIRTUAL_HOST";
+/// `true` if the pod's ServiceAccount token is exchanged for temporary credentials.
+pub const STORAGE_WORKLOAD_IDENTITY: &str = "SHOP_STORAGE_WORKLOAD_IDENTITY";
 /// Set in a copy that was restored for a rehearsal.
 pub const REHEARSAL: &str = "SHOP_REHEARSAL";
 /// `spec.staffLogin` as JSON, and what its Secret has.

@@ -35,6 +35,10 @@ pub struct Report {
     pub degradations: BTreeSet<String>,
 }
 
+/// One of [`Report::degradations`].
+pub const SHARED_ADDRESS: &str = "gateway: nearly all requests come from private addresses, so customers may share the \
+    rate limit of a load balancer; see spec.gateway.clientAddress";
+
 /// The name by which Envoy asks for the endpoints of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoints<'a> {

@@ -29,6 +29,7 @@ pub mod spec;
 pub mod status;
 pub mod storefront;
 pub mod waiting;
+pub mod webhook;
 pub mod writes;
 
 pub use cluster::Cluster;

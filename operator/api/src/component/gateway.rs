@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 const HOSTNAME: &str = r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$";
 const ORIGIN: &str = r"^(\*|[a-z][a-z0-9-]*://(\*\.[a-z0-9-]+\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:[0-9]{1,5})?)$";
+const CLASS: &str = r"^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$";
 const HEADER: &str = r"^[A-Za-z0-9-]+$";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -18,6 +19,8 @@ const HEADER: &str = r"^[A-Za-z0-9-]+$";
 #[schemars(extend("x-kubernetes-validations" = [
     rule::node_port_needs_its_type(),
     rule::traffic_policy_needs_its_type(),
+    rule::load_balancer_settings_need_their_type(),
+    rule::a_load_balancer_keeps_its_class(),
     rule::aliases_need_a_hostname(),
     rule::replicas_or_autoscaling(),
 ]))]
@@ -60,6 +63,23 @@ pub struct Gateway {
     /// `Cluster`. Changing it triggers a rolling update of the gateway.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub external_traffic_policy: Option<ExternalTrafficPolicy>,
+    /// The load balancer implementation, such as `service.k8s.aws/nlb`. It requires the `serviceType` `LoadBalancer`,
+    /// and can be changed only together with `serviceType`. By default, the cluster's default implementation is used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 317), regex(pattern = CLASS))]
+    pub load_balancer_class: Option<String>,
+    /// Up to 256 client networks that the load balancer admits, in CIDR notation. It requires the `serviceType`
+    /// `LoadBalancer`. By default, all clients are admitted. Changing the list does not restart any pods.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 256), extend("items" = {"type": "string", "format": "cidr", "maxLength": 49}))]
+    pub load_balancer_source_ranges: Option<Vec<String>>,
+    /// How long a terminating gateway pod continues to accept connections, from `5s` to `10m`. It must be longer than
+    /// your load balancer needs to stop sending to the pod. Defaults to `45s` if `externalTrafficPolicy` is `Local`, and
+    /// to `5s` otherwise. Changing it triggers a rolling update of the gateway, in which the old pods use the old value.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::lasts(rule::DRAIN_TIME)]))]
+    pub drain_time: Option<String>,
     /// The IP family policy of the gateway's Service. `SingleStack` uses the cluster's primary IP family.
     /// `PreferDualStack` and `RequireDualStack` use both IPv4 and IPv6 if the cluster supports both. Defaults to
     /// `SingleStack`. Changing it does not restart any pods.

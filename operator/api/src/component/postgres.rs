@@ -64,6 +64,9 @@ pub struct Database {
     /// The compute resources of each instance. `shared_buffers` is set to a quarter of the memory. Unset values are
     /// derived from `spec.audience`. Changing them triggers a rolling restart.
     pub resources: Resources,
+    /// Configures the PgBouncer connection poolers of this database.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pooler: Option<Pooler>,
     /// Scheduling constraints, labels and annotations for this database and its connection poolers, merged with
     /// `spec.postgres.pods`. Use them, for example, to run `payments` on dedicated nodes. Changing them restarts every
     /// instance of the database.
@@ -87,6 +90,14 @@ pub struct Database {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 8), extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub replication_slots: Vec<ReplicationSlot>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Pooler {
+    /// The compute resources of each pooler, and of the pod that coordinates a move of the database. Unset values are
+    /// derived from `spec.audience`. Changing them triggers a rolling update of the poolers.
+    pub resources: Resources,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]

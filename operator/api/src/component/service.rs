@@ -3,6 +3,7 @@
 use crate::autoscaling::{Autoscaling, Worker};
 use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::Resources;
+use crate::component::storage::StorageSecretRef;
 use crate::rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -59,4 +60,16 @@ pub struct Service {
     /// Up to 64 environment variables with literal values. Names that start with `SHOP_` are reserved for the operator.
     #[schemars(extend("maxProperties" = 64, "x-kubernetes-validations" = [rule::no_reserved_env()]))]
     pub env: BTreeMap<String, String>,
+    /// Up to 16 Secrets in the shop's namespace whose entries become environment variables of a custom service. Entries
+    /// of `env` take precedence. A pod reads the Secrets when it starts. It is not allowed for a built-in service.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub env_from: Vec<EnvFrom>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct EnvFrom {
+    /// The Secret, which must exist before the pods can start.
+    pub secret_ref: StorageSecretRef,
 }

@@ -4,18 +4,19 @@
 use kube::Api;
 use kube::api::{DynamicObject, Patch, PatchParams};
 use serde_json::{Value, json};
-use shop_plan::difference::difference;
+use shop_plan::difference::{Difference, difference};
 
-/// The object without what others added to our lists; when that fails the next pass tries again.
-pub async fn undo(api: &Api<DynamicObject>, name: &str, live: DynamicObject, wanted: &Value) -> DynamicObject {
-    let Some(steps) = serde_json::to_value(&live)
-        .ok()
-        .and_then(|live| removals(&live, wanted))
-    else {
-        return live;
-    };
-    let Ok(patch) = serde_json::from_value(steps) else {
-        return live;
+/// The object without what others added to our lists, and the differences that remain because admission has made them.
+/// When the removal fails, the next pass tries again.
+pub async fn undo(
+    api: &Api<DynamicObject>,
+    name: &str,
+    live: DynamicObject,
+    wanted: &Value,
+) -> (DynamicObject, Vec<Difference>) {
+    let value = json!(live);
+    let Some(patch) = removals(&value, wanted).and_then(|steps| serde_json::from_value(steps).ok()) else {
+        return (live, difference(wanted, &value));
     };
     match api
         .patch(name, &PatchParams::default(), &Patch::Json::<()>(patch))
@@ -23,11 +24,12 @@ pub async fn undo(api: &Api<DynamicObject>, name: &str, live: DynamicObject, wan
     {
         Ok(cleaned) => {
             tracing::info!(name, "removed manually added fields");
-            cleaned
+            let mutations = difference(wanted, &json!(cleaned));
+            (cleaned, mutations)
         }
         Err(error) => {
             tracing::warn!(name, %error, "cannot remove manually added fields yet");
-            live
+            (live, Vec::new())
         }
     }
 }

@@ -4,6 +4,7 @@
 use serde_json::Value;
 use shop_plan::names::RESTARTED_ANNOTATION;
 use shop_plan::object::FORMER_KEYS;
+use shop_plan::topology::zones;
 
 /// `body` with the live value at `field`, a JSON pointer; where there is none, the planned one counts.
 pub fn with_live(body: &Value, live: &Value, field: &str) -> Value {
@@ -18,7 +19,8 @@ pub fn with_live(body: &Value, live: &Value, field: &str) -> Value {
     }
     let live = live.pointer(field).filter(|live| !live.is_null());
     if let (Some(planned), Some(live)) = (body.pointer_mut(field), live) {
-        planned.clone_from(live);
+        let before = std::mem::replace(planned, live.clone());
+        zones::carry_over(&before, planned);
         let annotations = planned.pointer_mut("/metadata/annotations");
         if let Some(annotations) = annotations.and_then(Value::as_object_mut) {
             // It stays its owner's, so that it can be changed at any moment.
@@ -60,6 +62,24 @@ mod tests {
         live["spec"]["template"] = template;
         let again = stamped(&with_live(&planned, &live, "/spec/template"));
         assert_eq!(difference(&again, &live), []);
+    }
+
+    #[test]
+    fn the_limit_per_zone_is_never_held() {
+        let template = |limit: Option<u32>, image: &str| {
+            let mut template = json!({"metadata": {"annotations": {}}, "spec": {"image": image}});
+            let mut rules = vec![json!({"topologyKey": "node", "maxSkew": 1})];
+            if let Some(limit) = limit {
+                template["metadata"]["annotations"]["shop-operator.io/members-per-zone"] = json!(limit.to_string());
+                rules.push(json!({"topologyKey": "topology.kubernetes.io/zone", "maxSkew": limit, "minDomains": 64}));
+            }
+            template["spec"]["topologySpreadConstraints"] = json!(rules);
+            set(4, template)
+        };
+        for (live, planned) in [(Some(1), Some(2)), (None, Some(1)), (Some(1), None), (None, None)] {
+            let applied = with_live(&template(planned, "new"), &template(live, "old"), "/spec/template");
+            assert_eq!(applied, template(planned, "old"));
+        }
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //! that is there as wanted costs no request. Decides nothing: what is wanted, and who owns it, comes from the plan.
 
 mod admission;
+mod admitted;
 mod cert_manager;
 mod certificates;
 mod credentials_in_use;
@@ -17,6 +18,7 @@ mod scale;
 mod secret;
 mod values;
 
+pub use admitted::Admitted;
 pub use cert_manager::Orders;
 
 use crate::cache::ShopKey;

@@ -1,6 +1,7 @@
 //! One object: skip it when it is there as wanted or is not ours, else apply it. In comes a whole object, out goes what
 //! was written.
 
+use super::admitted::{Admitted, fingerprint};
 use super::{Applier, ApplyError, Class, drift, held, ownership, refused, replace, scale};
 use crate::context::FIELD_MANAGER;
 use crate::events::{self, EventText};
@@ -8,9 +9,8 @@ use crate::kinds::{KindIndex, index_of, kind_at};
 use kube::Api;
 use kube::api::{DynamicObject, ObjectMeta, Patch, PatchParams};
 use serde_json::Value;
-use shop_plan::difference::{difference, stamped};
+use shop_plan::difference::{Difference, difference, stamped};
 use shop_plan::object::ComponentId;
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Instant;
 
 /// `stays`: the field that is left as it is where the object exists.
@@ -103,7 +103,7 @@ async fn try_to_apply(
     };
     let kind = index_of(kind_name).ok_or_else(|| error("this kind is not in the operator's table of kinds"))?;
     let keeps_its_pods = kind_name == "Deployment" && body["spec"]["replicas"].is_null();
-    if (stays.is_some() || keeps_its_pods) && !applier.context.cache.known(kind) {
+    if (stays.is_some() || keeps_its_pods) && !applier.context.cache.known(applier.key, kind) {
         // Nobody can say how it is before the first list is complete.
         return Ok(None);
     }
@@ -141,14 +141,11 @@ async fn try_to_apply(
     let force = PatchParams::apply(FIELD_MANAGER).force();
     match api.patch(name, &force, &Patch::Apply(&wanted)).await {
         Ok(live) => {
-            let live = drift::undo(&api, name, live, &wanted).await;
+            let (live, mutations) = drift::undo(&api, name, live, &wanted).await;
             let version = live.metadata.resource_version.clone().unwrap_or_default();
             applier.context.cache.put(kind, &live);
-            applier
-                .memory
-                .lock()
-                .applied
-                .insert(path(kind, name), (fingerprint, version));
+            let admitted = Admitted::new(fingerprint, version, &mutations);
+            applier.memory.lock().applied.insert(path(kind, name), admitted);
             applier.context.metrics.writes.with_label_values(&[kind_name]).inc();
             if let Some(field) = edited {
                 tell_reverted(applier, kind_name, name, &field).await;
@@ -225,32 +222,24 @@ fn change(applier: &Applier<'_>, kind: KindIndex, name: &str, body: &Value, fing
     }
     let object = path(kind, name);
     let before = applier.memory.lock().applied.get(&object).cloned();
-    let is_same = before.as_ref().is_some_and(|(applied, _)| *applied == fingerprint);
-    if is_same && before.is_some_and(|(_, version)| version == entry.resource_version) {
+    let before = before.filter(|it| it.fingerprint == fingerprint);
+    if before.as_ref().is_some_and(|it| it.version == entry.resource_version) {
         return None;
     }
     let wanted = stamped(body);
-    if let Some(first) = difference(&wanted, &entry.value()).first() {
+    let differences = difference(&wanted, &entry.value());
+    let is_new = |found: &&Difference| before.as_ref().is_none_or(|it| !it.explains(found));
+    if let Some(first) = differences.iter().find(is_new) {
         tracing::debug!(
             kind = kind_at(kind).kind,
             name,
             field = first.path,
             "differs from the desired state"
         );
-        let edited = is_same.then(|| first.path.clone());
+        let edited = before.is_some().then(|| first.path.clone());
         return Some(Change { wanted, edited });
     }
-    applier
-        .memory
-        .lock()
-        .applied
-        .insert(object, (fingerprint, entry.resource_version));
+    let admitted = Admitted::new(fingerprint, entry.resource_version, &differences);
+    applier.memory.lock().applied.insert(object, admitted);
     None
-}
-
-/// Cheap, and only for comparisons within this process.
-fn fingerprint(body: &Value) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    body.hash(&mut hasher);
-    hasher.finish()
 }

@@ -70,7 +70,7 @@ fn component_of(entry: &Entry) -> ComponentId {
 /// replaces may still be needed, except an autoscaler.
 pub async fn prune(applier: &Applier<'_>, plan: &Plan, is_applied: bool) -> (Vec<String>, Vec<ApplyError>) {
     let owner = applier.shop.metadata.uid.as_deref().unwrap_or_default();
-    if owner.is_empty() || !applier.context.cache.complete() {
+    if owner.is_empty() || !applier.context.cache.complete(&applier.key.namespace) {
         return (Vec::new(), Vec::new());
     }
     let (mut deleted, mut failed) = (Vec::new(), Vec::new());

@@ -30,7 +30,8 @@ impl Operator {
             image_pull_secrets: Vec::new(),
             namespace: "shop-system".into(),
             lease: "shop-operator".into(),
-            watch_namespace: String::new(),
+            scopes: Default::default(),
+            canary_namespaces: Vec::new(),
             identity: "test".into(),
             prices,
         };

@@ -95,13 +95,13 @@ impl Cache {
     }
 
     /// The list of shops is complete; returns every key that has a shop, or objects without one.
-    pub fn shops_listed(&self, seen: &HashSet<ShopKey>) -> Vec<ShopKey> {
+    pub fn shops_listed(&self, scope: &str, seen: &HashSet<ShopKey>) -> Vec<ShopKey> {
         let mut keys: HashSet<ShopKey> = ALL.flat_map(|kind| self.store(kind).shops()).collect();
         let mut inner = self.write();
-        inner.shops.retain(|key, _| seen.contains(key));
-        inner.shops_listed = true;
+        inner.shops.retain(|key, _| seen.contains(key) || !key.is_in(scope));
+        inner.shops_listed.0.insert(scope.into());
         keys.extend(inner.shops.keys().cloned());
-        keys.into_iter().collect()
+        keys.into_iter().filter(|key| key.is_in(scope)).collect()
     }
 
     pub fn shop(&self, key: &ShopKey) -> Option<Box<ShopDeployment>> {
@@ -120,7 +120,7 @@ impl Cache {
             .collect()
     }
 
-    pub fn shops_known(&self) -> bool {
-        self.read().shops_listed
+    pub fn shops_known(&self, scope: &str) -> bool {
+        self.read().shops_listed.covers(scope)
     }
 }

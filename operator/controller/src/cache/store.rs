@@ -1,7 +1,7 @@
 //! The objects of one kind, by shop. Those of the shops that were used last are open, and all others packed.
 
 use super::entry::newer;
-use super::{Entry, ShopKey};
+use super::{Entry, Listed, ShopKey};
 use crate::packed::Packed;
 use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -14,7 +14,7 @@ type Objects = BTreeMap<String, Entry>;
 
 #[derive(Default)]
 pub struct Store {
-    pub is_listed: bool,
+    pub(super) listed: Listed,
     kind: &'static str,
     shops: BTreeMap<ShopKey, Packed<Objects>>,
     /// The latest first.

@@ -99,7 +99,11 @@ fn a_kind_is_unknown_until_listed_and_then_what_was_not_listed_is_gone() {
         cache.list::<serde_json::Value>(&demo(), "ConfigMap"),
         Seen::Unknown(_)
     ));
-    let changed = cache.listed(kind, &HashSet::from([(demo(), "new".to_owned())]));
+    let changed = cache.listed(
+        kind,
+        crate::cache::ALL_NAMESPACES,
+        &HashSet::from([(demo(), "new".to_owned())]),
+    );
     assert_eq!(changed, vec![demo()]);
     let left = cache.list::<serde_json::Value>(&demo(), "ConfigMap");
     assert_eq!(left.known().expect("listed").len(), 1);
@@ -139,7 +143,10 @@ fn shops_that_were_not_used_for_long_are_read_and_changed_like_the_others() {
     }
     assert_eq!(put(&shops[1], "00", "4"), shops[..2]);
     let listed = shops[3..].iter().map(|shop| (shop.clone(), shop.name.clone()));
-    assert_eq!(cache.listed(kind, &listed.collect()), shops[1..3]);
+    assert_eq!(
+        cache.listed(kind, crate::cache::ALL_NAMESPACES, &listed.collect()),
+        shops[1..3]
+    );
     assert_eq!([2, 3].map(|index| cache.entries(&shops[index]).len()), [0, 1]);
     assert_eq!(
         cache.entry(&shops[4], kind, "04").expect("kept").value()["data"]["key"],
@@ -195,4 +202,16 @@ fn peers_are_the_other_shops_that_stay_with_this_installation() {
         Vec::from_iter(cache.peers(&demo(), "blue").iter().map(|it| &it.name)),
         ["peer"]
     );
+}
+
+#[test]
+fn the_list_of_one_namespace_says_nothing_about_another() {
+    let (cache, kind) = (Cache::default(), index_of("ConfigMap").expect("known"));
+    let map = serde_json::json!({"metadata": {"name": "map", "namespace": demo().namespace, "resourceVersion": "1",
+        "labels": {shop_plan::names::INSTANCE: demo().name}}});
+    cache.put(kind, &serde_json::from_value(map).expect("an object"));
+    assert_eq!(cache.listed(kind, "other", &HashSet::new()), []);
+    assert!(!cache.known(&demo(), kind) && cache.entry(&demo(), kind, "map").is_some());
+    assert_eq!(cache.listed(kind, &demo().namespace, &HashSet::new()), [demo()]);
+    assert!(cache.known(&demo(), kind) && cache.entry(&demo(), kind, "map").is_none());
 }

@@ -3,6 +3,7 @@
 //! is held back after a failure, or (the synthetic order) while the last one is fresh.
 
 mod drive;
+pub mod permits;
 pub mod repeat;
 mod stalled;
 mod synthetic_order;
@@ -98,7 +99,7 @@ fn spawn(context: &context::Shared, key: &ShopKey, memory: &Shared, task: Task, 
         // A shop has one at a time, and it must not queue behind other shops' slow tasks.
         let permit = match task.disruption() {
             Some(_) => None,
-            None => Some(context.background.clone().acquire_owned().await),
+            None => Some(context.permits.acquire(&key.namespace).await),
         };
         // Boxed, so that a task that waits is small.
         let running = Box::pin(drive::run(&context, &key, &memory, &task, map.as_ref()));

@@ -53,7 +53,10 @@ pub async fn place(
     let tls = memory.lock().certificates.tls.clone();
     let http = http_client(tls.as_ref()).timeout(REQUEST_TIMEOUT).build();
     let url = format!("{}://{}", scheme(tls.as_ref()), wanted.gateway);
-    let shop = Client::new(http.map_err(|error| error.to_string())?, &url).with_synthetic_key(&wanted.key);
+    let shop = Client::new(http.map_err(|error| error.to_string())?, &url);
+    let shop = shop
+        .with_response_limit(shop_client::SYNTHETIC_RESPONSE_LIMIT)
+        .with_synthetic_key(&wanted.key);
     let started = Instant::now();
     let mut result = order_in_each(&shop, map, &wanted).await;
     let succeeded_before = memory.lock().synthetic_order.as_ref().is_none_or(|last| last.succeeded);

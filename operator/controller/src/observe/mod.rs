@@ -8,6 +8,7 @@ pub mod datastores;
 pub mod deleted_nodes;
 pub mod refusals;
 pub mod secrets;
+pub mod zones;
 
 use crate::cache::{Cache, ShopKey};
 use crate::kinds::index_of;
@@ -93,7 +94,7 @@ fn fingerprint(pods: &Seen<Vec<Pod>>) -> String {
 /// One of the shop's ConfigMaps, by its name.
 fn config_map(cache: &Cache, key: &ShopKey, name: &str) -> Seen<ConfigMap> {
     let kind = index_of("ConfigMap").expect("ConfigMap is in the table of kinds");
-    if !cache.known(kind) {
+    if !cache.known(key, kind) {
         return Seen::Unknown("ConfigMap: the first list is not complete".to_owned());
     }
     match cache.entry(key, kind, name) {

@@ -31,7 +31,7 @@ fn names_of(cache: &Cache, key: &ShopKey) -> Vec<String> {
 /// Why the values in the memory may not be those of the shop's Secrets.
 pub fn unread(cache: &Cache, key: &ShopKey, memory: &memory::Shop) -> Option<String> {
     let kind = index_of("Secret").expect("Secret is in the table of kinds");
-    if !cache.known(kind) {
+    if !cache.known(key, kind) {
         return Some("Secret: the first list is not complete".to_owned());
     }
     let is_unread = |name: &String| {

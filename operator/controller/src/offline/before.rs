@@ -182,7 +182,7 @@ async fn read_cluster(kubeconfig: &Kubeconfig, shop: &mut ShopDeployment) -> any
             }
             seen.insert((key.clone(), name));
         }
-        cache.listed(index as KindIndex, &seen);
+        cache.listed(index as KindIndex, crate::cache::ALL_NAMESPACES, &seen);
     }
     let mut seen = observe::observe(&cache, &key, &memory);
     seen.datastores = as_if_healthy(seen.stateful_sets.known().map(Vec::as_slice).unwrap_or_default());

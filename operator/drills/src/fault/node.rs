@@ -40,7 +40,7 @@ impl<'a> NodeFault<'a> {
                 let reset = |port| format!("iif != lo tcp dport {port} reject with tcp reset");
                 [[REDIS, AMQP, AMQP_TLS, KAFKA, SEARCH].map(reset).into(), Vec::new()]
             }
-            Action::NodeCut | Action::NodeKill => {
+            Action::NodeCut | Action::NodeKill | Action::ZoneLoss => {
                 let cables = cables(order)?;
                 [("dport", "iifname"), ("sport", "oifname")].map(|(port, way)| {
                     let cut = cables.iter().map(|cable| format!("{way} {cable} drop"));
@@ -68,7 +68,7 @@ impl<'a> NodeFault<'a> {
     /// Enough to restore.
     pub fn left_behind(order: &'a Order) -> Self {
         let networks = match order.action {
-            Action::NodeCut | Action::NodeKill => Network::of_this_process().into_iter().collect(),
+            Action::NodeCut | Action::NodeKill | Action::ZoneLoss => Network::of_this_process().into_iter().collect(),
             Action::SlowNetwork | Action::DependencyDown => order.pods.iter().filter_map(Network::of_pod).collect(),
             Action::ProcessHang
             | Action::DiskHang

@@ -68,7 +68,10 @@ impl Customers {
         ensure!(all.gateway(0).is_some(), "no pod of the gateway is ready");
         let port = if all.tls.is_some() { GATEWAY_TLS } else { GATEWAY };
         let url = format!("{}://{}:{port}", scheme(all.tls.as_ref()), host(world));
-        let shop = Client::new(shop_kit_tls::plain_http_client(), &url).with_synthetic_key(key);
+        let shop = Client::new(shop_kit_tls::plain_http_client(), &url);
+        let shop = shop
+            .with_response_limit(shop_client::SYNTHETIC_RESPONSE_LIMIT)
+            .with_synthetic_key(key);
         for shard in access.shard_map.shards.iter().map(|shard| shard.index) {
             // Others than the operator's, whose orders would count as doubled.
             let customer = customer_of(&access.shard_map, shard, &format!("{key}/drill"));

@@ -80,7 +80,8 @@ impl<'a> Experiment<'a> {
             sleep(TICK).await;
         }
         // All that has taken time.
-        let before = World::read(context, &world.namespace, &world.name).await?;
+        let mut before = World::read(context, &world.namespace, &world.name).await?;
+        before.add_zones(context, spec.target.action).await?;
         let now = Victim::of(&spec.target, journal.run().number, &before)?;
         ensure!(
             now.uids() == victim.uids(),

@@ -107,6 +107,33 @@ fn each_run_hits_the_next_of_what_there_is() {
 }
 
 #[test]
+fn a_zone_is_lost_with_all_its_nodes_and_only_by_a_shop_that_should_survive_it() {
+    let decided = |reason: &str, zones: [&str; 7]| {
+        decided(&json!({"target": {"action": "zoneLoss", "shard": 0}}), 1, |all| {
+            all["status"]["conditions"][1]["reason"] = json!(reason);
+            all["pods"][6]["spec"]["nodeName"] = json!("node3");
+            for (index, zone) in zones.iter().enumerate() {
+                all["pods"][index]["metadata"]["labels"][names::ZONE_LABEL] = json!(zone);
+            }
+        })
+    };
+    let spread = ["a", "b", "a", "b", "a", "b", "a"];
+    for (reason, zones, told) in [
+        (
+            SPREAD_OVER_ZONES,
+            spread,
+            "zoneLoss of a, with demo-orders-0-0 and 3 more",
+        ),
+        ("NoSingleInstance", spread, "set its spec.failureDomain to Zone"),
+        (SPREAD_OVER_ZONES, ["a"; 7], "orders-0 has no synchronous standby"),
+        (SPREAD_OVER_ZONES, [""; 7], "has no label topology.kubernetes.io/zone"),
+    ] {
+        let found = decided(reason, zones);
+        assert!(found.contains(told), "{found}, not {told}");
+    }
+}
+
+#[test]
 fn each_guard_refuses_with_its_reason() {
     let cut = json!({"target": {"action": "nodeCut", "shard": 0}});
     let failovers = |times: &str| json!({"leader": "demo-orders-1-0", "shop-operator.io/failovers": times});

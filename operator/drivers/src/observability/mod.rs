@@ -7,7 +7,9 @@ use std::time::Duration;
 
 const DEADLINE: Duration = Duration::from_secs(5);
 
-pub async fn read_view(url: &str) -> reqwest::Result<Status> {
+pub async fn read_view(url: &str) -> Result<Status, Box<dyn std::error::Error + Send + Sync>> {
     let client = shop_kit_tls::http_client(None).timeout(DEADLINE).build()?;
-    client.get(url).send().await?.error_for_status()?.json().await
+    let response = client.get(url).send().await?.error_for_status()?;
+    let body = shop_kit_tls::read_body(response, crate::limit::REPORT).await?;
+    Ok(serde_json::from_slice(&body)?)
 }

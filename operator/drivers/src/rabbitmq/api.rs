@@ -2,10 +2,11 @@
 
 use super::{Admin, RabbitError};
 use crate::cause::innermost;
+use crate::limit;
 use reqwest::{Client, Method, RequestBuilder, Response, StatusCode, Url};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use shop_kit_tls::{Tls, http_client, scheme};
+use shop_kit_tls::{BodyError, Tls, http_client, read_body, scheme};
 use shop_plan::names::host_port;
 use std::time::Duration;
 
@@ -78,13 +79,16 @@ impl<'a> Api<'a> {
             return Ok(None);
         }
         let response = self.success(response, &action).await?;
-        let text = response.text().await.map_err(|error| self.failed(&action, &error))?;
-        serde_json::from_str(&text)
+        let body = match read_body(response, limit::LIST).await {
+            Err(BodyError::Transport(error)) => return Err(self.failed(&action, &error)),
+            read => read.map_err(|error| error.to_string()),
+        };
+        body.and_then(|body| serde_json::from_slice(&body).map_err(|error| error.to_string()))
             .map(Some)
-            .map_err(|error| RabbitError::Unreadable {
+            .map_err(|cause| RabbitError::Unreadable {
                 host: self.admin.host.clone(),
                 action,
-                cause: error.to_string(),
+                cause,
             })
     }
 
@@ -122,10 +126,8 @@ impl<'a> Api<'a> {
         if status.is_success() {
             return Ok(response);
         }
-        let body = response
-            .text()
-            .await
-            .unwrap_or_default()
+        let body = read_body(response, limit::REPORT).await.unwrap_or_default();
+        let body = String::from_utf8_lossy(&body)
             .trim()
             .chars()
             .take(SHOWN_BODY_LENGTH)

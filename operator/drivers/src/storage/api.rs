@@ -2,6 +2,7 @@
 
 use super::{AccessKey, StorageError, sign};
 use crate::cause::innermost;
+use crate::limit;
 use http::{Method, Request, StatusCode};
 use jiff::Timestamp;
 use reqwest::Client;
@@ -71,7 +72,8 @@ impl Api {
         let answer = async {
             let answer = self.client.execute(request).await.map_err(|error| innermost(&error))?;
             let status = answer.status();
-            let body = answer.bytes().await.map_err(|error| innermost(&error))?;
+            let body = shop_kit_tls::read_body(answer, limit::REPORT).await;
+            let body = body.map_err(|error| innermost(&error))?;
             let words = words(&String::from_utf8_lossy(&body));
             Ok::<_, String>(Answer { status, words })
         };
@@ -132,7 +134,7 @@ fn words(document: &str) -> String {
         Some(rest.split_once("</")?.0)
     };
     let words: Vec<&str> = ["Code", "Message"].into_iter().filter_map(within).collect();
-    words.join(", ")
+    words.join(", ").chars().take(300).collect()
 }
 
 #[cfg(test)]

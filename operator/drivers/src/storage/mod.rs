@@ -37,10 +37,10 @@ pub(crate) async fn read_view(store: &Store, kept: &mut Option<Client>, secrets:
         None => client(store, secrets)?,
     };
     *kept = Some(client.clone());
-    let api = Api::new(&store.endpoint, &store.region, client);
     let mut missing = Vec::new();
     for bucket in &store.buckets {
-        let answer = look(&api, &key_of(store, bucket, secrets)?, bucket).await?;
+        let (api, path) = address(store, bucket, &client);
+        let answer = look(&api, &key_of(store, bucket, secrets)?, bucket, &path).await?;
         if !answer.status.is_success() {
             missing.push(bucket.clone());
         }
@@ -55,11 +55,12 @@ pub(crate) async fn read_statistics(instance: &Instance) -> Statistics {
 
 pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Error> {
     let Task::EnsureBuckets(store) = task;
-    let api = Api::new(&store.endpoint, &store.region, client(store, secrets)?);
+    let client = client(store, secrets)?;
     let mut made = Vec::new();
     for bucket in &store.buckets {
+        let (api, path) = address(store, bucket, &client);
         let key = key_of(store, bucket, secrets)?;
-        let found = look(&api, &key, bucket).await?;
+        let found = look(&api, &key, bucket, &path).await?;
         if found.status.is_success() {
             continue;
         }
@@ -69,7 +70,7 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
                 accounts::ensure(&api, &root, &key, bucket).await?;
             }
             Keys::External { .. } if found.status == StatusCode::NOT_FOUND => {
-                create(&api, &key, bucket, &store.region).await?;
+                create(&api, &key, bucket, &path, &store.region).await?;
             }
             // Somebody else's, in another region, or not for this key.
             Keys::External { .. } => api.succeeded(found, &format!("looking for bucket {bucket}"))?,
@@ -79,17 +80,22 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
     Ok(made.join("; "))
 }
 
-async fn look(api: &Api, key: &AccessKey, bucket: &str) -> Result<Answer, StorageError> {
-    let action = format!("looking for bucket {bucket}");
-    api.ask(key, Call::new(Method::HEAD, format!("/{bucket}")), &action)
-        .await
+/// The server of a bucket, and the bucket's path there.
+fn address(store: &Store, bucket: &str, client: &Client) -> (Api, String) {
+    let (endpoint, path) = match store.is_virtual_host {
+        true => (store.endpoint.replacen("://", &format!("://{bucket}."), 1), "/".into()),
+        false => (store.endpoint.clone(), format!("/{bucket}")),
+    };
+    (Api::new(&endpoint, &store.region, client.clone()), path)
 }
 
-async fn create(api: &Api, key: &AccessKey, bucket: &str, region: &str) -> Result<(), StorageError> {
-    let (mut call, action) = (
-        Call::new(Method::PUT, format!("/{bucket}")),
-        format!("creating bucket {bucket}"),
-    );
+async fn look(api: &Api, key: &AccessKey, bucket: &str, path: &str) -> Result<Answer, StorageError> {
+    let action = format!("looking for bucket {bucket}");
+    api.ask(key, Call::new(Method::HEAD, path), &action).await
+}
+
+async fn create(api: &Api, key: &AccessKey, bucket: &str, path: &str, region: &str) -> Result<(), StorageError> {
+    let (mut call, action) = (Call::new(Method::PUT, path), format!("creating bucket {bucket}"));
     if region != UNNAMED_REGION {
         call = call.body(element("CreateBucketConfiguration", &[("LocationConstraint", region)]));
     }

@@ -23,6 +23,7 @@ fn store(endpoint: String, keys: Keys) -> Store {
     Store {
         endpoint,
         region: UNNAMED_REGION.into(),
+        is_virtual_host: false,
         buckets: vec!["images".into()],
         keys,
     }
@@ -99,4 +100,26 @@ async fn only_an_external_store_is_reached_through_the_proxy() {
     assert_eq!(request(&mut stream).await, format!("CONNECT {external} HTTP/1.1"));
     drop(stream);
     assert!(child.wait().await.unwrap().success());
+}
+
+#[tokio::test]
+async fn with_virtual_host_addressing_the_bucket_is_in_the_host_name() {
+    let (listener, address) = listen().await;
+    let client = shop_kit_tls::http_client(None).resolve("images.store.test", address.parse().unwrap());
+    let store = Store {
+        is_virtual_host: true,
+        ..own_store(format!("http://store.test:{}", listener.local_addr().unwrap().port()))
+    };
+    let server = tokio::spawn(async move {
+        let mut stream = BufReader::new(listener.accept().await.unwrap().0);
+        let line = request(&mut stream).await;
+        stream
+            .write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n")
+            .await
+            .unwrap();
+        line
+    });
+    let view = read_view(&store, &mut Some(client.build().unwrap()), &secrets()).await;
+    assert_eq!(view.unwrap(), View::default());
+    assert_eq!(server.await.unwrap(), "HEAD / HTTP/1.1");
 }

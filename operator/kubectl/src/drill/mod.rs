@@ -54,7 +54,7 @@ pub enum Command {
 #[derive(clap::Args)]
 pub struct Request {
     /// Name of a FailoverDrill, or an action to create one for: podKill, switchover, processHang, diskHang,
-    /// slowNetwork, dependencyDown, nodeCut, nodeKill, restore, move
+    /// slowNetwork, dependencyDown, nodeCut, nodeKill, zoneLoss, restore, move
     #[arg(value_name = "DRILL|ACTION")]
     what: String,
     #[command(flatten)]

@@ -12,7 +12,7 @@ use crate::operation::{rollout, synthetic_order, upgrade};
 use crate::passwords;
 use crate::shop::ValidatedShop;
 use crate::unreadable;
-use crate::validate::validate;
+use crate::validate::{cluster, validate};
 use crate::validation::{ImmutableShape, Problem, Problems};
 use shop_api::ShopDeployment;
 use shop_api::condition::READY;
@@ -69,6 +69,7 @@ fn validated_with(
     let mut problems = Problems::default();
     let created = shop.metadata.creation_timestamp.as_ref();
     backup::validation::check_edit(&valid, created, seen, &mut problems);
+    cluster::check_edit(&valid, seen, &mut problems);
     if !problems.0.is_empty() {
         return Err(Refused::Invalid(problems.0));
     }

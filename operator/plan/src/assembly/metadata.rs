@@ -1,9 +1,13 @@
-//! The owner, the annotations and the template digest that every planned object gets.
+//! The owner, the annotations and the template digest that every planned object gets, and the settings of a pod template
+//! that change without a restart.
 
+use crate::component::only_watches;
 use crate::digest::digest_of_json;
 use crate::names;
 use crate::object::{Body, Object};
+use crate::observed::Observed;
 use crate::shop::ValidatedShop;
+use crate::topology::zones;
 use serde_json::{Value, json};
 
 pub(super) fn add_metadata(object: &mut Object, shop: &ValidatedShop) {
@@ -24,15 +28,30 @@ pub(super) fn add_metadata(object: &mut Object, shop: &ValidatedShop) {
     if kind == "StatefulSet" {
         let replicas = value["spec"]["replicas"].to_string();
         value["metadata"]["annotations"][names::REPLICAS_ANNOTATION] = json!(replicas);
-        allow_eviction(&mut value["spec"]);
+        advise_autoscalers(&mut value["spec"], only_watches(&component));
     }
 }
 
-/// By the cluster autoscaler, where another member takes over. Not part of the digest: a first standby restarts nobody.
-fn allow_eviction(set: &mut Value) {
-    let annotations = &set["template"]["metadata"]["annotations"];
-    if set["replicas"].as_u64() > Some(1) && annotations[names::SAFE_TO_EVICT_ANNOTATION].is_null() {
-        set["template"]["metadata"]["annotations"][names::SAFE_TO_EVICT_ANNOTATION] = json!("true");
+/// Node autoscalers may evict a member only if another takes over. The cluster autoscaler needs permission for that, and
+/// Karpenter a prohibition. Neither is part of the digest, so that a first standby restarts nothing.
+fn advise_autoscalers(set: &mut Value, is_dispensable: bool) {
+    let key = match set["replicas"].as_u64() {
+        Some(2..) => names::SAFE_TO_EVICT_ANNOTATION,
+        _ if is_dispensable => return,
+        _ => names::DO_NOT_DISRUPT_ANNOTATION,
+    };
+    let annotation = &mut set["template"]["metadata"]["annotations"][key];
+    if annotation.is_null() {
+        *annotation = json!("true");
+    }
+}
+
+pub(super) fn confine_to_zones(object: &mut Object, shop: &ValidatedShop, seen: &Observed) {
+    if let (true, Body::Applied(set)) = (
+        shop.spec.spans_zones() && object.kind() == "StatefulSet",
+        &mut object.body,
+    ) {
+        zones::confine(set, seen);
     }
 }
 

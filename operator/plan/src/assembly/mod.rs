@@ -17,7 +17,7 @@ use crate::operation::turns::{Turns, plan_rollout};
 use crate::operation::{autoscale, certificate_renewal, former_pods, held_templates, lost_volume, suspension, volumes};
 use crate::shop::{Release, ValidatedShop};
 use crate::{capacity, component, names, template};
-use metadata::add_metadata;
+use metadata::{add_metadata, confine_to_zones};
 use std::collections::BTreeMap;
 
 /// Everything a shop needs now.
@@ -44,7 +44,10 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         capacity::part::add(&mut parts, shop, &part.objects, seen);
         let policies = isolation::policies(shop, &part.objects, &component.listeners(shop));
         part.objects.extend(policies);
-        part.objects.iter_mut().for_each(|object| add_metadata(object, shop));
+        for object in &mut part.objects {
+            add_metadata(object, shop);
+            confine_to_zones(object, shop, seen);
+        }
         let mut left_out = Vec::new();
         if let Some(health) = health.get_mut(&id) {
             volumes::plan(&id, &mut part, health, shop.suspend, seen);

@@ -71,8 +71,15 @@ impl Owner<'_> {
 
     /// An account whose token only those pods get that ask for it.
     pub fn account(&self, name: &str) -> Object {
+        self.annotated_account(name, BTreeMap::new())
+    }
+
+    pub fn annotated_account(&self, name: &str, annotations: BTreeMap<String, String>) -> Object {
         let account = ServiceAccount {
-            metadata: self.meta(name),
+            metadata: ObjectMeta {
+                annotations: (!annotations.is_empty()).then_some(annotations),
+                ..self.meta(name)
+            },
             automount_service_account_token: Some(false),
             ..ServiceAccount::default()
         };

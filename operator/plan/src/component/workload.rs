@@ -2,7 +2,7 @@
 //! Template digest, owner reference and suspension are added by `plan()`, not here.
 
 use super::common_objects::Owner;
-use super::fragment::passwords;
+use super::fragment::{cluster, passwords};
 use crate::digest::digest_of;
 use crate::names;
 use crate::object::{Object, Wave};
@@ -48,7 +48,17 @@ impl Pod {
         self
     }
 
+    /// A cloud provider reads the annotations of a ServiceAccount only when a pod is created.
+    pub fn with_identity(mut self, annotations: &BTreeMap<String, String>) -> Self {
+        if !annotations.is_empty() {
+            self.annotations
+                .insert(names::IDENTITY_ANNOTATION.into(), digest_of(annotations));
+        }
+        self
+    }
+
     fn template(mut self, owner: &Owner<'_>) -> PodTemplateSpec {
+        cluster::fit(&mut self.spec, &owner.shop.spec);
         if self
             .spec
             .volumes
@@ -98,6 +108,10 @@ fn with_log_on_failure(containers: Vec<Container>) -> Vec<Container> {
 pub fn deployment(owner: &Owner<'_>, name: &str, replicas: u16, mut pod: Pod) -> Object {
     pod.annotations
         .insert(names::SAFE_TO_EVICT_ANNOTATION.into(), "true".into());
+    if owner.shop.spec.spans_zones() {
+        let constraints = pod.spec.topology_spread_constraints.get_or_insert_default();
+        constraints.push(placement::stateless_over_zones(&owner.selector()));
+    }
     let rolling = RollingUpdateDeployment {
         max_surge: Some(IntOrString::Int(1)),
         max_unavailable: Some(IntOrString::Int(0)),

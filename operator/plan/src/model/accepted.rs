@@ -17,8 +17,8 @@ pub const RELEASE: &str = "release";
 pub const FLOORS: &str = "kept.json";
 /// That of the format of all records of the shop. A release writes it when an earlier one would misread them.
 const FORMAT: &str = "format";
-/// The newest format that this release understands, which is also that of records without the key.
-const KNOWN_FORMAT: u32 = 2;
+/// The newest format that this release understands. Records without the key have format 2.
+const KNOWN_FORMAT: u32 = 3;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AcceptedSpec {
@@ -33,6 +33,12 @@ pub struct AcceptedSpec {
 
 pub fn text(spec: &ShopDeploymentSpec) -> String {
     serde_json::to_string_pretty(spec).expect("a spec is JSON")
+}
+
+/// An operator of format 2 would restart the databases with a user who does not own their files.
+pub fn format(spec: &ShopDeploymentSpec) -> Option<(&'static str, String)> {
+    let has_other_ids = spec.pod_security.as_ref().is_some_and(|it| *it != Default::default());
+    has_other_ids.then(|| (FORMAT, "3".into()))
 }
 
 /// One that cannot be read counts as absent: it is written again with the next spec that is accepted.
@@ -108,7 +114,8 @@ mod tests {
     fn records_that_are_newer_or_damaged_are_an_obstacle() {
         for (key, value, expected) in [
             (FORMAT, "2", None),
-            (FORMAT, "3", Some("format 3")),
+            (FORMAT, "3", None),
+            (FORMAT, "4", Some("format 4")),
             (FORMAT, "3-beta", Some("install 0.1.0+1a2b3c4d")),
             (FLOORS, r#"{"orders": {"standbys": 1, "later": true}}"#, None),
             (FLOORS, r#"{"orders": {"standbys": "#, Some("kept.json")),

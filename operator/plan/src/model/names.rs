@@ -29,6 +29,14 @@ pub const TEMPLATE_ANNOTATION: &str = "shop-operator.io/template";
 pub const RESTARTED_ANNOTATION: &str = "kubectl.kubernetes.io/restartedAt";
 /// Without it the cluster autoscaler keeps every node with a pod that has an `emptyDir`.
 pub const SAFE_TO_EVICT_ANNOTATION: &str = "cluster-autoscaler.kubernetes.io/safe-to-evict";
+/// On the only pod of a datastore, so that Karpenter does not consolidate its node.
+pub const DO_NOT_DISRUPT_ANNOTATION: &str = "karpenter.sh/do-not-disrupt";
+/// On a StatefulSet's pod template: how many of its pods the scheduler admits to one zone.
+pub const MEMBERS_PER_ZONE_ANNOTATION: &str = "shop-operator.io/members-per-zone";
+/// On a pod template: a digest of the workload identity annotations of its ServiceAccount.
+pub const IDENTITY_ANNOTATION: &str = "shop-operator.io/identity";
+/// The label of nodes. Kubernetes 1.35 and later copies it to their pods.
+pub const ZONE_LABEL: &str = "topology.kubernetes.io/zone";
 /// Annotation on a HorizontalPodAutoscaler: why it differs from the spec for now, as JSON.
 pub const AUTOSCALING_ANNOTATION: &str = "shop-operator.io/autoscaling";
 /// Annotation on a StatefulSet: its replicas when not suspended.

@@ -90,6 +90,10 @@ pub fn port(pod: &Pod, name: &str) -> Option<u16> {
 pub fn node(pod: &Pod) -> Option<&str> {
     pod.spec.as_ref()?.node_name.as_deref()
 }
+/// The zone of its node. The controller adds the label to the pods that it observes if Kubernetes has not.
+pub fn zone(pod: &Pod) -> Option<&str> {
+    label(pod, names::ZONE_LABEL).filter(|zone| !zone.is_empty())
+}
 pub fn is_terminating(pod: &Pod) -> bool {
     pod.metadata.deletion_timestamp.is_some()
 }
@@ -141,6 +145,14 @@ fn condition<'a>(pod: &'a Pod, kind: &str) -> Option<(&'a str, &'a str)> {
 
 pub fn is_unschedulable(pod: &Pod) -> bool {
     condition(pod, "PodScheduled").is_some_and(|(status, _)| status == "False")
+}
+
+/// The scheduler has found a node that suits it in everything but a topology spread constraint.
+pub fn is_over_spread_limit(pod: &Pod) -> bool {
+    let is_refused = |message: &str| {
+        message.matches("spread constraints").count() > message.matches("(missing required label)").count()
+    };
+    condition(pod, "PodScheduled").is_some_and(|(status, message)| status == "False" && is_refused(message))
 }
 
 /// Whether it cannot be scheduled, and may be once a node is back.

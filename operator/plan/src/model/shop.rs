@@ -106,6 +106,8 @@ pub struct Gateway {
     pub ip_family_policy: IpFamilyPolicy,
     /// Only nodes with a gateway pass customers on.
     pub is_local: bool,
+    /// For so long a terminating pod accepts connections.
+    pub drain_time: SignedDuration,
     /// What a pod may count on.
     pub memory: Bytes,
     /// `hostname`, then its aliases. Empty: any name is answered.

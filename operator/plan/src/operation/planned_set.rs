@@ -10,6 +10,7 @@ use crate::observed::Observed;
 use crate::pod;
 use crate::shop::ValidatedShop;
 use crate::template;
+use crate::topology::zones;
 use k8s_openapi::api::core::v1::{Pod, PodTemplateSpec};
 use serde_json::Value;
 
@@ -78,7 +79,15 @@ impl<'a> PlannedSet<'a> {
 
     /// It was made from another template than the live one, or before somebody asked for a restart.
     pub fn outdated(&self, pod: &Pod) -> bool {
-        self.differs(pod, names::TEMPLATE_ANNOTATION) || self.differs(pod, names::RESTARTED_ANNOTATION)
+        self.differs(pod, names::TEMPLATE_ANNOTATION)
+            || self.differs(pod, names::RESTARTED_ANNOTATION)
+            || (pod::is_unschedulable(pod) && self.has_other_zone_limit(pod))
+    }
+
+    /// The limit is not part of the template's digest, because it matters only to a pod that has no node yet.
+    fn has_other_zone_limit(&self, pod: &Pod) -> bool {
+        let live = self.live.and_then(|live| live.metadata.as_ref());
+        live.is_some_and(|live| zones::limit_in(live) != zones::limit_in(&pod.metadata))
     }
 
     fn differs(&self, pod: &Pod, annotation: &str) -> bool {

@@ -165,3 +165,4 @@ fn serves(object: &ObjectMeta) -> bool {
 
 #[cfg(test)]
 mod tests;
+mod zones;

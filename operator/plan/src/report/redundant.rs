@@ -1,4 +1,5 @@
 //! `Redundant`: whether customers go on buying, and no acknowledged order is lost, when any one node or volume is lost.
+//! [`super::zones`] extends that to zones.
 
 use super::Running;
 use super::conditions::Conditions;
@@ -10,6 +11,7 @@ use crate::observed::Observed;
 use crate::shop::{Replicas, Service, ValidatedShop};
 use crate::topology::sizing::{self, Tier};
 use crate::{names, pod};
+use k8s_openapi::api::core::v1::Pod;
 use shop_api::condition::REDUNDANT;
 use std::collections::BTreeMap;
 
@@ -58,7 +60,10 @@ pub fn set(facts: &Facts, conditions: &mut Conditions) {
             Some(message) => conditions.set(REDUNDANT, "False", "NoSpareMember", &message),
             None => match on_one_node(shop, facts.seen) {
                 Some(message) => conditions.set(REDUNDANT, "False", "PodsOnOneNode", &message),
-                None => conditions.set(REDUNDANT, "True", "NoSingleInstance", ""),
+                None => {
+                    let (status, reason, message) = super::zones::verdict(shop, facts.seen);
+                    conditions.set(REDUNDANT, status, reason, &message);
+                }
             },
         };
     }
@@ -102,9 +107,8 @@ fn single_instances(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
         .collect()
 }
 
-/// The first Deployment that an order needs and whose pods all run on one node. The scheduler puts them there when no other
-/// node takes them, and never moves them.
-fn on_one_node(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
+/// The pods of each Deployment that an order needs, by their label `name`.
+pub(super) fn needed_pods<'a>(shop: &ValidatedShop, seen: &'a Observed) -> BTreeMap<&'a str, Vec<&'a Pod>> {
     let small = sizing::sizes(Tier::Small);
     let is_needed = |component: &str, part: &str| {
         let service = part.strip_suffix("-work");
@@ -115,22 +119,35 @@ fn on_one_node(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
             _ => component == "gateway" || (part.ends_with("-pooler") && !part.ends_with("-readers-pooler")),
         }
     };
-    let mut nodes = BTreeMap::<&str, Vec<Option<&str>>>::new();
-    let pods = seen.pods.known()?.iter();
+    let mut parts = BTreeMap::<&str, Vec<&Pod>>::new();
+    let pods = seen.pods.known().into_iter().flatten();
     for one in pods.filter(|one| pod::is_of_deployment(one) && !pod::is_replaced(one) && !pod::is_terminating(one)) {
         let label = |key| pod::label(one, key).unwrap_or_default();
         if is_needed(label(names::COMPONENT), label(names::NAME)) {
-            nodes.entry(label(names::NAME)).or_default().push(pod::node(one));
+            parts.entry(label(names::NAME)).or_default().push(one);
         }
     }
-    nodes.into_iter().find_map(|(part, nodes)| {
-        let node = nodes[0].filter(|_| nodes.len() > 1 && nodes.iter().all(|node| *node == nodes[0]))?;
-        let (shop, namespace) = (&shop.name, &shop.namespace);
+    parts
+}
+
+/// The first of these Deployments whose pods all run on one node. The scheduler puts them there when no other node takes
+/// them, and never moves them.
+fn on_one_node(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
+    needed_pods(shop, seen).into_iter().find_map(|(part, pods)| {
+        let node =
+            pod::node(pods[0]).filter(|node| pods.len() > 1 && pods.iter().all(|it| pod::node(it) == Some(node)))?;
+        let command = restart_command(shop, part);
         Some(format!(
-            "all pods of {part} run on {node}; once another node has capacity: kubectl rollout restart \
-             deployment/{shop}-{part} -n {namespace}"
+            "all pods of {part} run on {node}; once another node has capacity: {command}"
         ))
     })
+}
+
+pub(super) fn restart_command(shop: &ValidatedShop, part: &str) -> String {
+    format!(
+        "kubectl rollout restart deployment/{}-{part} -n {}",
+        shop.name, shop.namespace
+    )
 }
 
 /// The node that runs the primary and every other instance of its shard.

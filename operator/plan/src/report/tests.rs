@@ -3,6 +3,7 @@
 mod parts;
 mod refused;
 mod upgrades;
+mod zones;
 
 use super::*;
 use crate::fixtures::{deployment, empty_world, inputs, pod};

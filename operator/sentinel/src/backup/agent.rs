@@ -1,10 +1,9 @@
 //! Beside a primary: takes backups when they are due, archives WAL, and reports. Its processes talk through files.
 
+use super::expiry::{self, Expiry};
 use super::point::{POINTS, first_kept};
-use super::repository::{IS_TAKEN, Repository, explain};
-use super::{
-    Backup, DATA, ORIGIN, backup, beside, chain, in_place, output, read_if_there, restore, retired, settings, space,
-};
+use super::repository::{IS_TAKEN, Repository, SPOOL, STORE_FAILS, STORE_FULL, explain};
+use super::{Backup, DATA, ORIGIN, backup, beside, chain, in_place, output, read_if_there, restore, settings, space};
 use crate::Once;
 use anyhow::{Result, anyhow, ensure};
 use jiff::Timestamp;
@@ -32,8 +31,6 @@ const LOOK: Duration = Duration::from_secs(120);
 const LOOK_IN_TROUBLE: Duration = Duration::from_secs(15);
 /// The pause after a failed backup grows, because each attempt may read all data.
 const PAUSES: Backoff = Backoff::new(Duration::from_secs(15), Duration::from_secs(3600));
-/// Between two searches for the expired backups of former shards.
-const EXPIRY: Duration = Duration::from_secs(3600);
 const SEGMENT_BYTES: u64 = 16 << 20;
 
 #[derive(Default, Serialize)]
@@ -42,6 +39,7 @@ struct Report {
     /// A backup and the archive lead to the present, as far as is known.
     is_continuous: bool,
     problem: Option<(&'static str, String)>,
+    expiry_problem: Option<String>,
     last_backup: Option<String>,
     oldest_point: Option<String>,
     newest_point: Option<String>,
@@ -55,8 +53,7 @@ struct Agent {
     failure: Option<(anyhow::Error, Instant, u32)>,
     report: Report,
     in_place: in_place::Worker,
-    /// The last of those searches, when it began, and the shop as it was then.
-    expiry: Option<(JoinHandle<()>, Instant, retired::Shop)>,
+    expiry: Expiry,
 }
 
 pub fn wake() -> Result<()> {
@@ -101,10 +98,12 @@ pub fn run() -> Result<()> {
                 place: backup.repository.place.clone(),
                 ..Report::default()
             };
-            agent.failure = None;
+            (agent.failure, agent.expiry) = Default::default();
             next = Instant::now();
         }
-        let has_ended = agent.running.as_ref().is_some_and(JoinHandle::is_finished) || agent.in_place.has_ended();
+        let has_ended = agent.running.as_ref().is_some_and(JoinHandle::is_finished)
+            || agent.in_place.has_ended()
+            || agent.expiry.has_ended();
         if fs::remove_file(WAKE).is_err() && !has_ended && Instant::now() < next {
             continue;
         }
@@ -119,14 +118,26 @@ pub fn run() -> Result<()> {
                 ..Report::default()
             })?;
         }
+        agent.expiry.collect();
+        agent.report.expiry_problem = agent.expiry.problem();
+        let had_problem = agent.report.problem.is_some();
         let problem = agent.look(&backup).err().map(|error| explain(&error));
         agent.report.problem = problem.or_else(|| Some(explain(&agent.failure.as_ref()?.0)));
         match &agent.report.problem {
             Some((_, words)) => once.warn(format!("backups: {words}")),
             None => once.clear(),
         }
-        if agent.report.problem.is_none() && agent.report.is_continuous {
-            agent.expire(backup);
+        if had_problem && agent.report.problem.is_none() {
+            agent.expiry.end_pause();
+        }
+        // Deleting is what helps a store that is full.
+        let may_expire = match &agent.report.problem {
+            None => agent.report.is_continuous,
+            Some((STORE_FULL | STORE_FAILS, _)) => read_if_there(CLAIMED)?.as_ref() == Some(&agent.report.place),
+            Some(_) => false,
+        };
+        if may_expire && agent.running.is_none() {
+            agent.expiry.start_if_due(backup, agent.report.last_backup.clone());
         }
         let is_well = agent.report.problem.is_none() && agent.report.restore.is_some() && !agent.in_place.has_failed();
         next = Instant::now() + if is_well { LOOK } else { LOOK_IN_TROUBLE };
@@ -140,27 +151,6 @@ fn publish(report: &Report) -> Result<()> {
 }
 
 impl Agent {
-    /// It also runs whenever the shards change, so that those of a short move are recorded too.
-    fn expire(&mut self, backup: Backup) {
-        let Some(shop) = backup.shop.clone() else { return };
-        let last = self.expiry.as_ref();
-        if last
-            .is_some_and(|(thread, begun, known)| !thread.is_finished() || (begun.elapsed() < EXPIRY && *known == shop))
-        {
-            return;
-        }
-        let thread = std::thread::spawn(move || {
-            if let Err(error) = retired::expire(&backup) {
-                log!(
-                    "WARNING",
-                    "cannot expire the backups of former shards: {}",
-                    explain(&error).1
-                );
-            }
-        });
-        self.expiry = Some((thread, Instant::now(), shop));
-    }
-
     fn look(&mut self, backup: &Backup) -> Result<()> {
         if let Some(ended) = self.running.take_if(|it| it.is_finished()) {
             let failures = self.failure.take().map_or(1, |(.., failures)| failures + 1);
@@ -200,18 +190,12 @@ impl Agent {
             .then_some("full")
             .or(due(backup, &backups, wanted, Timestamp::now())?)
         {
-            Some(kind) if may_try && self.running.is_none() => {
+            Some(kind) if may_try && self.running.is_none() && !self.expiry.excludes_backups() => {
                 log!("INFO", "taking a backup of type {kind}");
-                let days = format!("--repo1-retention-full={}", backup.retention_days);
-                let arguments = [
-                    "backup",
-                    "--start-fast",
-                    "--type",
-                    kind,
-                    "--repo1-retention-full-type=time",
-                    &days,
-                ];
+                let processes = format!("--process-max={}", repository.processes());
+                let arguments = ["backup", "--start-fast", "--no-expire-auto", "--type", kind, &processes];
                 let mut command = repository.command(0, &arguments)?;
+                command.args(expiry::retention(backup));
                 self.running = Some(std::thread::spawn(move || output(&mut command, "")));
             }
             Some(_) => {}
@@ -272,7 +256,8 @@ pub fn push(file: &str) -> Result<()> {
     };
     let (size, free) = space()?;
     let is_away = fs::exists(AWAY)? || read_if_there(CLAIMED)?.as_ref() != Some(&repository.place);
-    if must_drop(waiting()?, size, free, is_away) {
+    let waiting = waiting()?;
+    if must_drop(waiting, size, free, is_away) {
         log!(
             "WARNING",
             "{file} is not archived: too much WAL is waiting for the store"
@@ -281,7 +266,15 @@ pub fn push(file: &str) -> Result<()> {
     }
     // At once, also after a failure: a server that shuts down waits for this.
     ensure!(!is_away, "{file} waits for the store");
-    if let Err(error) = repository.ask(&["archive-push", file]) {
+    // Asynchronous archiving stores the following files too, in parallel. For a single file it only costs more processes.
+    let name = file.rsplit('/').next().unwrap_or(file);
+    let is_stored = fs::exists(format!("{SPOOL}/archive/{}/out/{name}.ok", repository.stanza))?;
+    let processes = format!("--process-max={}", repository.processes());
+    let mut arguments = vec!["archive-push", file];
+    if waiting > 2 || is_stored {
+        arguments.extend(["--archive-async", &processes]);
+    }
+    if let Err(error) = repository.ask(&arguments) {
         fs::write(PUSH_FAILED, error.to_string())?;
         fs::write(AWAY, "")?;
         wake()?;

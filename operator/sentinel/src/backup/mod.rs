@@ -5,6 +5,7 @@ mod agent;
 mod beside;
 mod chain;
 mod creation;
+mod expiry;
 mod in_place;
 mod point;
 mod repository;

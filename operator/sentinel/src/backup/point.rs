@@ -86,7 +86,7 @@ pub fn announce(backup: &Backup, name: &str) -> Result<()> {
     repository.put(&format!("{POINTS}/{name}"), &text)?;
     agent::wake()?;
     for expired in repository.list(POINTS)?.range(..first).take(EXPIRED_AT_ONCE) {
-        // A store that refuses this refuses to expire backups too, which is reported.
+        // The agent's expiry finds the points that are left, and reports why.
         if repository.ask(&["repo-rm", &format!("{POINTS}/{expired}")]).is_err() {
             break;
         }

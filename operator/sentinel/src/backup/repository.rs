@@ -10,6 +10,8 @@ use std::process::Command;
 
 /// Seconds for a question. After a failure pgBackRest tries again for `io-timeout`, and only then tells why.
 const PATIENCE: u32 = 40;
+/// Where asynchronous archiving notes the files that it has stored.
+pub const SPOOL: &str = "/tmp/pgbackrest";
 
 #[derive(Clone, Debug, Deserialize)]
 pub struct Repository {
@@ -23,11 +25,53 @@ pub struct Repository {
     secrets: BTreeMap<String, (String, String)>,
     /// A file with those to trust, if it exists.
     authorities: String,
+    optional_secret: Option<OptionalSecret>,
+    /// How many files are transferred at once. The settings of earlier releases lack it.
+    processes: Option<u16>,
+}
+
+/// An option that is set from a file if that exists. It then replaces an entry of `secrets` for the same option.
+#[derive(Clone, Debug, Deserialize)]
+struct OptionalSecret {
+    option: String,
+    file: String,
+    implies: BTreeMap<String, String>,
 }
 
 impl Repository {
     pub fn database(&self) -> &str {
         self.stanza.rsplit_once('-').map_or("", |(name, _)| name)
+    }
+
+    pub fn processes(&self) -> u16 {
+        self.processes.unwrap_or(2)
+    }
+
+    /// All options that the operator has chosen, with the present contents of the Secrets.
+    fn options(&self) -> Result<BTreeMap<String, String>> {
+        let read = |file: &str| {
+            anyhow::Ok(
+                read_if_there(file)?
+                    .map(|it| it.trim().to_owned())
+                    .filter(|it| !it.is_empty()),
+            )
+        };
+        let mut options = self.options.clone();
+        if let Some(secret) = &self.optional_secret
+            && let Some(value) = read(&secret.file)?
+        {
+            options.insert(secret.option.clone(), value);
+            options.extend(secret.implies.clone());
+        }
+        for (name, (file, words)) in &self.secrets {
+            if !options.contains_key(name) {
+                options.insert(
+                    name.clone(),
+                    read(file)?.with_context(|| format!("{words} {IS_MISSING}"))?,
+                );
+            }
+        }
+        Ok(options)
     }
 
     /// It ends after so many `seconds`, unless they are 0.
@@ -55,15 +99,11 @@ impl Repository {
             ("log-level-file", "off"),
             ("log-level-console", "off"),
             ("log-level-stderr", "warn"),
-            ("spool-path", "/tmp/pgbackrest"),
+            ("spool-path", SPOOL),
         ] {
             set(name, value);
         }
-        self.options.iter().for_each(|(name, value)| set(name, value));
-        for (name, (file, words)) in &self.secrets {
-            let value = read_if_there(file)?.filter(|it| !it.trim().is_empty());
-            set(name, value.with_context(|| format!("{words} {IS_MISSING}"))?.trim());
-        }
+        self.options()?.iter().for_each(|(name, value)| set(name, value));
         if std::fs::exists(&self.authorities)? {
             set("repo1-storage-ca-file", &self.authorities);
         }
@@ -118,6 +158,8 @@ pub const HAS_EXPIRED: &str = "has expired or never was";
 pub const IS_DAMAGED: &str = "is damaged";
 pub const HAS_NO_ROOM: &str = "the volume is too small";
 pub const IS_TAKEN: &str = "the backups of another database are there: choose another path";
+pub const STORE_FULL: &str = "StoreFull";
+pub const STORE_FAILS: &str = "StoreFails";
 
 /// The reason for the condition `Recoverable` or `Restored`, and a message that stays the same while the cause does.
 pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
@@ -127,21 +169,25 @@ pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
         (&[IS_DAMAGED], "BackupDamaged", None),
         (&[HAS_EXPIRED, "no restore point at"], "PointExpired", None),
         (&[IS_MISSING], "SecretMissing", None),
-        (&["NoSuchBucket"], BUCKET_MISSING, Some("the store has no such bucket")),
+        (
+            &["NoSuchBucket", "ContainerNotFound", "bucket does not exist"],
+            BUCKET_MISSING,
+            Some("the store has no such bucket"),
+        ),
         (
             &["QuotaExceeded", "[507]", "StorageFull", "No space left"],
-            "StoreFull",
+            STORE_FULL,
             Some("the store is full"),
         ),
         (
             &["[ServiceError]"],
-            "StoreFails",
+            STORE_FAILS,
             Some("the store returns server errors: it may be full"),
         ),
         (
             &["with 403", "with 401"],
             "AccessDenied",
-            Some("the store refuses the access key"),
+            Some("the store refuses the credentials"),
         ),
         (
             &["CryptoError", "FormatError"],
@@ -177,6 +223,30 @@ pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
 
 #[cfg(test)]
 mod tests {
+    use super::Repository;
+    use serde_json::{from_value, json};
+
+    #[test]
+    fn an_optional_secret_replaces_the_required_one_only_while_it_exists() {
+        let folder = tempfile::tempdir().unwrap();
+        let [key, token] = ["key", "token"].map(|name| folder.path().join(name));
+        let repository = json!({"stanza": "", "place": "", "options": {}, "authorities": "",
+            "secrets": {"key": [key, "the key"]},
+            "optional_secret": {"option": "key", "file": token, "implies": {"type": "sas"}}});
+        let repository: Repository = from_value(repository).unwrap();
+        assert_eq!(
+            repository.options().unwrap_err().to_string(),
+            "the key is missing or empty"
+        );
+        std::fs::write(key, "shared\n").unwrap();
+        assert_eq!(json!(repository.options().unwrap()), json!({"key": "shared"}));
+        std::fs::write(token, "signed").unwrap();
+        assert_eq!(
+            json!(repository.options().unwrap()),
+            json!({"key": "signed", "type": "sas"})
+        );
+    }
+
     #[test]
     fn what_pgbackrest_says_has_a_reason_and_no_changing_details() {
         for (said, reason) in [

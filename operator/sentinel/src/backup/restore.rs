@@ -14,6 +14,9 @@ const WORK: &str = "/data/postgres.restoring";
 /// For the socket and the settings of the server that replays WAL.
 const PRIVATE: &str = "/tmp/restore";
 
+/// For the WAL that is fetched ahead of the replay.
+const SPOOL: &str = "/tmp/restore-spool";
+
 pub const EVENTS: &str = include_str!("sql/events.sql");
 
 #[derive(Deserialize)]
@@ -96,6 +99,8 @@ pub fn login(repository: &Repository) -> String {
 }
 
 pub fn clean_up() -> Result<()> {
+    // A process that fetches ahead may still be writing there.
+    let _ = fs::remove_dir_all(SPOOL);
     for folder in [WORK, PRIVATE] {
         if fs::exists(folder)? {
             fs::remove_dir_all(folder)?;
@@ -122,10 +127,18 @@ pub fn start(repository: &Repository, point: &str, more: u64, settings: &str) ->
     );
     println!("restoring {point} from the backup {backup}");
     let arguments = format!(
-        "restore --pg1-path={WORK} --set={backup} --process-max=2 --type=name --target={point} \
+        "restore --pg1-path={WORK} --set={backup} --type=name --target={point} \
          --target-timeline={timeline} --target-action=promote"
     );
     let mut restore = repository.command(0, &Vec::from_iter(arguments.split(' ')))?;
+    // The server that replays WAL inherits these. It shares no lock with the archiving of a live server beside it.
+    restore.envs([
+        ("PGBACKREST_PROCESS_MAX", repository.processes().to_string().as_str()),
+        ("PGBACKREST_ARCHIVE_ASYNC", "y"),
+        ("PGBACKREST_ARCHIVE_GET_QUEUE_MAX", "256MiB"),
+        ("PGBACKREST_SPOOL_PATH", SPOOL),
+        ("PGBACKREST_LOCK_PATH", SPOOL),
+    ]);
     if let Err(error) = output(&mut restore, "") {
         // A file that cannot be decrypted looks like a wrong key, but this one has opened the list of backups.
         let is_damage =
@@ -183,5 +196,6 @@ fn cause(repository: &Repository, damage: String) -> anyhow::Error {
 pub fn stop(mut server: Child) -> Result<()> {
     output(Command::new("pg_ctl").args(["stop", "--no-wait", "--pgdata", WORK]), "")?;
     ensure!(server.wait()?.success(), "the restored server did not shut down");
+    let _ = fs::remove_dir_all(SPOOL);
     Ok(())
 }

@@ -11,7 +11,7 @@ const UNKNOWN: &str = "unknown";
 
 /// The name of each patch in `images/postgres`, a file that it changes, and text that it adds there. Images of earlier
 /// releases made their changes with `sed`, and have the same text.
-const PATCHES: [(&str, &str, &str); 7] = [
+const PATCHES: [(&str, &str, &str); 8] = [
     (RECHECK_LOCK, "ha.py", "lost the lock again"),
     (
         "recover-before-rewind",
@@ -31,6 +31,7 @@ const PATCHES: [(&str, &str, &str); 7] = [
         "resource_version, True, False, None)",
     ),
     ("fewer-pod-updates", "dcs/kubernetes.py", "< 65536"),
+    ("sync-across-zones", "postgresql/sync.py", "member_zones"),
 ];
 
 /// The names of the missing patches as a list for people, or `None` if all are applied. `patroni` is its launcher script.

@@ -7,8 +7,12 @@ use tokio::runtime::{Builder, Runtime};
 
 /// Tokio's own setting, which takes precedence.
 const TOKIO_WORKER_THREADS: &str = "TOKIO_WORKER_THREADS";
+/// Each connection is an open file. Some container runtimes start a process with a soft limit of 1,024.
+const OPEN_FILES: u64 = 65_536;
 
 pub fn runtime() -> std::io::Result<Runtime> {
+    // A sandbox may forbid this, and the process can still run with the limit that it has.
+    let _ = rlimit::increase_nofile_limit(OPEN_FILES);
     let mut builder = Builder::new_multi_thread();
     let request = std::env::var(env::CPU_REQUEST).ok().and_then(|text| text.parse().ok());
     let cores = std::thread::available_parallelism().map_or(1, NonZero::get);

@@ -3,9 +3,11 @@
 //! certificate; of one that is called by its address, which no certificate knows, only the authority is checked.
 //! See docs/decisions/tls.md.
 
+mod body;
 mod clients;
 mod config;
 
+pub use body::{BodyError, read_body};
 pub use clients::{http_client, plain_http_client, postgres_options, public_http_client, redis_address, scheme};
 pub use config::{public_client_config, signing_key};
 

@@ -40,8 +40,9 @@ pub async fn begin(
         .pictures
         .ok_or_else(|| ApiError::new(StatusCode::CONFLICT, "no-picture-bucket", detail))?;
     let id = Uuid::now_v7();
+    let upload = bucket.presign(id, &file).await?;
     picture::begin_upload(&state.catalog, id, &file).await?;
-    Ok(axum::Json(bucket.presign(id, &file)))
+    Ok(axum::Json(upload))
 }
 
 /// The file is uploaded: have it checked and resized.

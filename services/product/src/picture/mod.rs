@@ -1,6 +1,7 @@
 //! Pictures: what their files are called, how they are made, and the bucket that holds them. See docs/decisions/pictures.md.
 
 pub mod bucket;
+mod identity;
 pub mod render;
 
 use shop_contract::api::picture::PICTURES;

@@ -34,9 +34,10 @@ const SOURCES: [&str; 6] = [
 ];
 
 /// Literals in that code that look like reasons, but belong to Kubernetes, S3 or pgBackRest.
-const FOREIGN: [&str; 20] = [
+const FOREIGN: [&str; 21] = [
     "AmbiguousSelector",
     "AverageValue",
+    "ContainerNotFound",
     "CryptoError",
     "Deployment",
     "False",

@@ -14,6 +14,7 @@ const KUBERNETES_TYPES: [(&str, &str); 2] = [
 const SHARED_TYPES: &[(&str, &str)] = &[
     ("spec.backup.keySecretRef", "Secret reference"),
     ("spec.backup.store", "Object store"),
+    ("spec.backup.store.workloadIdentity", "Workload identity"),
     ("spec.gateway.autoscaling", "Autoscaling"),
     ("spec.gateway.autoscaling.behavior", "Scaling behavior"),
     ("spec.gateway.autoscaling.behavior.scaleUp", "Scaling rules"),
@@ -29,6 +30,7 @@ const SHARED_TYPES: &[(&str, &str)] = &[
     ("spec.pods", "Pod settings"),
     ("spec.pods.affinity", "Affinity"),
     ("spec.postgres.catalog", "Unsharded database"),
+    ("spec.postgres.catalog.pooler", "Pooler"),
     ("spec.postgres.catalog.replicationSlots[]", "Replication slot"),
     ("spec.postgres.catalog.storage", "Database volume"),
     ("spec.tls.issuerRef", "Issuer reference"),

@@ -153,8 +153,10 @@ const ALL_AT_ONCE: &str = "--test-threads=64";
 pub const UPGRADE: &str = "upgrade_from_release::";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 30] = [
+pub const LONG: [&str; 32] = [
     UPGRADE,
+    "load_balancer::",
+    "zones::a_database_is_protected",
     "replication_slots::",
     "engines::long_",
     "moves::",
@@ -187,8 +189,9 @@ pub const LONG: [&str; 30] = [
 ];
 
 /// They make shops of their own, and need no demo shop.
-const ON_TINY_SHOPS: [&str; 9] = [
+const ON_TINY_SHOPS: [&str; 10] = [
     "lifecycle::",
+    "strict_namespace::",
     "engines::",
     "restore_in_place::",
     "all_in_one",

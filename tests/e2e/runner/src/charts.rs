@@ -29,6 +29,7 @@ pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
     let mut values = vec![format!("images={}", serde_json::Value::Object(images))];
     values.extend(OPTIONAL.iter().map(|part| format!("{part}.enabled=true")));
     values.push(r#"drills={"shops": ["a/b"], "actions": ["podKill", "nodeCut", "restore"]}"#.into());
+    values.extend([r#"watchNamespaces=["a", "c"]"#, "readNodes=true", "allowedImages=[]"].map(Into::into));
     // A helm built from its module takes itself for a client of Kubernetes 1.20.
     let kubernetes = tools::version(place, &list::KUBECTL)?;
     let mut objects = 0;

@@ -9,14 +9,12 @@ use super::folder::Folder;
 use super::process::Process;
 use super::tools::{helm, kubectl};
 
-const NAMESPACE: &str = "shop-system";
+pub const NAMESPACE: &str = "shop-system";
 const RELEASE: &str = "shop-operator";
 /// A restarted operator has the same identity, like a restarted container in its pod. It therefore resumes its Lease
 /// immediately, instead of waiting 30 seconds for the Lease to expire.
 const POD_NAME: &str = "shop-operator-0";
 
-const MANIFEST: &str = "chart.json";
-const KUBECONFIG: &str = "operator.kubeconfig";
 const PRICES: &str = "prices.yaml";
 
 /// No image is ever pulled, so each one is a placeholder.
@@ -48,37 +46,39 @@ pub async fn crds(folder: &Folder, api_server: &mut Process) -> Result<()> {
     api_server.wait_until(|| kubectl(folder, &probe)).await
 }
 
-/// Installs the chart in the API server on `port`.
-pub async fn chart(folder: &Folder, port: u16) -> Result<Container> {
-    let objects = render(folder).await?;
-    let namespace = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}});
-    let mut items = vec![&namespace];
+/// Installs the chart in a new namespace of the API server on `port`. `values` are arguments of `--set-json`.
+pub async fn chart(folder: &Folder, port: u16, namespace: &str, values: &[&str]) -> Result<Container> {
+    let objects = render(folder, namespace, values).await?;
+    let [manifest, kubeconfig] = ["json", "kubeconfig"].map(|extension| format!("{namespace}.{extension}"));
+    let own = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}});
+    let mut items = vec![&own];
     items.extend(objects.iter().filter(|object| object["kind"] != "Deployment"));
     let list = json!({"apiVersion": "v1", "kind": "List", "items": items});
-    folder.write(MANIFEST, &list.to_string())?;
-    kubectl(folder, &["create", "--validate=false", "-f", MANIFEST]).await?;
+    folder.write(&manifest, &list.to_string())?;
+    kubectl(folder, &["create", "--validate=false", "-f", &manifest]).await?;
 
     let deployment = objects.iter().find(|object| object["kind"] == "Deployment");
     let pod = &deployment.context("the chart has no Deployment")?["spec"]["template"]["spec"];
     let account = string(&pod["serviceAccountName"])?;
-    let request = ["create", "token", account, "--namespace", NAMESPACE, "--duration=24h"];
+    let request = ["create", "token", account, "--namespace", namespace, "--duration=24h"];
     let token = kubectl(folder, &request).await?;
-    write_kubeconfig(folder, KUBECONFIG, port, token.trim())?;
+    write_kubeconfig(folder, &kubeconfig, port, token.trim())?;
 
     let prices = objects.iter().find_map(|object| object["data"][PRICES].as_str());
     folder.write(PRICES, prices.context("the chart has no price list")?)?;
-    let mut container = read_container(&pod["containers"][0])?;
-    for (variable, file) in [("KUBECONFIG", KUBECONFIG), ("SHOP_OPERATOR_PRICES", PRICES)] {
+    let mut container = read_container(&pod["containers"][0], namespace)?;
+    for (variable, file) in [("KUBECONFIG", kubeconfig.as_str()), ("SHOP_OPERATOR_PRICES", PRICES)] {
         let path = folder.file(file).display().to_string();
         container.environment.push((variable.to_owned(), path));
     }
     Ok(container)
 }
 
-async fn render(folder: &Folder) -> Result<Vec<Value>> {
+async fn render(folder: &Folder, namespace: &str, values: &[&str]) -> Result<Vec<Value>> {
     let chart = in_checkout("charts/shop-operator");
     let images = IMAGES.map(|name| format!("--set-string=images.{name}=registry.invalid/{name}:1"));
-    let mut arguments = vec!["template", RELEASE, chart.as_str(), "--namespace", NAMESPACE];
+    let mut arguments = vec!["template", RELEASE, chart.as_str(), "--namespace", namespace];
+    arguments.extend(values.iter().flat_map(|value| ["--set-json", value]));
     arguments.extend(images.iter().map(String::as_str));
     let yaml = helm(folder, &arguments).await?;
     let mut objects: Vec<Value> = serde_saphyr::from_multiple(&yaml).context("the rendered chart is not YAML")?;
@@ -86,7 +86,7 @@ async fn render(folder: &Folder) -> Result<Vec<Value>> {
     Ok(objects)
 }
 
-fn read_container(container: &Value) -> Result<Container> {
+fn read_container(container: &Value, namespace: &str) -> Result<Container> {
     let (mut arguments, mut environment) = (Vec::new(), Vec::new());
     for argument in container["args"].as_array().into_iter().flatten() {
         arguments.push(string(argument)?.to_owned());
@@ -96,7 +96,7 @@ fn read_container(container: &Value) -> Result<Container> {
         let field = variable["valueFrom"]["fieldRef"]["fieldPath"].as_str();
         let value = match (variable["value"].as_str(), field) {
             (Some(value), _) => value,
-            (None, Some("metadata.namespace")) => NAMESPACE,
+            (None, Some("metadata.namespace")) => namespace,
             (None, Some("metadata.name")) => POD_NAME,
             _ => bail!("the test control plane cannot resolve the chart's environment variable {variable}"),
         };

@@ -38,7 +38,16 @@ struct ControlPlane {
     /// Every test holds a read lock, except that a test that kills the operator holds the write lock.
     operator: RwLock<Operator>,
     folder: Arc<Folder>,
+    port: u16,
     _servers: [Process; 3],
+}
+
+/// Installs the chart once more, in a new namespace and with these arguments of `--set-json`. The values must restrict the
+/// installation to some namespaces. Its operator is not started yet, and ends when it is dropped.
+pub async fn install_another(namespace: &str, values: &[&str]) -> Result<Operator> {
+    let ControlPlane { folder, port, .. } = ControlPlane::shared().await;
+    let container = install::chart(folder, *port, namespace, values).await?;
+    Ok(Operator::new(folder.clone(), container))
 }
 
 impl ControlPlane {
@@ -59,12 +68,13 @@ impl ControlPlane {
         // The garbage collector discovers new kinds only every 30 seconds, so the CRDs must exist before it starts.
         install::crds(&folder, &mut api_server).await?;
         let controller_manager = servers::start_controller_manager(&folder).await?;
-        let container = install::chart(&folder, port).await?;
+        let container = install::chart(&folder, port, install::NAMESPACE, &[]).await?;
         let mut operator = Operator::new(folder.clone(), container);
         operator.start().await?;
         Ok(Self {
             operator: RwLock::new(operator),
             folder,
+            port,
             _servers: [controller_manager, api_server, etcd],
         })
     }

@@ -4,6 +4,7 @@ use anyhow::{Context, Result, ensure};
 use axum::body::Bytes;
 use axum::http::HeaderMap;
 use serde_json::{Value, json};
+use shop_contract::gateway::SHARED_ADDRESS;
 use shop_contract::port::GATEWAY;
 use shop_e2e::pod::address_of;
 use shop_e2e::{SOON, Shop, TIMEOUT, eventually};
@@ -33,6 +34,23 @@ pub async fn what_its_section_says(shop: &Shop, here: IpAddr) {
     eventually(SOON, "no request makes a pod seem broken", || hostile_clients(shop)).await;
 }
 
+/// Needs a rate limit. A load balancer that is not among the trusted proxies hides the addresses of all customers.
+pub async fn a_shared_address_is_reported(shop: &Shop) {
+    let hidden =
+        "PROXY TCP4 10.1.2.3 192.0.2.200 40000 80\r\n".to_owned() + &request("GET", "x-forwarded-for: 198.51.100.7");
+    let gateways = shop.ready_pods("app.kubernetes.io/name=gateway").await.expect("pods");
+    let address = gateways.iter().find_map(address_of).expect("a gateway");
+    eventually(TIMEOUT, "the status warns of a shared address", || async {
+        for _ in 0..50 {
+            ask_at(&address, &hidden).await?;
+        }
+        let degradations = shop.get().await?.status.unwrap_or_default().degradations;
+        ensure!(degradations.iter().any(|it| it == SHARED_ADDRESS), "{degradations:?}");
+        Ok(())
+    })
+    .await;
+}
+
 async fn old_clients(shop: &Shop) -> Result<()> {
     let answer = ask(shop, "GET /mine HTTP/1.0\r\nx_real_ip: 1.1.1.1\r\n\r\n").await?;
     ensure!(
@@ -50,6 +68,8 @@ async fn addresses(shop: &Shop, here: IpAddr) -> Result<()> {
         (String::new(), "1.1.1.1", here.as_str()),
         (from("203.0.113.9"), "1.1.1.1", "203.0.113.9"),
         (from("192.0.2.1"), "1.1.1.1, 198.51.100.7", "198.51.100.7"),
+        (from("192.0.2.1"), "1.1.1.1, 198.51.100.7:51234", "198.51.100.7"),
+        (from("192.0.2.1"), "1.1.1.1, [3fff::7]:51234", "3fff::7"),
         (from("192.0.2.1"), "1.1.1.1, 198.51.100.7, 2001:db8::1", "198.51.100.7"),
     ] {
         let forged = "x-real-ip: 1.1.1.1\r\nforwarded: for=1.1.1.1\r\nx-envoy-external-address: 1.1.1.1";
@@ -139,6 +159,10 @@ fn request(method: &str, headers: &str) -> String {
 async fn ask(shop: &Shop, request: &str) -> Result<String> {
     let gateways = shop.ready_pods("app.kubernetes.io/name=gateway").await?;
     let address = gateways.iter().find_map(address_of).context("no gateway is ready")?;
+    ask_at(&address, request).await
+}
+
+async fn ask_at(address: &str, request: &str) -> Result<String> {
     let mut connection = TcpStream::connect(format!("{address}:{GATEWAY}")).await?;
     connection.write_all(request.as_bytes()).await?;
     let mut answer = String::new();

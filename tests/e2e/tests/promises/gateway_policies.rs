@@ -113,6 +113,7 @@ pub async fn what_they_promise(shop: &Shop, pods: &Pods) {
     eventually(SOON, "each limit is its own", || limits(gateway, &customer)).await;
     program(shop, json!({"policies": {"rateLimit": {"shadowMode": true}}}), 3).await;
     eventually(SOON, "nobody is refused in shadow mode", || in_turn(&first, [200; 3])).await;
+    crate::gateway_admission::a_shared_address_is_reported(shop).await;
     program(shop, json!({"policies": {"rateLimit": null}}), 3).await;
 }
 

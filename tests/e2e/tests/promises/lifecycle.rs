@@ -38,7 +38,7 @@ async fn no_order_is_lost_from_drain_to_resharding() {
         };
         under_load(&shop, 1, Box::pin(work)).await;
     };
-    let spec = json!({"services": null, "postgres": {"orders": {"replicas": 1}, "moves": {"undoWindow": "2m", "maxPause": "3s"}}});
+    let spec = json!({"services": null, "failureDomain": "Zone", "postgres": {"orders": {"replicas": 1}, "moves": {"undoWindow": "2m", "maxPause": "3s"}}});
     minutes(35).with_exclusive_start("lifecycle", spec, test).await;
 }
 

@@ -38,6 +38,17 @@ async fn only_the_backups_of_a_retired_shard_expire(shop: &Shop) {
     pod::run(shop, "tiny-catalog-0-0", &command).await.unwrap();
 }
 
+/// Expiry fails on a damaged ledger, as it would on an object lock.
+async fn a_failed_expiry_is_reported(shop: &Shop) {
+    let uid = shop.get().await.unwrap().metadata.uid.unwrap();
+    let script = r#"echo damaged | shop-sentinel backup pgbackrest repo-put --raw "shards/$0""#;
+    pod::run(shop, "tiny-catalog-0-0", &["sh", "-ec", script, &uid])
+        .await
+        .unwrap();
+    shop.plugin(&["backup", "now"]).await.unwrap();
+    shop.until_condition("Recoverable", "False", &["ExpiryFailed"]).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn a_mistake_is_taken_back() {
@@ -103,6 +114,7 @@ async fn a_mistake_is_taken_back() {
             buy(&customer).await
         );
         assert_eq!(shop.sql("orders", &total).await, "1250");
+        a_failed_expiry_is_reported(&shop).await;
     };
     minutes(20).with_tiny_shop("goes-back", backup::spec(), test).await;
 }

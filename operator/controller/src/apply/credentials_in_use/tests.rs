@@ -85,11 +85,19 @@ fn what_was_not_listed_yet_may_hold_data() {
     }}))
     .expect("a claim");
     cache.put(claims, &object);
-    cache.listed(claims, &HashSet::from([(demo(), "data-demo-orders-0-0".to_owned())]));
+    cache.listed(
+        claims,
+        crate::cache::ALL_NAMESPACES,
+        &HashSet::from([(demo(), "data-demo-orders-0-0".to_owned())]),
+    );
     assert!(
         data_objects(&cache, &demo()).is_err(),
         "StatefulSets are not listed yet"
     );
-    cache.listed(index_of("StatefulSet").expect("in the table"), &HashSet::new());
+    cache.listed(
+        index_of("StatefulSet").expect("in the table"),
+        crate::cache::ALL_NAMESPACES,
+        &HashSet::new(),
+    );
     assert_eq!(data_objects(&cache, &demo()), Ok(vec![claim("postgres", "orders-0")]));
 }

@@ -11,6 +11,7 @@ use kube::{Api, ResourceExt};
 use serde_json::{Value, json};
 use shop_contract::database::{self, ORDERS};
 use shop_plan::certificates::CLIENT;
+use shop_plan::component::postgres::store::ENTRIES;
 use shop_plan::component::storage::{self, ACCESS_KEY, AUTHORITY, SECRET_KEY};
 use shop_plan::{names, quantity};
 use std::collections::BTreeMap;
@@ -53,16 +54,21 @@ impl Source {
         let store = stores.into_iter().find(|it| it.is_object());
         let own = ListParams::default().labels(&format!("{}={}", names::INSTANCE, world.name));
         let claims = ask(Api::namespaced(context.kube.clone(), &world.namespace).list(&own)).await?;
+        let mut copied_store = store.cloned().unwrap_or_default();
+        copied_store["endpoint"] = json!(format!("https://{host}"));
+        copied_store["secretRef"] = json!({"name": NAME});
         let mut spec = json!({
             "audience": {"dailyActiveUsers": "10k"},
             "deletionProtection": false,
             "managedBy": world.status.managed_by,
             "overcommit": world.spec["overcommit"],
+            "defaultCpuLimit": world.spec["defaultCpuLimit"],
+            "podSecurity": world.spec["podSecurity"],
             "pods": pods(&world.spec),
             "networkPolicy": {"gatewayNamespaces": [namespace], "monitoringNamespaces": []},
             "postgres": databases(world, &claims.items)?,
             "restoreFrom": {
-                "store": {"endpoint": format!("https://{host}"), "region": store.map(|it| &it["region"]), "secretRef": {"name": NAME}},
+                "store": copied_store, "parallelism": world.spec["backup"]["parallelism"],
                 "bucket": bucket, "path": format!("/{path}"), "keySecretRef": {"name": NAME}, "point": point, "rehearsal": true,
             },
         });
@@ -134,29 +140,35 @@ async fn keys(
     let secrets = Api::<Secret>::namespaced(context.kube.clone(), &world.namespace);
     let named = |reference: &Value| reference["name"].as_str().unwrap_or_default().to_owned();
     let own = storage::secret_key(&storage::object_name(&world.name), bucket);
-    let mut wanted = vec![(
-        ENCRYPTION_KEY,
-        named(&world.spec["backup"]["keySecretRef"]),
-        ENCRYPTION_KEY,
-    )];
-    match store {
-        Some(store) => {
-            wanted.extend([ACCESS_KEY, SECRET_KEY, AUTHORITY].map(|key| (key, named(&store["secretRef"]), key)))
-        }
-        None => wanted.extend([
-            (SECRET_KEY, own.secret, &*own.key),
-            (AUTHORITY, names::certificate(&world.name, CLIENT), AUTHORITY),
-        ]),
-    }
-    let mut keys = BTreeMap::from([(ACCESS_KEY.to_owned(), ByteString(bucket.into()))]);
-    for (name, secret, key) in wanted {
-        let found = ask(secrets.get(&secret)).await;
-        let found = found.with_context(|| {
+    let read = async |secret: String| {
+        let found = ask(secrets.get(&secret)).await.with_context(|| {
             format!("Secret {secret} must exist and be listed in drills.backupSecrets of the operator's chart")
         })?;
-        let value = found.data.unwrap_or_default().remove(key);
-        anyhow::ensure!(value.is_some() || key == AUTHORITY, "Secret {secret} lacks {key}");
-        keys.extend(value.map(|it| (name.to_owned(), it)));
+        anyhow::Ok(found.data.unwrap_or_default())
+    };
+    let entry = async |secret: String, key: &str| {
+        let value = read(secret.clone()).await?.remove(key);
+        value.with_context(|| format!("Secret {secret} lacks {key}"))
+    };
+    let mut keys = BTreeMap::new();
+    match store.map(|it| &it["secretRef"]) {
+        // The copy uses workload identity too.
+        Some(Value::Null) => {}
+        Some(reference) => {
+            keys = read(named(reference)).await?;
+            keys.retain(|key, _| ENTRIES.contains(&key.as_str()));
+        }
+        None => {
+            keys.insert(ACCESS_KEY.into(), ByteString(bucket.into()));
+            keys.insert(SECRET_KEY.into(), entry(own.secret, &own.key).await?);
+            keys.extend(
+                read(names::certificate(&world.name, CLIENT))
+                    .await?
+                    .remove_entry(AUTHORITY),
+            );
+        }
     }
+    let key = entry(named(&world.spec["backup"]["keySecretRef"]), ENCRYPTION_KEY).await?;
+    keys.insert(ENCRYPTION_KEY.into(), key);
     Ok(keys)
 }

@@ -9,7 +9,7 @@ mod shape;
 use super::PostgresError;
 use serde_json::Value;
 use shop_kit_tls::Tls;
-use shop_plan::component::postgres::{Patroni, READ_ONLY, View};
+use shop_plan::component::postgres::{MEMBER_ZONES, Patroni, READ_ONLY, View};
 use shop_plan::digest::digest_of_json;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -77,7 +77,7 @@ fn settings_of(patch: &Value) -> Vec<String> {
                     .map(|(name, slot)| format!("{} the replication slot {name}", verb(slot))),
             )
         }
-        Value::Object(_) => settings_of(value),
+        Value::Object(_) if name != MEMBER_ZONES => settings_of(value),
         _ => vec![name.clone()],
     };
     patch.as_object().into_iter().flatten().flat_map(names).collect()

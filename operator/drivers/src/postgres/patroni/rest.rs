@@ -3,9 +3,10 @@
 
 use super::{Patroni, PostgresError};
 use crate::cause::innermost;
+use crate::limit;
 use futures::future::{FutureExt, join_all, select_ok};
 use serde_json::{Value, json};
-use shop_kit_tls::{Tls, http_client, scheme};
+use shop_kit_tls::{BodyError, Tls, http_client, read_body, scheme};
 use shop_plan::component::postgres::PATRONI_USER;
 use shop_plan::names::host_port;
 use std::time::Duration;
@@ -152,7 +153,15 @@ async fn send(
     };
     let response = request.send().await.map_err(failed)?;
     let status = response.status();
-    let text = response.text().await.map_err(failed)?;
+    let body = read_body(response, limit::REPORT).await.map_err(|error| match error {
+        BodyError::Transport(error) => failed(error),
+        BodyError::TooLarge(_) => PostgresError::Unreadable {
+            host: host.clone(),
+            action,
+            cause: error.to_string(),
+        },
+    })?;
+    let text = String::from_utf8_lossy(&body).into_owned();
     if status.is_success() {
         return Ok(text);
     }

@@ -11,7 +11,8 @@ use ipnet::IpNet;
 use jiff::SignedDuration;
 use shop_api::ShopDeploymentSpec;
 use shop_api::rule::{
-    A_SECOND_TO_AN_HOUR, BODY_SIZE, NEEDS_A_HOSTNAME, NEEDS_NAMED_ORIGINS, NEEDS_NODE_PORTS, NOT_EVERYBODY,
+    A_SECOND_TO_AN_HOUR, BODY_SIZE, DRAIN_TIME, NEEDS_A_HOSTNAME, NEEDS_LOAD_BALANCER, NEEDS_NAMED_ORIGINS,
+    NEEDS_NODE_PORTS, NOT_EVERYBODY,
 };
 use shop_api::spec::{
     self, Cidr, ExternalTrafficPolicy, GatewayHttp, GatewayLimits, GatewayServiceType, HttpMethod, Role,
@@ -92,6 +93,11 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
         .and_then(|all| all.trusted_proxies.as_deref());
     let is_public = spec.service_type == GatewayServiceType::LoadBalancer;
     let redirects = spec.tls.http.map_or(is_public, |http| http == GatewayHttp::Redirect);
+    check_load_balancer(spec, problems);
+    let is_local = spec.external_traffic_policy == Some(ExternalTrafficPolicy::Local);
+    let drain_time = spec.drain_time.as_ref();
+    let drain_time =
+        drain_time.and_then(|it| service_policy::duration("spec.gateway.drainTime".into(), it, DRAIN_TIME, problems));
     Gateway {
         image: context.image(spec.image.as_ref(), "gateway"),
         replicas: replicas(context, &wish, problems),
@@ -99,7 +105,9 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
         service_type: spec.service_type,
         node_port: spec.node_port,
         ip_family_policy: spec.ip_family_policy,
-        is_local: spec.external_traffic_policy == Some(ExternalTrafficPolicy::Local),
+        is_local,
+        // A load balancer needs several health checks to leave a node whose last gateway has stopped, and to find the next.
+        drain_time: drain_time.unwrap_or(SignedDuration::from_secs(if is_local { 45 } else { 5 })),
         memory,
         hostnames: hostnames(spec, problems),
         redirects: redirects && context.is_encrypted(),
@@ -113,6 +121,28 @@ pub(super) fn validate(context: &Context, problems: &mut Problems) -> Gateway {
         rate_limit: traffic::rate_limit(context.spec, problems),
         max_outbox_events: traffic::max_outbox_events(context.spec, problems),
         policies: traffic::policies(context.spec, problems),
+    }
+}
+
+fn check_load_balancer(spec: &spec::Gateway, problems: &mut Problems) {
+    let has_settings = spec.load_balancer_class.is_some() || spec.load_balancer_source_ranges.is_some();
+    if has_settings && spec.service_type != GatewayServiceType::LoadBalancer {
+        problems.add(
+            "spec.gateway.serviceType",
+            format!("{:?}", spec.service_type),
+            NEEDS_LOAD_BALANCER,
+        );
+    }
+    // Recent API servers refuse a network that has host bits.
+    let is_network = |text: &&String| text.parse::<IpNet>().is_ok_and(|it| it == it.trunc());
+    for range in spec
+        .load_balancer_source_ranges
+        .iter()
+        .flatten()
+        .filter(|it| !is_network(it))
+    {
+        let rule = "must be the first address of a network and its prefix length, such as 10.1.0.0/24";
+        problems.add("spec.gateway.loadBalancerSourceRanges", range, rule);
     }
 }
 

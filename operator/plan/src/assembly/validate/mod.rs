@@ -2,6 +2,7 @@
 //! Repeats what admission checks, because an object may be older than the rules. Looks at nothing but its arguments.
 
 mod all_in_one;
+pub(super) mod cluster;
 mod email;
 mod gateway;
 mod labels;
@@ -32,6 +33,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     check_name(&name, &mut problems);
     check_audience(&shop.spec.audience, &mut problems);
     pods::check(&shop.spec, &mut problems);
+    cluster::check(&shop.spec, &mut problems);
     storefront::check(&shop.spec, &mut problems);
     maintenance::check("spec.maintenanceWindows", &shop.spec.maintenance_windows, &mut problems);
     let has_sold = shop.status.as_ref().is_some_and(ShopDeploymentStatus::has_sold);

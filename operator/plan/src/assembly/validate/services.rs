@@ -159,6 +159,17 @@ pub fn common(context: &Context, name: &str, spec: &spec::Service, sized: Comput
         context.for_peak(name, PODS_AT_PEAK, sized),
     );
     let (resources, _) = compute::resources(context, &format!("{field}.resources"), &spec.resources, sized, problems);
+    if let Some(first) = spec
+        .env_from
+        .first()
+        .filter(|_| shop_contract::service::ALL.iter().any(|it| it.name == name))
+    {
+        problems.add(
+            format!("{field}.envFrom"),
+            &first.secret_ref.name,
+            "is allowed only for a custom service",
+        );
+    }
     for key in spec.env.keys().filter(|key| key.starts_with("SHOP_")) {
         problems.add(
             format!("{field}.env"),

@@ -15,6 +15,10 @@ const NOT_FROM_CLIENTS: [&str; 5] = [
     "x-envoy-original-path",
 ];
 
+/// Azure Application Gateway appends `192.0.2.1:51234`, which Envoy cannot read. This removes the port of the last entry.
+const WITHOUT_PORT: &str =
+    r"%CEL(re.extract(request.headers['x-forwarded-for'], r'^(.*?)(?:(\.\d+):\d+|\[([^\[\]]+)\]:\d+)?$', r'\1\2\3'))%";
+
 /// What the gateway finds out or says itself.
 const OWN: [&str; 7] = [
     edge::FILLS,
@@ -44,11 +48,16 @@ pub fn find(manager: &mut Value, shop: &ValidatedShop) {
         .filter(|_| !cidrs.is_empty())
         .chain(&OWN)
         .chain(&edge::POLICY);
+    let mut mutations = Vec::from_iter(removed.map(|header| json!({"remove": header})));
+    if !cidrs.is_empty() {
+        let header = json!({"key": "x-forwarded-for", "value": WITHOUT_PORT});
+        mutations.push(json!({"append": {"header": header, "append_action": "OVERWRITE_IF_EXISTS"}}));
+    }
     manager["early_header_mutation_extensions"] = json!([{
         "name": "envoy.http.early_header_mutation.header_mutation",
         "typed_config": {
             "@type": format!("{TYPES}.http.early_header_mutation.header_mutation.v3.HeaderMutation"),
-            "mutations": Vec::from_iter(removed.map(|header| json!({"remove": header}))),
+            "mutations": mutations,
         },
     }]);
     if cidrs.is_empty() {

@@ -176,6 +176,8 @@ fn service_spec(owner: &Owner<'_>) -> ServiceSpec {
     }
     ServiceSpec {
         external_traffic_policy: gateway.is_local.then(|| "Local".into()),
+        load_balancer_class: owner.shop.spec.gateway.load_balancer_class.clone(),
+        load_balancer_source_ranges: owner.shop.spec.gateway.load_balancer_source_ranges.clone(),
         type_: Some(kind.into()),
         ip_family_policy: Some(families.into()),
         ..owner.service_spec(Backends::Pods([].into()), ports)

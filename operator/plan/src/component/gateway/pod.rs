@@ -90,10 +90,9 @@ fn environment(owner: &Owner<'_>, made_for: &str) -> Vec<EnvVar> {
     ]
 }
 
-/// For so many seconds a pod that stops still takes connections. A load balancer needs several health checks to leave a node
-/// whose last gateway it was, and to find that of its successor.
+/// For so many seconds a pod that stops still takes connections.
 fn notice(owner: &Owner<'_>) -> u16 {
-    if owner.shop.gateway.is_local { 45 } else { 5 }
+    owner.shop.gateway.drain_time.as_secs_f64().ceil() as u16
 }
 
 /// Each worker thread has its own timers and upstream connections, so a gateway with little to do has only one. A request

@@ -3,7 +3,7 @@
 
 use super::authorization::{ROLE, TOKENS, USER};
 use super::config::{self, filter, fits, not};
-use super::{client_address, cluster, tls};
+use super::{client_address, cluster, telemetry, tls};
 use crate::names;
 use crate::shop::{RateLimit, ValidatedShop};
 use serde_json::{Value, json};
@@ -48,6 +48,10 @@ pub fn apply(manager: &mut Value, shop: &ValidatedShop) {
         let tokens = filters.iter().position(|filter| filter["name"] == TOKENS);
         let at = tokens.map_or(0, |at| at + 1);
         filters.splice(at..at, ours.into_iter().flatten());
+    }
+    if let Some(logs) = manager["access_log"].as_array_mut() {
+        let is_customer = [has(EXEMPT, false), has(SYNTHETIC_HEADER, false)];
+        logs.push(telemetry::count_clients(is_customer));
     }
 }
 

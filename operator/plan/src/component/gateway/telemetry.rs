@@ -123,6 +123,25 @@ pub fn count_degraded() -> Value {
     counter(("shop", "degraded"), is_degraded, &tags)
 }
 
+/// An access log that is the counter `envoy_shop_clients`: a tenth of the requests to which the rate limit applies, by
+/// whether the client's address is private. The agent warns if nearly all are, because these are then a proxy's.
+pub fn count_clients(limited: [Value; 2]) -> Value {
+    let sample = json!({"runtime_filter": {
+        "runtime_key": "shop.clients",
+        "percent_sampled": {"numerator": 10},
+        "use_independent_randomness": true,
+    }});
+    let matchers = limited
+        .into_iter()
+        .chain([config::not(config::fits(":path", super::route::HEALTH))]);
+    let matchers = matchers.map(|header| json!({"header_filter": {"header": header}}));
+    let filter = json!({"and_filter": {"filters": Vec::from_iter([sample].into_iter().chain(matchers))}});
+    let private =
+        r"^(\[::ffff:)?(10|192\.168|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\.|^\[f[cd]";
+    let origin = format!("%CEL(source.address.matches(r'{private}') ? 'private' : 'public')%");
+    counter(("shop", "clients"), filter, &[("origin", &origin)])
+}
+
 fn counter((prefix, name): (&str, &str), filter: Value, tags: &[(&str, &str)]) -> Value {
     let tags = Vec::from_iter(
         tags.iter()

@@ -1,13 +1,15 @@
 //! `spec.backup` and `spec.restoreFrom` as the file and the Secrets that `shop-sentinel backup` reads.
 
+use super::store::ENTRIES;
 use super::{Database, Shard, names, shards};
 use crate::component::fragment::volume::PodVolumes;
-use crate::component::storage::{self, ACCESS_KEY, AUTHORITY, SECRET_KEY};
+use crate::component::storage::{self, ACCESS_KEY, AUTHORITY, external};
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
 use shop_api::backup::Repository;
 use shop_api::spec::ExternalStorage;
 use shop_contract::database::CATALOG;
+use std::collections::BTreeMap;
 
 pub const FILE: &str = "backup.json";
 /// Names of volumes, and their folders in /etc.
@@ -77,12 +79,22 @@ pub fn crontab(written: &Option<String>, default: &str) -> String {
     format!("{} UTC", written.as_deref().unwrap_or(default))
 }
 
-/// The Secret with the keys of the store, and the name of the secret one.
-fn access(shop: &ValidatedShop, repository: &Repository) -> (String, String) {
-    let own = storage::secret_key(&storage::object_name(&shop.name), &repository.bucket);
-    store(shop, repository).map_or((own.secret, own.key), |it| {
-        (it.secret_ref.name.clone(), SECRET_KEY.into())
-    })
+/// The annotations of the members' ServiceAccount.
+pub fn identity(shop: &ValidatedShop) -> BTreeMap<String, String> {
+    external::account_annotations(stores(shop))
+}
+
+pub fn stores(shop: &ValidatedShop) -> impl Iterator<Item = &ExternalStorage> {
+    repositories(shop).filter_map(|(.., it)| store(shop, it))
+}
+
+/// The Secret for the store, and the entries to mount.
+fn credentials(shop: &ValidatedShop, repository: &Repository) -> Option<(String, Vec<String>)> {
+    let Some(store) = store(shop, repository) else {
+        let own = storage::secret_key(&storage::object_name(&shop.name), &repository.bucket);
+        return Some((own.secret, vec![ACCESS_KEY.into(), own.key, AUTHORITY.into()]));
+    };
+    Some((store.secret_ref.as_ref()?.name.clone(), ENTRIES.map(Into::into).into()))
 }
 
 /// A database starts without them. Folders have their names, so that an old pod never uses its keys with new settings.
@@ -91,54 +103,65 @@ pub(super) fn with_secrets(shard: &Shard<'_>, volumes: PodVolumes) -> PodVolumes
     // The servers of a move begin empty.
     repositories(shop)
         .filter(|(name, ..)| *name == BACKUP || shard.database.first == 0)
-        .fold(volumes, |volumes, (name, _, it)| {
-            let (secret, key) = access(shop, it);
-            volumes
-                .optional_secret(
-                    &format!("{name}-store"),
-                    &secret,
-                    &[ACCESS_KEY, &key, AUTHORITY],
-                    &format!("/etc/{name}/store/{secret}"),
-                )
-                .optional_secret(
-                    &format!("{name}-key"),
-                    &it.key_secret_ref.name,
-                    &[ENCRYPTION_KEY],
-                    &format!("/etc/{name}/key/{}", it.key_secret_ref.name),
-                )
+        .fold(volumes, |mut volumes, (name, _, it)| {
+            if let Some((secret, entries)) = credentials(shop, it) {
+                let folder = format!("/etc/{name}/store/{secret}");
+                volumes = volumes.optional_secret(&format!("{name}-store"), &secret, &entries, &folder);
+            }
+            volumes.optional_secret(
+                &format!("{name}-key"),
+                &it.key_secret_ref.name,
+                &[ENCRYPTION_KEY],
+                &format!("/etc/{name}/key/{}", it.key_secret_ref.name),
+            )
         })
 }
 
+/// Transfers mostly wait for the store, so their number is limited by memory and not by CPUs.
+fn processes(shard: &Shard<'_>, repository: &Repository) -> u64 {
+    let by_memory = (shard.database.memory.0 >> 27).clamp(2, 16);
+    let most = (shard.database.memory.0 >> 26).max(2);
+    repository.parallelism.map_or(by_memory, |it| most.min(it.into()))
+}
+
 fn described(shard: &Shard<'_>, name: &str, repository: &Repository) -> Value {
-    let (shop, store) = (shard.shop, store(shard.shop, repository));
-    let (secret, key) = access(shop, repository);
-    let file = |folder, secret: &str, key: &str| {
-        json!([
-            format!("/etc/{name}/{folder}/{secret}/{key}"),
-            format!("key {key} of Secret {secret}")
-        ])
-    };
+    let shop = shard.shop;
+    let secret = credentials(shop, repository)
+        .map(|(secret, _)| secret)
+        .unwrap_or_default();
+    let folder = format!("/etc/{name}/store/{secret}");
+    let entry = |key: &str| json!([format!("{folder}/{key}"), format!("key {key} of Secret {secret}")]);
+    let key = &repository.key_secret_ref.name;
     let mut described = json!({
         "stanza": shard.label(),
         "place": place(shop, repository),
-        "options": {
-            "repo1-s3-endpoint": endpoint(shop, repository),
-            "repo1-s3-region": store.and_then(|it| it.region.as_deref()).unwrap_or(storage::REGION),
-            "repo1-s3-bucket": repository.bucket,
-            "repo1-path": path(shop, repository),
-        },
+        "processes": processes(shard, repository),
         "secrets": {
-            "repo1-s3-key-secret": file("store", &secret, &key),
-            "repo1-cipher-pass": file("key", &repository.key_secret_ref.name, ENCRYPTION_KEY),
+            "repo1-cipher-pass": [format!("/etc/{name}/key/{key}/{ENCRYPTION_KEY}"), format!("key {ENCRYPTION_KEY} of Secret {key}")],
         },
     });
-    if store.is_some() {
-        described["secrets"]["repo1-s3-key"] = file("store", &secret, ACCESS_KEY);
-        described["authorities"] = format!("/etc/{name}/store/{secret}/{AUTHORITY}").into();
+    if let Some(store) = store(shop, repository) {
+        let access = super::store::access(store, &repository.bucket, &folder);
+        described["options"] = json!(access.options);
+        for (option, key) in access.secrets {
+            described["secrets"][option] = entry(key);
+        }
+        if let Some((option, key, implied)) = access.optional {
+            described["optional_secret"] =
+                json!({"option": option, "file": format!("{folder}/{key}"), "implies": implied});
+        }
+        described["authorities"] = format!("{folder}/{AUTHORITY}").into();
     } else {
-        described["options"]["repo1-s3-key"] = json!(repository.bucket);
+        described["options"] = json!({
+            "repo1-s3-endpoint": storage::endpoint(shop),
+            "repo1-s3-region": storage::REGION,
+            "repo1-s3-bucket": repository.bucket,
+            "repo1-s3-key": repository.bucket,
+        });
+        described["secrets"]["repo1-s3-key-secret"] = entry(&storage::secret_key(&secret, &repository.bucket).key);
         described["authorities"] = shop_contract::tls::path(shop_contract::tls::AUTHORITIES).into();
     }
+    described["options"]["repo1-path"] = path(shop, repository).into();
     described
 }
 

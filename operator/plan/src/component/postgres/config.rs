@@ -40,6 +40,9 @@ pub const MONITOR: &str = "monitor";
 /// Who logs in to Patroni's REST interface to change anything. Reading takes no login: probes and scrapes do that.
 pub const PATRONI_USER: &str = "operator";
 
+/// The setting with the zone of each member. The patched Patroni prefers a synchronous standby outside the primary's zone.
+pub const MEMBER_ZONES: &str = "member_zones";
+
 /// The parameter by which transactions do not write unless they ask to.
 pub const READ_ONLY: &str = "default_transaction_read_only";
 /// Percent of a volume that must be free for writes, and that must be free again once they were refused.

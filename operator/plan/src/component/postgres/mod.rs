@@ -25,6 +25,7 @@ pub(crate) mod settings;
 pub mod shards;
 pub(crate) mod size;
 mod slots;
+pub mod store;
 mod tasks;
 #[cfg(test)]
 mod tests;
@@ -40,8 +41,8 @@ use crate::object::{ComponentId, Waiting};
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub use config::{
-    DATA, FOLDER, MONITOR, PATRONI_PORT, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY, ROLE_LABEL, START_SCRIPT,
-    SUPERUSER,
+    DATA, FOLDER, MEMBER_ZONES, MONITOR, PATRONI_PORT, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY, ROLE_LABEL,
+    START_SCRIPT, SUPERUSER,
 };
 pub use credentials::{MONITOR as MONITOR_PASSWORD, PATRONI as PATRONI_PASSWORD};
 pub use engine::Engine;

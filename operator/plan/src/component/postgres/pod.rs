@@ -56,6 +56,7 @@ pub fn pod(shard: &Shard<'_>) -> Pod {
     };
     let pod = Pod::new(spec)
         .with_config_digest(&config::fixed(shard))
+        .with_identity(&backup::identity(shop))
         .with_certificate(shop, &shard.label());
     let mut pod = manager::install(pod, shard);
     pod.annotations.insert(FILES_ANNOTATION.into(), FILE.into());

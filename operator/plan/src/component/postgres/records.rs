@@ -13,6 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The state of a member that a person keeps from starting.
 pub const FENCED: &str = "fenced";
+/// The state of a member whose node has fallen silent.
+pub const NODE_LOST: &str = "node lost";
 /// What sentinels write on the leader lock.
 const FAILOVERS: &str = "shop-operator.io/failovers";
 const TAKEOVER: &str = "shop-operator.io/takeover";
@@ -66,6 +68,9 @@ pub struct Member {
     pub node: Option<String>,
     /// As of the last reports of both, which are seconds apart.
     pub lag_bytes: Option<u64>,
+    /// In the WAL, as of its last report. A lost member keeps it.
+    #[serde(skip)]
+    pub position: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -159,7 +164,7 @@ fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard
         };
         // The last word of its Patroni stays, whatever happens to the pod.
         let state = match told["replication_state"].as_str().or(told["state"].as_str()) {
-            _ if pod::silent_node(pod).is_some() => "node lost",
+            _ if pod::silent_node(pod).is_some() => NODE_LOST,
             _ if pod::is_terminating(pod) => "stopping",
             _ if pod::is_fenced(pod) => FENCED,
             None => "pending",
@@ -174,6 +179,7 @@ fn shard(shop: &str, id: &ShardId, pods: &[Pod], records: &[Endpoints]) -> Shard
             state: state.into(),
             node: pod::node(pod).map(str::to_owned),
             lag_bytes: lag.filter(|_| role != Role::Primary),
+            position: position(pod),
         }
     };
     Shard {

@@ -88,7 +88,7 @@ pub(crate) fn database(
         synchronous: spec.synchronous.unwrap_or(replicas > 0),
         failover: None,
         max_connections: size.max_connections,
-        pooler: pooler(context, size, problems),
+        pooler: pooler(context, &at("pooler.resources"), spec, size, problems),
     }
 }
 
@@ -116,8 +116,9 @@ fn is_parameter(name: &str) -> bool {
     name.starts_with(|first: char| first.is_ascii_lowercase() || first == '_') && name.bytes().all(within)
 }
 
-fn pooler(context: &Context, size: Size, problems: &mut Problems) -> Pooler {
-    let (resources, _) = compute::resources(context, "", &spec::Resources::default(), size.pooler, problems);
+fn pooler(context: &Context, field: &str, spec: &spec::Database, size: Size, problems: &mut Problems) -> Pooler {
+    let written = spec.pooler.clone().unwrap_or_default().resources;
+    let (resources, _) = compute::resources(context, field, &written, size.pooler, problems);
     let share = size.max_connections.saturating_sub(RESERVED) / connections::most_pods(size.poolers);
     Pooler {
         replicas: size.poolers,

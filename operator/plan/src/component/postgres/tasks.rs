@@ -15,6 +15,7 @@ use crate::pod;
 use crate::shop::Bytes;
 use crate::task::SecretRef;
 use crate::volume::Volume;
+use std::collections::BTreeMap;
 
 pub fn add(shard: &Shard<'_>, seen: &Observed, plan: &mut ComponentPlan) {
     if shard.shop.suspend {
@@ -75,12 +76,21 @@ fn settings(shard: &Shard<'_>, members: Vec<Patroni>, seen: &Observed) -> Task {
     if is_short && has_logical_slots && !shard.database.parameters.contains_key(SLOT_LIMIT) {
         config["postgresql"]["parameters"][SLOT_LIMIT] = "128MB".into();
     }
+    config[config::MEMBER_ZONES] = zones(shard, seen);
     Task::EnsureConfig {
         scope: shard.scope(),
         members,
         config,
         found: shard.view(seen).known().map(|view| view.settings.clone()),
     }
+}
+
+/// Patroni keeps the zone of a member that is left out, so a pod that is being replaced changes nothing.
+fn zones(shard: &Shard<'_>, seen: &Observed) -> serde_json::Value {
+    let has_choice = shard.shop.spec.spans_zones() && shard.database.replicas > 1;
+    let pods = pod::of_stateful_set(seen, &shard.scope()).into_iter();
+    let zones = BTreeMap::from_iter(pods.filter_map(|it| Some((pod::name(it), pod::zone(it)?))));
+    serde_json::json!(has_choice.then_some(zones))
 }
 
 /// Postgres does not survive a full volume, so it stops writing before, and until there is room again. Whoever makes

@@ -19,6 +19,9 @@ use shop_contract::port::{RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_METRICS};
 const PROGRAM: &str = "/usr/sbin/rabbitmq-server";
 /// Where RabbitMQ keeps everything it writes: its home.
 const DATA: &str = "/var/lib/rabbitmq";
+/// Container runtimes allow between a thousand and a billion. Erlang would size its port table by that limit, which takes
+/// up to 1.6 GB.
+const OPEN_FILES: u32 = 65_536;
 const NODES: &str = "NODES";
 const CONFIG: &str = "/etc/shop/rabbitmq";
 
@@ -56,6 +59,7 @@ const CHANGE_COOKIE: &str = r#"rabbitmqctl eval "erlang:set_cookie(binary_to_ato
 /// Puts the cookie where only its owner reads it. A node without data first learns whether it founds the cluster or
 /// whom it joins; meanwhile it answers at the port between nodes, so that it is not killed for waiting.
 const START_SCRIPT: &str = r#"trap 'exit 143' TERM
+ulimit -Sn "$ERL_MAX_PORTS" 2> /dev/null || ulimit -Sn "$(ulimit -Hn)"
 . "$RABBITMQ_CONF_ENV_FILE"
 install -m 0400 "$COOKIE_FILE" "$HOME/.erlang.cookie"
 own=${RABBITMQ_NODENAME#*@}
@@ -134,6 +138,7 @@ fn environment(owner: &Owner<'_>) -> Vec<EnvVar> {
             value: None,
             value_from: Some(hosts),
         },
+        env::plain("ERL_MAX_PORTS", OPEN_FILES.to_string()),
         env::plain("MEMBERSHIP", MEMBERSHIP),
         env::plain("COOKIE_FILE", passwords::path(ERLANG_COOKIE)),
         env::plain(

@@ -1,6 +1,6 @@
 //! Redis as the rest of the operator sees it.
 
-use super::tasks::{server, shape};
+use super::tasks::{server_to_pair, shape};
 use super::{Cluster, View};
 use super::{MONITOR_PASSWORD, NAME, PASSWORD, USER, object_name, password};
 use crate::component::fragment::env::{plain, secret};
@@ -65,7 +65,7 @@ impl contract::Engine for Engine {
     }
 
     fn target(&self, shop: &str, stateful_set: &str, pods: &[&Pod], seen: &Observed) -> Option<Target> {
-        let servers: Vec<_> = pods.iter().filter_map(|pod| server(pod)).collect();
+        let servers: Vec<_> = pods.iter().filter_map(|pod| server_to_pair(pod, seen)).collect();
         let count = existing_replicas(seen, stateful_set).or(u32::try_from(servers.len()).ok())?;
         let shards = ImmutableShape::of(seen).ok()?.get(stateful_set, |shape| shape.shards)?;
         Some(Target::Redis(Cluster {

@@ -8,6 +8,7 @@ use crate::observed::{Observed, Seen};
 use crate::passwords::Step;
 use crate::pod;
 use crate::shop::ValidatedShop;
+use crate::topology::zones;
 use k8s_openapi::api::core::v1::Pod;
 use shop_contract::port::REDIS;
 
@@ -39,7 +40,7 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, servers: u32) -> Result<Optio
     Ok(Some(Task::Ensure {
         stateful_set: super::object_name(&shop.name),
         cluster: Cluster {
-            servers: staying.filter_map(server).collect(),
+            servers: staying.filter_map(|pod| server_to_pair(pod, seen)).collect(),
             shape: shape(shop.datastores.redis.shards, servers),
             password: password(&shop.name),
         },
@@ -86,5 +87,13 @@ pub fn server(pod: &Pod) -> Option<Server> {
         ip: pod::ip(pod)?.to_owned(),
         port: REDIS,
         node: pod::node(pod).unwrap_or_default().to_owned(),
+    })
+}
+
+/// The driver keeps a primary and its replicas in different failure domains.
+pub fn server_to_pair(pod: &Pod, seen: &Observed) -> Option<Server> {
+    Some(Server {
+        node: zones::domain(pod, seen).unwrap_or_default().to_owned(),
+        ..server(pod)?
     })
 }

@@ -13,7 +13,7 @@ pub fn objects(program: &Program<'_>, component: ComponentId) -> Vec<Object> {
         name: program.label(),
     };
     let name = program.object();
-    let mut objects = vec![owner.account(&name)];
+    let mut objects = vec![owner.annotated_account(&name, pod::identity(program))];
     if program.worker.is_none() {
         objects.push(owner.service(
             &name,

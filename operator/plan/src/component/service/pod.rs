@@ -7,14 +7,17 @@ use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::security;
 use crate::component::fragment::volume::PodVolumes;
+use crate::component::storage::external;
 use crate::component::workload::Pod;
 use crate::names;
 use crate::names::ALL_IN_ONE;
 use crate::topology::placement;
-use k8s_openapi::api::core::v1::{Container, PodSpec};
+use k8s_openapi::api::core::v1::{Container, EnvFromSource, PodSpec, SecretEnvSource};
+use shop_api::spec::EnvFrom;
 use shop_contract::port::SERVICE_ADMIN;
 use shop_contract::service::Uses;
 use shop_contract::{probe, shard_map};
+use std::collections::BTreeMap;
 
 /// The verb of a built-in service's program that serves its API.
 const SERVE: &str = "serve";
@@ -32,7 +35,9 @@ pub fn pod(program: &Program<'_>, owner: &Owner<'_>) -> Pod {
         ..placement::stateless(&owner.selector())
     };
     let (shop, service) = (program.shop, program.service);
-    let pod = Pod::new(spec).with_certificate(shop, if service.has_tls { &service.name } else { CLIENT });
+    let pod = Pod::new(spec)
+        .with_identity(&identity(program))
+        .with_certificate(shop, if service.has_tls { &service.name } else { CLIENT });
     match service.built_in {
         Some(_) => pod.replaced_with_passwords(shop, &program.object()),
         None => pod,
@@ -82,11 +87,31 @@ fn container(program: &Program<'_>, volumes: &PodVolumes) -> Container {
         liveness_probe: Some(live(&is_live)),
         image: Some(program.service.image.clone()),
         env: Some(environment::environment(program)),
+        env_from: secrets(program),
         resources: Some(program.service.resources.clone()),
         security_context: Some(security::container()),
         volume_mounts: Some(volumes.mounts.clone()),
         ..Container::default()
     }
+}
+
+fn secrets(program: &Program<'_>) -> Option<Vec<EnvFromSource>> {
+    let source = |from: &EnvFrom| EnvFromSource {
+        secret_ref: Some(SecretEnvSource {
+            name: from.secret_ref.name.clone(),
+            optional: None,
+        }),
+        ..EnvFromSource::default()
+    };
+    let written = &program.shop.spec.services.get(&program.service.name)?.env_from;
+    (!written.is_empty()).then(|| written.iter().map(source).collect())
+}
+
+/// The annotations of its ServiceAccount.
+pub fn identity(program: &Program<'_>) -> BTreeMap<String, String> {
+    let storage = program.shop.spec.storage.as_ref();
+    let storage = storage.filter(|it| it.picture_bucket.is_some() && uses(program, Uses::Pictures));
+    external::account_annotations(storage.and_then(|it| it.external.as_ref()))
 }
 
 /// `serve order`; one process for all services names none. A custom service gets no arguments.

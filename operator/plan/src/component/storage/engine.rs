@@ -51,6 +51,7 @@ impl contract::Engine for Engine {
         Some(Target::Storage(Store {
             endpoint,
             region: REGION.into(),
+            is_virtual_host: false,
             buckets: spec.buckets.clone(),
             keys,
         }))

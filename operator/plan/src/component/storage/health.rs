@@ -25,7 +25,9 @@ pub fn health(shop: &ValidatedShop, settings: &Settings, seen: &Observed) -> Hea
 }
 
 fn buckets(shop: &ValidatedShop, settings: &Settings, seen: &Observed) -> (State, String) {
-    let task = task(shop, settings);
+    let Some(task) = task(shop, settings) else {
+        return (State::Ready, String::new());
+    };
     if let Some(failure) = seen.failure_of(&task) {
         return (State::Unavailable, failure.into());
     }

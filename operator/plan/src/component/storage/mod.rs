@@ -3,6 +3,7 @@
 
 mod client;
 mod engine;
+pub mod external;
 mod health;
 mod pod;
 mod settings;

@@ -5,7 +5,7 @@ use super::{Server, Settings};
 use crate::shop::Bytes;
 use crate::topology::sizing::{GI, Tier, compute};
 use crate::validation::{self, Context, Problems};
-use shop_api::spec::{ExternalStorage, ObjectStorage};
+use shop_api::spec::{AddressingStyle, ObjectStorage};
 
 /// What most stores call their only region.
 pub const REGION: &str = "us-east-1";
@@ -25,16 +25,14 @@ pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Set
             region: REGION.into(),
             server: own_server(context, spec, problems),
         },
-        Some(ExternalStorage {
-            endpoint,
-            region,
-            secret_ref,
-        }) => Settings {
+        Some(store) => Settings {
             buckets,
-            region: region.clone().unwrap_or_else(|| REGION.into()),
+            region: super::external::region(store).into(),
             server: Server::External {
-                endpoint: endpoint.clone(),
-                secret: secret_ref.name.clone(),
+                endpoint: store.endpoint.clone(),
+                secret: store.secret_ref.as_ref().map(|it| it.name.clone()),
+                is_virtual_host: store.addressing_style == Some(AddressingStyle::VirtualHost),
+                has_workload_identity: store.workload_identity.is_some(),
             },
         },
     })

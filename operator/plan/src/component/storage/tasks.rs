@@ -22,11 +22,11 @@ pub fn plan(shop: &ValidatedShop, settings: &Settings, seen: &Observed) -> Resul
         }
     }
     let missing = view(shop, seen).known().is_some_and(|view| !view.missing.is_empty());
-    let task = task(shop, settings);
-    Ok(if missing { Some(task) } else { seen.due(task) })
+    Ok(task(shop, settings).and_then(|task| if missing { Some(task) } else { seen.due(task) }))
 }
 
-pub fn task(shop: &ValidatedShop, settings: &Settings) -> crate::Task {
+/// `None` if only the pods that use the store have credentials for it.
+pub fn task(shop: &ValidatedShop, settings: &Settings) -> Option<crate::Task> {
     let Settings {
         buckets,
         region,
@@ -38,15 +38,30 @@ pub fn task(shop: &ValidatedShop, settings: &Settings) -> crate::Task {
             &names::host(&shop.namespace, &object_name(&shop.name)),
             shop.is_encrypted,
         ),
-        Server::External { endpoint, secret } => (endpoint.clone(), Keys::External { secret: secret.clone() }),
+        Server::External {
+            endpoint,
+            secret,
+            has_workload_identity,
+            ..
+        } => {
+            let secret = secret.clone().filter(|_| !has_workload_identity)?;
+            (endpoint.clone(), Keys::External { secret })
+        }
     };
-    Task::EnsureBuckets(Store {
+    let store = Store {
         endpoint,
         region: region.clone(),
+        is_virtual_host: matches!(
+            server,
+            Server::External {
+                is_virtual_host: true,
+                ..
+            }
+        ),
         buckets: buckets.clone(),
         keys,
-    })
-    .into()
+    };
+    Some(Task::EnsureBuckets(store).into())
 }
 
 /// The endpoint and keys of the shop's own server, asked at a name or an IP.

@@ -48,7 +48,7 @@ fn running(shop: &ValidatedShop) -> Observed {
 }
 
 fn done(shop: &ValidatedShop, seen: &mut Observed, result: Result<(), &str>) {
-    let task = super::tasks::task(shop, &settings(shop));
+    let task = super::tasks::task(shop, &settings(shop)).expect("the operator has credentials");
     let outcome = TaskOutcome {
         succeeded: result.is_ok(),
         message: result.err().unwrap_or_default().into(),

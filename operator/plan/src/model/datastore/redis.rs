@@ -29,7 +29,7 @@ pub struct Server {
     /// The address the others reach it by, an IP. Its cluster bus is at `port` + 10000.
     pub ip: String,
     pub port: u16,
-    /// The machine it runs on; a primary and its replica share one only when there is no other way.
+    /// Its node, or its zone if the shop spans zones. A primary and its replica share one only when there is no other way.
     pub node: String,
 }
 

@@ -14,6 +14,8 @@ pub struct Store {
     /// `https://demo-storage.default.svc:7070`.
     pub endpoint: String,
     pub region: String,
+    /// Requests name the bucket in the host name instead of the path.
+    pub is_virtual_host: bool,
     pub buckets: Vec<String>,
     pub keys: Keys,
 }
@@ -80,8 +82,14 @@ pub enum Server {
         volume: Storage,
         resources: ResourceRequirements,
     },
-    /// `secret` is the user's own.
-    External { endpoint: String, secret: String },
+    External {
+        endpoint: String,
+        /// The user's own.
+        secret: Option<String>,
+        is_virtual_host: bool,
+        /// The operator has no credentials then.
+        has_workload_identity: bool,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,3 +3,4 @@
 pub mod connections;
 pub mod placement;
 pub mod sizing;
+pub mod zones;

@@ -1,6 +1,7 @@
 //! Where pods go: apart from their like, and to the nodes the user wishes. Out: the rest of a pod's spec.
 //! See docs/decisions/scheduling.md.
 
+use crate::names::ZONE_LABEL;
 use crate::observed::Observed;
 use crate::pod;
 use k8s_openapi::api::core::v1::{
@@ -12,7 +13,6 @@ use shop_api::spec::Pods;
 use std::collections::BTreeMap;
 
 const HOST: &str = "kubernetes.io/hostname";
-const ZONE: &str = "topology.kubernetes.io/zone";
 /// Tells the pods of one version of a Deployment from those it replaces.
 const VERSION: &str = "pod-template-hash";
 /// So many members of a datastore have a node each.
@@ -40,6 +40,18 @@ pub fn stateless(selector: &BTreeMap<String, String>) -> PodSpec {
         affinity: Some(anti_affinity(selector)),
         tolerations: Some(lost.into()),
         ..PodSpec::default()
+    }
+}
+
+/// For the same pods with `spec.failureDomain: Zone`. The nodes of a lost zone are tainted and do not count, so that its
+/// pods can be replaced in the other zones.
+pub fn stateless_over_zones(selector: &BTreeMap<String, String>) -> TopologySpreadConstraint {
+    TopologySpreadConstraint {
+        topology_key: ZONE_LABEL.into(),
+        // While only one zone has nodes, the second pod waits, and an autoscaler adds a node in another.
+        min_domains: Some(2),
+        match_label_keys: Some(vec![VERSION.into()]),
+        ..spread(labels(selector), "DoNotSchedule")
     }
 }
 
@@ -149,7 +161,7 @@ fn anti_affinity(selector: &BTreeMap<String, String>) -> Affinity {
     };
     Affinity {
         pod_anti_affinity: Some(PodAntiAffinity {
-            preferred_during_scheduling_ignored_during_execution: Some(vec![preferred(HOST), preferred(ZONE)]),
+            preferred_during_scheduling_ignored_during_execution: Some(vec![preferred(HOST), preferred(ZONE_LABEL)]),
             ..PodAntiAffinity::default()
         }),
         ..Affinity::default()

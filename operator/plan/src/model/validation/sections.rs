@@ -41,6 +41,9 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
     let ShopDeploymentSpec {
         audience: _,
         overcommit: _,
+        default_cpu_limit: _,
+        failure_domain: _,
+        pod_security: _,
         pods,
         service_metadata,
         postgres,

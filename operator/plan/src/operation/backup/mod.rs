@@ -198,6 +198,14 @@ pub fn verdict<'a>(
     if let Some((point, why)) = rehearsal.and_then(|it| Some((&it.point, it.failure.as_ref()?))) {
         return no("RehearsalFailed", &format!("{point} could not be restored: {why}"));
     }
+    let unexpired = |it| Some((it, report(it, seen)?.expiry_problem.as_ref()?));
+    if let Some((shard, why)) = shards.iter().find_map(unexpired) {
+        let why = format!(
+            "{}: backups older than spec.backup.retentionDays cannot be deleted: {why}",
+            shard.words()
+        );
+        return no("ExpiryFailed", &why);
+    }
     if is_inside(&settings::endpoint(shop, &backup.repository)) {
         return no(
             "StoreInCluster",

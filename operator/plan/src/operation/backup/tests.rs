@@ -60,6 +60,8 @@ fn a_shop_is_recoverable_with_a_fresh_point_and_both_store_and_key_elsewhere() {
             (Some(("StoreFull".into(), "".into())), false)),
         ("StoreFull".into(), false)
     );
+    let unexpired = told(&spec, |it| it.expiry_problem = Some("the store refuses".into()));
+    assert_eq!(unexpired, ("ExpiryFailed".into(), true));
     assert_eq!(told(&spec.replace("true", "false"), |_| {}).0, "KeyOnlyInCluster");
     let own = format!(
         "{}\nstorage: {{buckets: [copies]}}",

@@ -3,7 +3,7 @@
 use super::{creation, has_primary, shards};
 use crate::arbiter::{Operation, Stage};
 use crate::component::postgres::Shard;
-use crate::component::postgres::backup::{crontab, endpoint, path, place, repositories};
+use crate::component::postgres::backup::{crontab, endpoint, identity, path, place, repositories, stores};
 use crate::component::{kafka, postgres, rabbitmq, redis};
 use crate::names::COMPONENT;
 use crate::observed::Observed;
@@ -31,7 +31,9 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
         } else if !endpoint(shop, it).starts_with("https://") {
             problems.add(format!("{field}.store"), endpoint(shop, it), "must use HTTPS");
         }
+        problems.between(&format!("{field}.parallelism"), it.parallelism, 1, (1, 64));
     }
+    check_identities(shop, problems);
     let reaches_out = shop.spec.email.is_some() || shop.spec.payment.is_some() || !shop.spec.webhooks.is_empty();
     if reaches_out && shop.spec.restore_from.as_ref().is_some_and(|it| it.rehearsal) {
         problems.add(
@@ -93,6 +95,21 @@ pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
         problems.add("spec.backup.restoreTo", point, rule);
     }
     problems.between("spec.backup.retentionDays", backup.retention_days, 1, (1, 90));
+}
+
+/// The databases have one ServiceAccount for both stores.
+fn check_identities(shop: &ValidatedShop, problems: &mut Problems) {
+    let merged = identity(shop);
+    let identities = stores(shop).filter_map(|it| it.workload_identity.as_ref());
+    let mut annotations = identities.flat_map(|it| &it.service_account_annotations);
+    if let Some((key, _)) = annotations.find(|(key, value)| merged.get(*key) != Some(value)) {
+        let rule = "must have the same value for spec.backup, because the databases have one ServiceAccount";
+        problems.add(
+            "spec.restoreFrom.store.workloadIdentity.serviceAccountAnnotations",
+            key,
+            rule,
+        );
+    }
 }
 
 /// All databases begin at the same point, or all empty.

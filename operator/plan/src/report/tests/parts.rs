@@ -5,6 +5,8 @@ use crate::fixtures::{evicted, shop_of, stranded, without_image};
 use k8s_openapi::api::core::v1::Pod;
 use serde_json::json;
 
+const SURVIVES: &str = "the shop survives the loss of any one node";
+
 /// A plan in which one component does not do well.
 fn with(id: &str, state: State, message: &str) -> Plan {
     let mut plan = plan(State::Ready);
@@ -296,10 +298,10 @@ fn redundant_wants_what_an_order_passes_on_more_than_one_node() {
         );
         assert_eq!(
             with(component, part, &["a", "a", "b"]) + &with(component, part, &["a"]),
-            ""
+            SURVIVES.repeat(2)
         );
     }
-    assert_eq!(with("service", "recommendation", &["a", "a"]), "");
+    assert_eq!(with("service", "recommendation", &["a", "a"]), SURVIVES);
 }
 
 #[test]
@@ -317,7 +319,7 @@ fn redundant_wants_a_majority_of_brokers_without_any_one_node() {
         let shop = after(ready_shop(), &plan(State::Ready), &seen, 60);
         find(&shop, "Redundant").message.clone()
     };
-    assert_eq!(with(&["a", "b", "c"]), "");
+    assert_eq!(with(&["a", "b", "c"]), SURVIVES);
     assert_eq!(with(&["a", "b"]), "rabbitmq would have no majority without a");
     assert_eq!(with(&["a", "b", "b"]), "rabbitmq would have no majority without b");
 }

@@ -13,6 +13,8 @@ pub struct Report {
     pub is_continuous: bool,
     /// Reason and message.
     pub problem: Option<(String, String)>,
+    /// Why expired backups are not deleted. It does not affect new ones.
+    pub expiry_problem: Option<String>,
     pub last_backup: Option<String>,
     pub oldest_point: Option<String>,
     pub newest_point: Option<String>,

@@ -86,6 +86,7 @@ pub const ALL: &[Case] = &[
     action("dependencyDown", &["redis", "rabbitmq"]),
     action("nodeCut", &["orders"]),
     action("nodeKill", &["orders"]),
+    Case { before: Some("across-zones"), ..action("zoneLoss", &["orders", "catalog"]) },
     Case { components: &["gateway"], ..control("patient", PATIENT, "^Passed") },
     control("bound-too-tight", "{target: {duration: 5s}, hypothesis: {recoveryTime: 100ms}}", r"^Failed: no .*\(bound 0.1 s\)"),
     Case { components: &["gateway"], meanwhile: Script("drill-order-deleted", 0), ..control("order-deleted", "{}", "^Failed: acknowledged orders lost: 1") },
