@@ -28,6 +28,7 @@ pub mod kube;
 pub mod owner;
 pub mod place;
 pub mod process;
+pub mod release;
 pub mod screen;
 pub mod shop;
 pub mod supervisor;

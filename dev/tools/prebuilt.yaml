@@ -1,5 +1,6 @@
-# The programs of the embedded cluster that are downloaded, for x86-64. Each checksum is the one in the archive's index:
-# repodata.json at conda-forge, Packages at Debian. `programs` maps a tool's name to its path in the package.
+# The programs of the embedded cluster and of a release that are downloaded, for x86-64. Each checksum is the one in the
+# archive's index: repodata.json at conda-forge, Packages at Debian. `programs` maps a tool's name to its path in the
+# package.
 - archive: conda-forge
   file: linux-64/kubernetes-client-1.34.3-h6950dcc_0.conda
   version: "1.34.3"
@@ -56,3 +57,13 @@
   version: "3.5.16"
   sha256: 0875921bb0d023f2af9b8e15cdfbe417a03e65731345fb832c40f9c2dd72967b
   programs: {etcd: usr/bin/etcd}
+- archive: conda-forge
+  file: linux-64/cosign-3.0.4-ha1ccbab_0.conda
+  version: "3.0.4"
+  sha256: 047e710de2ebe65c847d811f9f9d8cc39fec1ecca160ef2d38522bd5e825793b
+  programs: {cosign: bin/cosign}
+- archive: conda-forge
+  file: linux-64/syft-1.44.0-hfc2019e_0.conda
+  version: "1.44.0"
+  sha256: 52dd0df33a38f6c4d226431bba6da36e6af9a7ed85d1f30c6909bb307bca5f90
+  programs: {syft: bin/syft}

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use clap::{CommandFactory, Parser, Subcommand};
 
 use shop_dev::place::Place;
-use shop_dev::verbs::{self, dashboards, down, images as images_verb, node, seed, status, up};
+use shop_dev::verbs::{self, dashboards, down, images as images_verb, node, release, seed, status, up};
 use shop_dev::{choice, failure, process, screen, supervisor};
 use shop_test_runner::commands::{bench, browser, fault, fleet, fuzz, load, overhead};
 use shop_test_runner::{soak, suite};
@@ -37,6 +37,8 @@ enum Verb {
     Dashboards(dashboards::Dashboards),
     /// Build all images and push them to the embedded registry
     Images(images_verb::Images),
+    /// Publish a release: signed images and charts in a registry, and a manifest, the plugin and SBOMs in a folder
+    Release(release::Release),
     /// Run every check: format, lints, tests, charts, cluster, end to end
     Test(suite::Test),
     /// Run soak tests in seeded rounds: load with random faults, an audit, and the long end-to-end tests
@@ -96,6 +98,7 @@ fn run(cli: &Cli) -> anyhow::Result<()> {
         Verb::Env => verbs::env::run(&place),
         Verb::Dashboards(flags) => dashboards::run(&place, flags),
         Verb::Images(flags) => images_verb::run(&place, flags),
+        Verb::Release(flags) => release::run(&place, flags),
         Verb::Test(flags) => suite::run(&place, flags, std::env::var("CI").is_ok_and(|ci| ci == "true")),
         Verb::Soak(flags) => soak::run(&place, flags),
         Verb::Seed(flags) => seed::run(&place, flags),

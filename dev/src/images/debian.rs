@@ -17,6 +17,9 @@ pub const NAME: &str = "debian:trixie-slim";
 pub const RELEASE: &str = "trixie";
 pub const KEYRING: &str = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
+/// The file that records the last [refresh](super::refresh) of the base.
+pub(super) const UPGRADED: &str = "base-upgraded";
+
 /// What the published slim image leaves out as well.
 const LEFT_OUT: &[&str] = &[
     "path-exclude=/usr/share/doc/*",
@@ -44,6 +47,7 @@ pub(super) fn ensure(builder: &Builder, work: &Path, log: &Path) -> Result<()> {
     let folder = tempfile::Builder::new().prefix("base-").tempdir_in(work)?;
     let archive = folder.path().join("trixie.tar");
     super::retry_once(log, || command::logged(mmdebstrap().arg(RELEASE).arg(&archive), log))?;
+    let _ = std::fs::remove_file(work.join(UPGRADED));
     builder.import(&archive, &builder.base_reference(), log)?;
     std::fs::write(&mark, wanted)?;
     Ok(())

@@ -7,6 +7,7 @@ mod builder;
 pub mod debian;
 pub mod program;
 mod recipe;
+pub mod refresh;
 mod registry;
 pub mod release;
 mod source;
@@ -57,6 +58,11 @@ struct Item {
 /// All images' names.
 pub fn names() -> impl Iterator<Item = &'static str> {
     recipe::ALL.iter().map(|recipe| recipe.name)
+}
+
+/// The same, and those that are built on request.
+pub fn wanted_names() -> impl Iterator<Item = &'static str> {
+    recipe::wanted().map(|recipe| recipe.name)
 }
 
 /// A program of the workspace for this machine: compiled with all others, unless it is there already.
@@ -200,6 +206,9 @@ fn without_cargo(request: &Request<'_>, builder: &Builder, work: &Path, items: &
     (request.progress)("base");
     debian::ensure(builder, work, request.log).context("cannot build the base image")?;
     let place = request.place;
+    if let Some(requested) = refresh::requested(&place.checkout)? {
+        refresh::upgrade_base(builder, work, &requested, request.log).context("cannot upgrade the base image")?;
+    }
     for item in items {
         let Content::Module(wanted) = item.recipe.content else {
             one(request, builder, item, &item.recipe.context(&place.checkout))?;

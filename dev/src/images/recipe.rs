@@ -146,6 +146,9 @@ impl Recipe {
         hash.text(GENERATION)
             .text(std::env::consts::ARCH)
             .text(debian::recipe_text().as_str());
+        if let Some(requested) = super::refresh::requested(checkout)? {
+            hash.text(&requested);
+        }
         hash.text(program_key.unwrap_or("no program"));
         hash.tree(&self.context(checkout))?;
         if matches!(self.content, Content::Module(_)) {

@@ -19,7 +19,7 @@ use crate::wait::{self, Look};
 
 pub const NAMESPACE: &str = "shop-system";
 pub const RELEASE: &str = "shop-operator";
-const CRDS: &str = "shop-operator-crds";
+pub const CRDS: &str = "shop-operator-crds";
 const ALL_ACTIONS: &str =
     "{podKill,switchover,processHang,diskHang,slowNetwork,dependencyDown,nodeCut,nodeKill,zoneLoss,restore,move}";
 /// The Secrets that a restore drill may read: the demo's key, and those that the manual tells users to create.

@@ -8,6 +8,7 @@ pub mod node;
 mod prebuilt;
 pub mod python;
 pub mod servers;
+pub mod supply_chain;
 pub mod viewer;
 pub mod web;
 

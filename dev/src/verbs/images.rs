@@ -16,18 +16,19 @@ pub struct Images {
     /// Write the image references to this file, as values for the shop-operator Helm chart
     #[arg(long)]
     pub values: Option<PathBuf>,
+    /// Rebuild all images with the latest security updates, under new tags; commit images/refreshed afterwards
+    #[arg(long)]
+    pub refresh: bool,
 }
 
 pub fn run(place: &Place, flags: &Images) -> Result<()> {
     let embedded = crate::owner::running(place).is_ok();
     let own = crate::cluster::address::REGISTRY;
     let registry = flags.registry.as_deref().or(embedded.then_some(own));
-    let build = if registry == Some(own) {
-        place.build
-    } else {
-        Build::Release
-    };
-    let place = &Place { build, ..place.clone() };
+    let place = &for_registry(place, registry);
+    if flags.refresh {
+        images::refresh::request(&place.checkout)?;
+    }
     let built = Screen::new(1).step("images", |step| {
         let built = self::build(place, registry, &[], &|text| step.say(text))?;
         let text = format!("{} images, {}", built.references.len(), screen::size(built.bytes));
@@ -43,16 +44,29 @@ pub fn run(place: &Place, flags: &Images) -> Result<()> {
     Ok(())
 }
 
+/// Only the embedded registry gets binaries that are not optimised.
+pub fn for_registry(place: &Place, registry: Option<&str>) -> Place {
+    let build = match registry == Some(crate::cluster::address::REGISTRY) {
+        true => place.build,
+        false => Build::Release,
+    };
+    Place { build, ..place.clone() }
+}
+
+/// It is the only one that is reached without TLS.
+pub fn is_embedded(registry: &str) -> bool {
+    registry.split('/').next() == Some(crate::cluster::address::REGISTRY)
+}
+
 /// The log starts anew, so that its end belongs to this run.
 pub fn build(place: &Place, registry: Option<&str>, skipped: &[&str], progress: &dyn Fn(&str)) -> Result<Built> {
     let log = place.log("images");
     let _ = std::fs::remove_file(&log);
-    let own = crate::cluster::address::REGISTRY;
     let request = Request {
         place,
         registry,
         skipped,
-        plain_http: registry.is_some_and(|registry| registry == own || registry.starts_with(&format!("{own}/"))),
+        plain_http: registry.is_some_and(is_embedded),
         log: &log,
         progress,
     };

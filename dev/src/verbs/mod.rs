@@ -5,6 +5,7 @@ pub mod down;
 pub mod env;
 pub mod images;
 pub mod node;
+pub mod release;
 pub mod seed;
 pub mod status;
 pub mod up;

@@ -12,6 +12,7 @@ mod fault;
 mod lint;
 mod node_socket;
 mod outcome;
+mod release;
 mod schemathesis;
 pub mod soak;
 mod stores;

@@ -5,7 +5,7 @@ use clap::builder::PossibleValuesParser;
 
 use super::soak::{self, RoundKind};
 use super::tally::Tally;
-use super::{cargo, charts, lint, wreck};
+use super::{cargo, charts, lint, release, wreck};
 use crate::commands::{browser, fuzz};
 use shop_dev::choice::{self, Choice};
 use shop_dev::dashboards;
@@ -28,8 +28,9 @@ const WITHOUT_CLUSTER: [&str; 8] = [
     "dashboards",
     "storefront",
 ];
-const ON_CLUSTER: [&str; 12] = [
+const ON_CLUSTER: [&str; 13] = [
     "cluster",
+    "release",
     "tiny-shops",
     "demo-shop",
     "browser",
@@ -98,7 +99,7 @@ fn choose(is_fast: bool, named: &[String]) -> Vec<&'static str> {
     let is_needed = |step: &&str| match *step {
         "compile" => ["tests", "api-server", "tiny-shops", "end-to-end"].iter().any(is_named),
         "cluster" => ON_CLUSTER.iter().any(is_named),
-        "demo-shop" => ON_CLUSTER[3..].iter().any(is_named),
+        "demo-shop" => ON_CLUSTER[4..].iter().any(is_named),
         _ => false,
     };
     let all = WITHOUT_CLUSTER
@@ -168,6 +169,7 @@ impl Run<'_> {
             ))
         });
         let Some(platform) = platform else { return };
+        self.step("release", |step| release::check(place, step));
         // First: the demo shop at rest takes most of two slow cores, and beside it every start takes several times as long.
         self.step("tiny-shops", |step| cargo::on_tiny_shops(place, step, &self.tally));
         let opened = self.step("demo-shop", |step| {
@@ -245,6 +247,7 @@ mod tests {
         let named = |name: &str| choose(false, &[name.to_owned()]);
         assert_eq!(named("charts"), ["charts"]);
         assert_eq!(named("tiny-shops"), ["compile", "cluster", "tiny-shops"]);
+        assert_eq!(named("release"), ["cluster", "release"]);
         assert_eq!(named("failover"), ["cluster", "demo-shop", "failover"]);
         assert_eq!(choose(true, &[]), WITHOUT_CLUSTER);
         assert_eq!(choose(false, &[]), [&WITHOUT_CLUSTER[..], &ON_CLUSTER].concat());

@@ -95,7 +95,13 @@ pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
         let failure = Failure::new("the linters found problems in new files");
         return Err(findings.into_iter().fold(failure, Failure::detail).into());
     }
-    let summary = format!("{} new files, {} bad examples rejected", sources.len(), EXAMPLES.len());
+    step.say("licences");
+    let (files, examples, licences) = (
+        sources.len(),
+        EXAMPLES.len(),
+        shop_dev::release::licences::check(place)?,
+    );
+    let summary = format!("{files} new files, {examples} bad examples rejected, {licences} licences");
     Ok(((), summary))
 }
 
