@@ -35,6 +35,9 @@ allowedImages: ["*"]
 # The names of the cert-manager issuers that a ShopDeployment may use, in the same format as `allowedImages`. The list
 # applies to every kind except `Issuer`, which belongs to the shop's own namespace.
 allowedClusterIssuers: ["*"]
+# The endpoints of the external datastores that a ShopDeployment may name, in the same format as `allowedImages`, for
+# example `["*.db.example.com:5432"]`. The operator connects to them. An empty list forbids external datastores.
+allowedEndpoints: ["*"]
 
 # The user and group IDs of the operator and the drill runner.
 podSecurity:

@@ -2,7 +2,8 @@
 # - Nodes in three zones, the EBS CSI driver, and a default gp3 StorageClass with WaitForFirstConsumer and expansion.
 # - The AWS Load Balancer Controller, and the namespace label elbv2.k8s.aws/pod-readiness-gate-inject=enabled.
 # - The two buckets, and an IAM role for each that can list, read, write and delete its objects. The roles must trust the
-#   ServiceAccounts shop-postgres (backups), and shop-product and shop-product-work (pictures).
+#   ServiceAccounts shop-postgres (backups), and shop-product and shop-product-work (pictures). Restore tests
+#   also need rehearsal-postgres; see docs/object-stores.md.
 # - The Secrets shop-example-com (tls.crt, tls.key), backup-key (encryption-key), smtp (user, password), alerts
 #   (routing-key) and stripe (see docs/payments.md) in the shop's namespace.
 apiVersion: shop-operator.io/v1alpha1

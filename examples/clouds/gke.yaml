@@ -1,7 +1,8 @@
 # A production shop on Google Kubernetes Engine. This example has not been run there. It needs:
 # - A regional cluster with nodes in three zones, Workload Identity Federation, and Dataplane V2 for NetworkPolicies.
 # - The backup bucket, and a Google service account with roles/storage.objectUser on it. The Kubernetes ServiceAccount
-#   shop-postgres needs roles/iam.workloadIdentityUser on that account.
+#   shop-postgres needs roles/iam.workloadIdentityUser on that account, and so does rehearsal-postgres for restore tests;
+#   see docs/object-stores.md.
 # - For product pictures, an S3-compatible store; see docs/pictures.md.
 # - The Secrets shop-example-com (tls.crt, tls.key), backup-key (encryption-key), smtp (user, password), alerts
 #   (routing-key) and stripe (see docs/payments.md) in the shop's namespace.

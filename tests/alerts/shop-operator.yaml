@@ -2,7 +2,7 @@ rule_files: [../../charts/shop-operator/files/alerts.yaml]
 evaluation_interval: 1m
 
 tests:
-  # Nobody scrapes the pods of `demo`; `new` has no database yet.
+  # Nobody scrapes the pods of `demo`; `new` has no database yet, and those of `rented` are external.
   - name: ShopMetricsMissing
     interval: 1m
     input_series:
@@ -11,6 +11,10 @@ tests:
       - series: patroni_postgres_running{namespace="shops", shop="demo", part="orders-0", pod="demo-orders-0-0"}
         values: 1x4 _x25 1x10
       - series: shop_component_state{namespace="shops", shop="new", component="postgres", part="orders", state="Progressing"}
+        values: 1x40
+      - series: shop_component_state{namespace="shops", shop="rented", component="postgres", part="orders", state="Ready"}
+        values: 1x40
+      - series: shop_backup_state{namespace="shops", shop="rented", reason="ExternalDatabases"}
         values: 1x40
       # Later only its gateway is locked out.
       - series: up{namespace="shops", shop="demo", part="gateway"}

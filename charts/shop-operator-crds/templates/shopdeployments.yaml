@@ -1208,6 +1208,57 @@ spec:
                   it to `{}` to use the default settings. By default, Kafka is not deployed. Adding or removing it triggers a
                   rolling update of the services. Its volumes are retained when it is removed.
                 properties:
+                  external:
+                    description: |-
+                      Uses an existing Kafka. It excludes the other fields of this section. Changing it triggers a rolling update of
+                      the services.
+                    properties:
+                      endpoints:
+                        description: The `host:port` of 1 to 16 bootstrap servers.
+                        items:
+                          maxLength: 259
+                          pattern: ^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?:[0-9]{1,5}$
+                          type: string
+                        maxItems: 16
+                        minItems: 1
+                        type: array
+                      saslMechanism:
+                        description: The SASL mechanism. Defaults to `PLAIN`.
+                        enum:
+                        - PLAIN
+                        - SCRAM-SHA-256
+                        - SCRAM-SHA-512
+                        type: string
+                      secretRef:
+                        description: |-
+                          A Secret in the shop's namespace with the keys `username` and `password`, and optionally `ca.crt`. Changing its
+                          content triggers a rolling update of the services.
+                        properties:
+                          name:
+                            description: The name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      tls:
+                        description: >-
+                          Whether to use TLS and verify the server's certificate and host name. Defaults
+                          to true.
+                        type: boolean
+                      topicPrefix:
+                        description: |-
+                          The text before each topic name, such as `shop.orders`. No two shops may share it. Defaults to
+                          `<namespace>.<name>.`.
+                        maxLength: 200
+                        pattern: ^[A-Za-z0-9_.-]*$
+                        type: string
+                    required:
+                    - endpoints
+                    - secretRef
+                    type: object
                   image:
                     description: |-
                       The container image, which must be built on the default image. Defaults to the image that the operator was
@@ -2414,6 +2465,47 @@ spec:
                   settings. By default, OpenSearch is not deployed and searches run in PostgreSQL. Adding or removing it triggers
                   a rolling update of the `product` service.
                 properties:
+                  external:
+                    description: |-
+                      Uses an existing OpenSearch. It excludes the other fields of this section. Changing it triggers a rolling update
+                      of the `product` service.
+                    properties:
+                      endpoint:
+                        description: The `host:port` of the REST API, which is called with basic authentication.
+                        maxLength: 259
+                        pattern: ^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?:[0-9]{1,5}$
+                        type: string
+                      indexPrefix:
+                        description: |-
+                          The text before the names of the shop's indexes and of their alias `products`. No two shops may share it.
+                          Defaults to `<namespace>.<name>.`.
+                        maxLength: 128
+                        minLength: 1
+                        pattern: ^[a-z0-9][a-z0-9_.-]*$
+                        type: string
+                      secretRef:
+                        description: |-
+                          A Secret in the shop's namespace with the keys `username` and `password`, and optionally `ca.crt`. Changing its
+                          content triggers a rolling update of the services.
+                        properties:
+                          name:
+                            description: The name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      tls:
+                        description: >-
+                          Whether to use TLS and verify the server's certificate and host name. Defaults
+                          to true.
+                        type: boolean
+                    required:
+                    - endpoint
+                    - secretRef
+                    type: object
                   image:
                     description: |-
                       The container image, which must be built on the default image. Defaults to the image that the operator was
@@ -3770,6 +3862,139 @@ spec:
                     - fieldPath: .synchronous
                       message: "needs replicas of at least 1: a commit waits for a standby"
                       rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
+                  external:
+                    description: |-
+                      Uses existing PostgreSQL servers for all three databases. Their provider is responsible for failover and backups.
+                      It must be chosen when the shop is created, and excludes the other fields of this section.
+                    properties:
+                      catalog:
+                        description: The `catalog` database.
+                        properties:
+                          database:
+                            description: >-
+                              The name of the database on the server, which must exist. Defaults to
+                              `catalog`, `orders` or `payments`.
+                            maxLength: 63
+                            minLength: 1
+                            pattern: ^[A-Za-z0-9_.-]+$
+                            type: string
+                          endpoint:
+                            description: The `host:port` of the primary. The name must follow a failover.
+                            maxLength: 259
+                            pattern: ^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?:[0-9]{1,5}$
+                            type: string
+                          secretRef:
+                            description: |-
+                              A Secret in the shop's namespace with the keys `username` and `password`, and optionally `ca.crt`. Changing its
+                              content triggers a rolling update of the services.
+                            properties:
+                              name:
+                                description: The name of the Secret.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          tls:
+                            description: >-
+                              Whether to use TLS and verify the server's certificate and host name. Defaults
+                              to true.
+                            type: boolean
+                        required:
+                        - endpoint
+                        - secretRef
+                        type: object
+                      orders:
+                        description: The `orders` database.
+                        properties:
+                          database:
+                            description: >-
+                              The name of the database on the server, which must exist. Defaults to
+                              `catalog`, `orders` or `payments`.
+                            maxLength: 63
+                            minLength: 1
+                            pattern: ^[A-Za-z0-9_.-]+$
+                            type: string
+                          endpoints:
+                            description: >-
+                              The `host:port` of each shard's primary, from 1 to 256. Their number and order
+                              cannot be changed.
+                            items:
+                              maxLength: 259
+                              pattern: ^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?:[0-9]{1,5}$
+                              type: string
+                            maxItems: 256
+                            minItems: 1
+                            type: array
+                          secretRef:
+                            description: |-
+                              A Secret in the shop's namespace with the keys `username` and `password`, and optionally `ca.crt`. Changing its
+                              content triggers a rolling update of the services.
+                            properties:
+                              name:
+                                description: The name of the Secret.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          tls:
+                            description: >-
+                              Whether to use TLS and verify the server's certificate and host name. Defaults
+                              to true.
+                            type: boolean
+                        required:
+                        - endpoints
+                        - secretRef
+                        type: object
+                      payments:
+                        description: The `payments` database.
+                        properties:
+                          database:
+                            description: >-
+                              The name of the database on the server, which must exist. Defaults to
+                              `catalog`, `orders` or `payments`.
+                            maxLength: 63
+                            minLength: 1
+                            pattern: ^[A-Za-z0-9_.-]+$
+                            type: string
+                          endpoint:
+                            description: The `host:port` of the primary. The name must follow a failover.
+                            maxLength: 259
+                            pattern: ^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?:[0-9]{1,5}$
+                            type: string
+                          secretRef:
+                            description: |-
+                              A Secret in the shop's namespace with the keys `username` and `password`, and optionally `ca.crt`. Changing its
+                              content triggers a rolling update of the services.
+                            properties:
+                              name:
+                                description: The name of the Secret.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          tls:
+                            description: >-
+                              Whether to use TLS and verify the server's certificate and host name. Defaults
+                              to true.
+                            type: boolean
+                        required:
+                        - endpoint
+                        - secretRef
+                        type: object
+                    required:
+                    - catalog
+                    - orders
+                    - payments
+                    type: object
                   image:
                     description: |-
                       The container image of the databases. It must contain each PostgreSQL `version` in use, Patroni, PgBouncer, and
@@ -4804,6 +5029,55 @@ spec:
                   Configures RabbitMQ, the message broker that delivers events from the services
                   to their workers.
                 properties:
+                  external:
+                    description: |-
+                      Uses an existing RabbitMQ. It must be chosen when the shop is created, and excludes the other fields of this
+                      section.
+                    properties:
+                      endpoint:
+                        description: The `host:port` for AMQP 0-9-1.
+                        maxLength: 259
+                        pattern: ^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?:[0-9]{1,5}$
+                        type: string
+                      managementEndpoint:
+                        description: >-
+                          The `host:port` of the management API, through which the operator declares
+                          exchanges, queues and policies.
+                        maxLength: 259
+                        pattern: ^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?:[0-9]{1,5}$
+                        type: string
+                      secretRef:
+                        description: |-
+                          A Secret in the shop's namespace with the keys `username` and `password`, and optionally `ca.crt`. Changing its
+                          content triggers a rolling update of the services.
+                        properties:
+                          name:
+                            description: The name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      tls:
+                        description: >-
+                          Whether to use TLS and verify the server's certificate and host name. Defaults
+                          to true.
+                        type: boolean
+                      virtualHost:
+                        description: >-
+                          The virtual host, which must exist and must not be used by another shop.
+                          Defaults to `shop`.
+                        maxLength: 255
+                        minLength: 1
+                        pattern: ^[A-Za-z0-9_/-][A-Za-z0-9_./-]*$
+                        type: string
+                    required:
+                    - endpoint
+                    - managementEndpoint
+                    - secretRef
+                    type: object
                   image:
                     description: |-
                       The container image of RabbitMQ. It must contain RabbitMQ 4 at `/usr/sbin/rabbitmq-server`, `flock` from
@@ -5097,6 +5371,43 @@ spec:
                   storage: {}
                 description: Configures Redis, which caches the product catalogue.
                 properties:
+                  external:
+                    description: |-
+                      Uses an existing Redis or Valkey. It excludes the other fields of this section. Changing it triggers a rolling
+                      update of the `product` service.
+                    properties:
+                      cluster:
+                        default: false
+                        description: Whether the servers run in cluster mode. Defaults to false.
+                        type: boolean
+                      endpoint:
+                        description: The `host:port` of the primary, or of a cluster's configuration endpoint.
+                        maxLength: 259
+                        pattern: ^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?:[0-9]{1,5}$
+                        type: string
+                      secretRef:
+                        description: |-
+                          A Secret in the shop's namespace with the keys `username` and `password`, and optionally `ca.crt`. Changing its
+                          content triggers a rolling update of the services.
+                        properties:
+                          name:
+                            description: The name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      tls:
+                        description: >-
+                          Whether to use TLS and verify the server's certificate and host name. Defaults
+                          to true.
+                        type: boolean
+                    required:
+                    - endpoint
+                    - secretRef
+                    type: object
                   image:
                     description: |-
                       The container image of the Redis servers. It must contain Valkey, with `/usr/bin/valkey-server` and

@@ -559,7 +559,7 @@ groups:
 
       # Without the reason, so that it does not begin anew with each. Where the store and the key are is a choice.
       - alert: ShopNotRecoverable
-        expr: max by (namespace, shop) (shop_backup_state{reason!~"PointArchived|StoreInCluster|KeyOnlyInCluster|Suspended"})
+        expr: max by (namespace, shop) (shop_backup_state{reason!~"PointArchived|StoreInCluster|KeyOnlyInCluster|Suspended|ExternalDatabases"})
         for: 15m
         keep_firing_for: 3m
         labels: {severity: warning}
@@ -861,6 +861,7 @@ groups:
         expr: |
           count by (namespace, shop) (shop_component_state{component="postgres", state=~"Ready|Degraded"})
           unless on (namespace, shop) patroni_postgres_running
+          unless on (namespace, shop) shop_backup_state{reason="ExternalDatabases"}
           or count by (namespace, shop) (max by (namespace, shop, part) (up{shop!=""}) == 0)
         for: 15m
         labels: {severity: warning}

@@ -1,7 +1,8 @@
 {{- /* `helm upgrade --reuse-values` of an earlier release brings no defaults. */ -}}
 {{- $images := hasKey .Values "allowedImages" | ternary .Values.allowedImages (list "*") }}
 {{- $issuers := hasKey .Values "allowedClusterIssuers" | ternary .Values.allowedClusterIssuers (list "*") }}
-{{- if not (and (has "*" $images) (has "*" $issuers)) }}
+{{- $endpoints := hasKey .Values "allowedEndpoints" | ternary .Values.allowedEndpoints (list "*") }}
+{{- if not (and (has "*" $images) (has "*" $issuers) (has "*" $endpoints)) }}
 {{- $name := printf "%s-allow-lists.%s" (include "shop-operator.name" .) .Release.Namespace }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -39,8 +40,16 @@ spec:
       expression: >-
         [?{{ $spec }}.?tls.?issuerRef, ?{{ $spec }}.?gateway.?tls.?issuerRef]
         .map(issuer, issuer.kind != 'Issuer', string(issuer.name))
+    - name: {{ $age }}Endpoints
+      expression: >-
+        ([?{{ $spec }}.?postgres.?external.?catalog.?endpoint, ?{{ $spec }}.?postgres.?external.?payments.?endpoint,
+        ?{{ $spec }}.?redis.?external.?endpoint, ?{{ $spec }}.?opensearch.?external.?endpoint,
+        ?{{ $spec }}.?rabbitmq.?external.?endpoint, ?{{ $spec }}.?rabbitmq.?external.?managementEndpoint]
+        + {{ $spec }}.?postgres.?external.?orders.?endpoints.orValue([])
+        + {{ $spec }}.?kafka.?external.?endpoints.orValue([]))
+        .map(endpoint, string(endpoint))
     {{- end }}
-    {{- range $what, $allowed := dict "Images" $images "Issuers" $issuers }}
+    {{- range $what, $allowed := dict "Images" $images "Issuers" $issuers "Endpoints" $endpoints }}
     {{- $pattern := join "|" $allowed | replace "." "[.]" | replace "*" ".*" }}
     - name: refused{{ $what }}
       expression: variables.new{{ $what }}.filter(it, !it.matches('^({{ $pattern }})$') && !(it in variables.old{{ $what }}))
@@ -53,6 +62,10 @@ spec:
     - expression: size(variables.refusedIssuers) == 0
       messageExpression: >-
         'the issuer ' + variables.refusedIssuers[0] + ' is not in allowedClusterIssuers of the operator chart: [{{ join ", " $issuers }}]'
+      reason: Forbidden
+    - expression: size(variables.refusedEndpoints) == 0
+      messageExpression: >-
+        'the endpoint ' + variables.refusedEndpoints[0] + ' is not in allowedEndpoints of the operator chart: [{{ join ", " $endpoints }}]'
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

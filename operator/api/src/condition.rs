@@ -13,7 +13,7 @@ pub const DEGRADED: &str = "Degraded";
 /// `spec.failureDomain` is `Zone`, the same must hold for any single zone.
 pub const REDUNDANT: &str = "Redundant";
 /// A restore point from the last five minutes would survive the loss of the cluster. The condition is absent unless
-/// `spec.backup` is set.
+/// `spec.backup` is set. It is unknown for external databases, which their provider backs up.
 pub const RECOVERABLE: &str = "Recoverable";
 /// All databases have been restored to the point in `spec.backup.restoreTo` or `spec.restoreFrom`. The condition is
 /// absent unless one of these fields is set.

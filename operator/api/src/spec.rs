@@ -8,12 +8,13 @@ pub use crate::autoscaling::{Autoscaling, Worker};
 use crate::backup::{Backup, RestoreFrom};
 pub use crate::cluster::{FailureDomain, PodSecurity};
 pub use crate::component::email::{Email, EmailSecretRef, EmailTls};
+pub use crate::component::external::{ExternalAccess, ExternalPostgres};
 pub use crate::component::gateway::{
     AuthorizationRule, Cidr, ClientAddress, Cors, ExternalTrafficPolicy, Gateway, GatewayHttp, GatewayLimits,
     GatewaySecretRef, GatewayServiceType, GatewayTls, HttpMethod, IpFamilyPolicy, Role,
 };
 pub use crate::component::kafka::{Kafka, Subscriber};
-pub use crate::component::members::Members;
+pub use crate::component::members::{Members, OpenSearch};
 pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};
 pub use crate::component::postgres::{Database, Pooler, Postgres, ReplicationSlot, ShardedDatabase};
@@ -152,7 +153,7 @@ pub struct ShopDeploymentSpec {
     /// settings. By default, OpenSearch is not deployed and searches run in PostgreSQL. Adding or removing it triggers
     /// a rolling update of the `product` service.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub opensearch: Option<Members>,
+    pub opensearch: Option<OpenSearch>,
     /// Configures the gateway, which is the public entry point of the shop.
     pub gateway: Gateway,
     /// Enables the web storefront and its back office, which the gateway serves. Set it to `{}` to use the default
@@ -259,7 +260,7 @@ impl ShopDeploymentSpec {
             .kafka
             .iter_mut()
             .map(|it| &mut it.members)
-            .chain(&mut self.opensearch);
+            .chain(self.opensearch.iter_mut().map(|it| &mut it.members));
         volumes
             .into_iter()
             .chain(own_store)
@@ -278,7 +279,7 @@ impl ShopDeploymentSpec {
             .kafka
             .iter_mut()
             .map(|it| &mut it.members)
-            .chain(&mut self.opensearch)
+            .chain(self.opensearch.iter_mut().map(|it| &mut it.members))
         {
             (it.nodes, it.service_metadata) = Default::default();
         }

@@ -6,7 +6,7 @@ use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::core::v1::Pod;
 use shop_api::condition::{DEGRADED, READY, RECONCILING, REDUNDANT, SPREAD_OVER_ZONES, STALLED};
 use shop_api::drill::{Action, FailoverDrillSpec, Target};
-use shop_contract::database::ORDERS;
+use shop_contract::database::{self, ORDERS};
 use shop_plan::arbiter::{self, Operation, Stage};
 use shop_plan::component::postgres::records::{Role, Shard};
 use shop_plan::operation::maintenance;
@@ -35,6 +35,15 @@ impl Victim {
             shard,
             ..
         } = target;
+        let engine = if database::ALL.contains(&component.as_str()) {
+            "postgres"
+        } else {
+            component
+        };
+        ensure!(
+            !world.spec[engine]["external"].is_object(),
+            "{component} is external, so only its provider can make it fail: target another component, such as gateway"
+        );
         let turn = |among: usize| (run as usize).saturating_sub(1) % among.max(1);
         let shards = Vec::from_iter(world.shards.iter().filter(|one| one.database == *component));
         let shard = match shard {
@@ -132,7 +141,9 @@ impl Victim {
 pub fn guards(spec: &FailoverDrillSpec, victim: &Victim, world: &World, now: Timestamp) -> Result<String> {
     is_in_window(spec, now)?;
     is_well(world)?;
-    let shards = world.shards.iter().filter(|shard| shard.database == ORDERS).count();
+    let own = world.shards.iter().filter(|shard| shard.database == ORDERS).count();
+    let external = world.spec["postgres"]["external"]["orders"]["endpoints"].as_array();
+    let shards = external.map_or(own, Vec::len);
     ensure!(
         shards * usize::from(spec.orders_per_second) <= MOST_ORDERS_PER_SECOND,
         "spec.ordersPerSecond times {shards} shards must be at most {MOST_ORDERS_PER_SECOND}"

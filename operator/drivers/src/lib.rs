@@ -6,6 +6,7 @@
 
 pub mod cause;
 mod connections;
+mod external;
 pub mod handshake;
 mod limit;
 mod observability;
@@ -33,6 +34,8 @@ use statistics::{Instance, Session, Statistics};
 pub enum Error {
     #[error("{0}")]
     Secret(String),
+    #[error("{0}")]
+    External(String),
     #[error(transparent)]
     Postgres(#[from] postgres::PostgresError),
     #[error(transparent)]
@@ -122,6 +125,7 @@ async fn read_once(target: &Target, kept: &mut Connections, secrets: &Secrets<'_
         Target::Redis(cluster) => View::Redis(redis::read_view(cluster, &mut kept.redis, secrets).await?),
         Target::RabbitMq(broker) => View::RabbitMq(rabbitmq::read_view(broker, &mut kept.http, secrets).await?),
         Target::Storage(store) => View::Storage(storage::read_view(store, &mut kept.http, secrets).await?),
+        Target::External(datastore) => View::External(external::check(datastore, secrets).await),
         Target::Gateway(urls) => View::Gateway(reports::read(urls).await),
         Target::SelfManaged(urls) => View::SelfManaged(reports::read(urls).await),
         Target::Observability(url) => {
@@ -153,5 +157,6 @@ pub async fn run(task: &DatastoreTask, secrets: &Secrets<'_>) -> Result<String, 
         DatastoreTask::Redis(task) => redis::run(task, secrets).await,
         DatastoreTask::RabbitMq(task) => rabbitmq::run(task, secrets).await,
         DatastoreTask::Storage(task) => storage::run(task, secrets).await,
+        DatastoreTask::External(task) => external::run(task, secrets).await.map_err(Error::External),
     }
 }

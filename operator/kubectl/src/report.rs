@@ -101,7 +101,9 @@ impl Bundle {
         let (cluster, selector) = (&shop.cluster, format!("{}={}", names::INSTANCE, shop.name));
         self.add("status.yaml", yaml(status::look(shop).await))?;
         self.add("shop.yaml", yaml(&shop.object))?;
-        self.add("shards.yaml", shards::all(shop).await.and_then(yaml))?;
+        if !shop.has_external_databases() {
+            self.add("shards.yaml", shards::all(shop).await.and_then(yaml))?;
+        }
         self.add("drills.yaml", drill::all(shop).await.and_then(yaml))?;
         let (managed, patroni) = (
             shop.selector(),

@@ -26,6 +26,12 @@ pub struct Arguments {
 }
 
 pub async fn all(shop: &Shop) -> Result<Vec<Shard>> {
+    if shop.has_external_databases() {
+        let name = &shop.name;
+        return Err(refuse(format!(
+            "the databases of {name} are external: use psql or the tools of their provider"
+        )));
+    }
     let selector = names::selector(&shop.name);
     let (pods, records) = tokio::try_join!(shop.cluster.list(&selector), shop.cluster.list(&selector))?;
     Ok(read(&shop.name, &shop.status, &pods, &records))

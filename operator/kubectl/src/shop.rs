@@ -100,6 +100,10 @@ impl Shop {
     }
 
     /// As it is run, which is not what its spec says while that is refused.
+    pub fn has_external_databases(&self) -> bool {
+        self.object.data["spec"]["postgres"]["external"].is_object()
+    }
+
     pub fn is_suspended(&self) -> bool {
         self.status
             .condition(READY)

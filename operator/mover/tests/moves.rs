@@ -38,6 +38,7 @@ impl Servers {
             .await
             .unwrap();
         let credentials = Credentials {
+            external: None,
             database: database.into(),
             user: database.into(),
             password: Secret::new("x"),

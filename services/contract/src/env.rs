@@ -29,6 +29,10 @@ pub const CATALOG_PRIMARY_HOST: &str = "SHOP_CATALOG_PRIMARY_HOST";
 pub const CATALOG_PRIMARY_PORT: &str = "SHOP_CATALOG_PRIMARY_PORT";
 pub const CATALOG_USER: &str = "SHOP_CATALOG_USER";
 pub const CATALOG_PASSWORD: &str = "SHOP_CATALOG_PASSWORD";
+/// The names of the databases on external servers; default `catalog`, `orders` and `payments`.
+pub const CATALOG_DATABASE: &str = "SHOP_CATALOG_DATABASE";
+pub const ORDERS_DATABASE: &str = "SHOP_ORDERS_DATABASE";
+pub const PAYMENTS_DATABASE: &str = "SHOP_PAYMENTS_DATABASE";
 /// The catalogue's replicas, for reads that may lag; unset where there is none.
 pub const CATALOG_REPLICA_HOST: &str = "SHOP_CATALOG_REPLICA_HOST";
 pub const CATALOG_REPLICA_PORT: &str = "SHOP_CATALOG_REPLICA_PORT";
@@ -44,6 +48,8 @@ pub const REDIS_ADDRESSES: &str = "SHOP_REDIS_ADDRESSES";
 pub const REDIS_MODE: &str = "SHOP_REDIS_MODE";
 pub const REDIS_USER: &str = "SHOP_REDIS_USER";
 pub const REDIS_PASSWORD: &str = "SHOP_REDIS_PASSWORD";
+/// The text before each key; default `shop:`.
+pub const REDIS_PREFIX: &str = "SHOP_REDIS_PREFIX";
 /// RabbitMQ: `host:port`, comma-separated; the services' own virtual host.
 pub const RABBITMQ_ADDRESSES: &str = "SHOP_RABBITMQ_ADDRESSES";
 pub const RABBITMQ_VHOST: &str = "SHOP_RABBITMQ_VHOST";
@@ -53,8 +59,17 @@ pub const RABBITMQ_PASSWORD: &str = "SHOP_RABBITMQ_PASSWORD";
 pub const KAFKA_ADDRESSES: &str = "SHOP_KAFKA_ADDRESSES";
 pub const KAFKA_USER: &str = "SHOP_KAFKA_USER";
 pub const KAFKA_PASSWORD: &str = "SHOP_KAFKA_PASSWORD";
+/// One of [`crate::stream::SASL_MECHANISMS`].
+pub const KAFKA_MECHANISM: &str = "SHOP_KAFKA_MECHANISM";
+/// The text before each topic name; default none.
+pub const KAFKA_PREFIX: &str = "SHOP_KAFKA_PREFIX";
 /// OpenSearch: a base URL; unset where PostgreSQL searches.
 pub const SEARCH_URL: &str = "SHOP_SEARCH_URL";
+/// For basic authentication at an external OpenSearch.
+pub const SEARCH_USER: &str = "SHOP_SEARCH_USER";
+pub const SEARCH_PASSWORD: &str = "SHOP_SEARCH_PASSWORD";
+/// The text before each index name; default none.
+pub const SEARCH_PREFIX: &str = "SHOP_SEARCH_PREFIX";
 /// Where `order` reads products: a base URL.
 pub const PRODUCT_URL: &str = "SHOP_PRODUCT_URL";
 /// Where `order` reserves stock: a base URL.
@@ -114,3 +129,12 @@ pub const POOL_SIZE: &str = "SHOP_POOL_SIZE";
 pub const LOG: &str = "RUST_LOG";
 /// Base URL to which spans are sent by OTLP/HTTP; without it nothing is traced.
 pub const OTLP_ENDPOINT: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";
+
+/// The variable that is set only if this datastore, such as `orders` or `redis`, is external. Its value is [`PLAINTEXT`],
+/// or the path of the CA certificates for TLS. If that file does not exist, the public CAs are trusted.
+pub fn external(datastore: &str) -> String {
+    format!("SHOP_EXTERNAL_{}", datastore.to_uppercase())
+}
+
+/// See [`external`].
+pub const PLAINTEXT: &str = "plaintext";

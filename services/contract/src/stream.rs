@@ -9,6 +9,8 @@ use uuid::Uuid;
 pub const PARTITIONS: i32 = 3;
 /// The login of the built-in services.
 pub const USER: &str = "shop";
+/// Those that an external Kafka may use. The first is the default.
+pub const SASL_MECHANISMS: [&str; 3] = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"];
 /// Fields that only the shop itself may see.
 pub const WITHHELD: [&str; 3] = ["payment_token", "sessions", "traceparent"];
 

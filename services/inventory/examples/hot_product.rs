@@ -88,6 +88,7 @@ async fn database() -> anyhow::Result<(Address, Credentials)> {
     let variable = |name: &str| std::env::var(name).with_context(|| format!("{name} is not set"));
     if let Ok(host) = std::env::var("PGHOST") {
         let credentials = Credentials {
+            external: None,
             database: variable("PGDATABASE")?,
             user: variable("PGUSER")?,
             password: Secret::new(variable("PGPASSWORD")?),

@@ -35,6 +35,8 @@ pub struct RedisSettings {
     pub user: String,
     pub password: Secret,
     pub tls: Option<Tls>,
+    /// The text before each key.
+    pub prefix: String,
 }
 
 impl ApiConfig {
@@ -87,7 +89,8 @@ impl RedisSettings {
             cluster: cluster?,
             user: user?,
             password: password?,
-            tls: Tls::optional(env),
+            tls: Tls::for_datastore(env, "redis"),
+            prefix: env.optional(env::REDIS_PREFIX).unwrap_or_else(|| "shop:".into()),
         }))
     }
 }

@@ -11,6 +11,7 @@ pub mod cluster;
 pub mod control_plane;
 pub mod customers;
 pub mod event;
+pub mod external;
 pub mod fault;
 pub mod fixture;
 pub mod helm;

@@ -94,6 +94,7 @@ fn credentials(access: &Access, database: &str, password: Option<&str>) -> anyho
     let variable = format!("SHOP_LOAD_{}_PASSWORD", database.to_uppercase());
     let password = password.with_context(|| format!("{variable} is not set; ./shop sets it"))?;
     Ok(Credentials {
+        external: None,
         database: database.to_owned(),
         user: format!("{database}{}", access.login_suffix),
         password: Secret::new(password),

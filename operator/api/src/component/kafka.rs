@@ -1,5 +1,6 @@
 //! The section `spec.kafka`.
 
+use crate::component::external::ExternalKafka;
 use crate::component::members::Members;
 use crate::network::NAMESPACE;
 use crate::rule;
@@ -22,6 +23,10 @@ pub struct Kafka {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16), extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub subscribers: Vec<Subscriber>,
+    /// Uses an existing Kafka. It excludes the other fields of this section. Changing it triggers a rolling update of
+    /// the services.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub external: Option<ExternalKafka>,
 }
 
 /// An external consumer of the event stream.

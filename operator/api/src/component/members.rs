@@ -1,10 +1,22 @@
 //! The section `spec.opensearch`, and what `spec.kafka` has in common with it.
 
+use crate::component::external::ExternalOpenSearch;
 use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::{Resources, Storage};
 use crate::rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct OpenSearch {
+    #[serde(flatten)]
+    pub members: Members,
+    /// Uses an existing OpenSearch. It excludes the other fields of this section. Changing it triggers a rolling update
+    /// of the `product` service.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub external: Option<ExternalOpenSearch>,
+}
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]

@@ -1,6 +1,7 @@
 //! The sections of the spec, one file per component.
 
 pub mod email;
+pub mod external;
 pub mod gateway;
 pub mod kafka;
 pub mod members;

@@ -1,5 +1,6 @@
 //! The section `spec.postgres`.
 
+use crate::component::external::ExternalPostgres;
 use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::{Resources, Storage};
 use crate::moves::{Moves, VERSIONS};
@@ -37,6 +38,10 @@ pub struct Postgres {
     /// not restart any pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub moves: Option<Moves>,
+    /// Uses existing PostgreSQL servers for all three databases. Their provider is responsible for failover and backups.
+    /// It must be chosen when the shop is created, and excludes the other fields of this section.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub external: Option<ExternalPostgres>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -1,5 +1,6 @@
 //! The section `spec.rabbitmq`.
 
+use crate::component::external::ExternalRabbitMq;
 use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::{Resources, Storage};
 use crate::rule;
@@ -33,4 +34,8 @@ pub struct RabbitMq {
     /// The compute resources of each RabbitMQ node. Unset values are derived from `spec.audience`. Changing them
     /// triggers a rolling restart.
     pub resources: Resources,
+    /// Uses an existing RabbitMQ. It must be chosen when the shop is created, and excludes the other fields of this
+    /// section.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub external: Option<ExternalRabbitMq>,
 }

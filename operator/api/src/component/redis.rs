@@ -1,5 +1,6 @@
 //! The section `spec.redis`.
 
+use crate::component::external::ExternalRedis;
 use crate::component::pods::{Pods, ServiceMetadata};
 use crate::component::resources::{Resources, Storage};
 use crate::quantity::Quantity;
@@ -47,4 +48,8 @@ pub struct Redis {
     /// servers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_memory: Option<Quantity>,
+    /// Uses an existing Redis or Valkey. It excludes the other fields of this section. Changing it triggers a rolling
+    /// update of the `product` service.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub external: Option<ExternalRedis>,
 }

@@ -7,6 +7,7 @@ use crate::cache::ShopKey;
 use crate::context::Context;
 use crate::events::{self, EventText};
 use crate::memory::Shared;
+use crate::observe::external::UserSecrets;
 use crate::observe::{deleted_nodes, secrets};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::{DeleteParams, Patch, PatchParams, Preconditions};
@@ -23,6 +24,19 @@ pub type Outcome = Result<String, String>;
 /// Runs a task to its end.
 pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task, map: Option<&ShardMap>) -> Outcome {
     match task {
+        Task::Datastore(task @ DatastoreTask::External(external)) => {
+            let users = UserSecrets::read(context, key, &[external.datastore()]).await;
+            let values = |wanted: &SecretRef| users.value(wanted);
+            let done = shop_drivers::run(
+                task,
+                &shop_drivers::Secrets {
+                    values: &values,
+                    tls: None,
+                },
+            )
+            .await;
+            done.map_err(|error| error.to_string())
+        }
         Task::Datastore(task) => {
             let wanted = task.summary().secrets;
             let read = secrets::refresh_unwatched(context, key, memory, &wanted).await;

@@ -1,8 +1,10 @@
 //! Polls the datastores between reconciles: all in parallel, each with a deadline. One that does not answer is Unknown,
-//! never absent. Whom to ask follows from the pods that run, whatever the spec says. A reconcile uses the latest
+//! never absent. Whom to ask follows from the pods that run, and for external datastores from
+//! the accepted spec. A reconcile uses the latest
 //! answers, and only an answer that can change the plan triggers one. See docs/decisions/reconcile-triggers.md.
 
 use super::connections::Kept;
+use super::external::UserSecrets;
 use super::secrets;
 use crate::cache::ShopKey;
 use crate::context::Context;
@@ -12,6 +14,7 @@ use futures::future::join_all;
 use shop_drivers::Secrets;
 use shop_kit_backoff::Backoff;
 use shop_plan::component;
+use shop_plan::datastore::external::External;
 use shop_plan::datastore::{Target, View};
 use shop_plan::digest::digest_of;
 use shop_plan::observed::{Observed, Seen};
@@ -103,8 +106,10 @@ pub fn configure(
     let versions = Vec::from_iter(memory.secrets.values().map(|secret| &secret.resource_version));
     let identity = memory.certificates.tls.as_ref().and_then(|tls| tls.identity().ok());
     let certificates = identity.map(|identity| (identity.authorities, identity.certificate));
+    let mut targets = component::targets(&key.name, seen);
+    targets.extend(component::external::targets(&key.namespace, &key.name, seen));
     let source = Source {
-        targets: component::targets(&key.name, seen),
+        targets,
         digest: digest_of(&(&memory.pods, versions, certificates)),
     };
     if memory.polling.source.as_deref() != Some(&source) {
@@ -156,7 +161,7 @@ pub async fn poll(context: &Context, key: &ShopKey, memory: &Shared) -> Option<D
         (source, kept, std::mem::take(&mut memory.pods_changed))
     };
     // Boxed, so that a task that only finds fresh answers is small.
-    let asking = AssertUnwindSafe(Box::pin(ask(&source.targets, kept, memory))).catch_unwind();
+    let asking = AssertUnwindSafe(Box::pin(ask(context, key, &source.targets, kept, memory))).catch_unwind();
     let (now, kept) = match asking.await {
         Ok((answers, kept)) => (Seen::Known(answers), kept),
         Err(_) => {
@@ -185,6 +190,8 @@ pub async fn poll(context: &Context, key: &ShopKey, memory: &Shared) -> Option<D
 }
 
 async fn ask(
+    context: &Context,
+    key: &ShopKey,
     targets: &BTreeMap<String, Target>,
     mut kept: BTreeMap<String, Kept>,
     memory: &Shared,
@@ -192,9 +199,21 @@ async fn ask(
     let values = |wanted: &SecretRef| secrets::value(memory, wanted);
     let tls = memory.lock().certificates.tls.clone();
     let secrets = Secrets { values: &values, tls };
+    let users = &UserSecrets::read(context, key, &Vec::from_iter(targets.values().filter_map(external))).await;
+    let of_users = Secrets {
+        values: &|wanted| users.value(wanted),
+        tls: None,
+    };
     let mut asked = Vec::new();
     for (name, target) in targets {
-        asked.push(ask_one(target, kept.remove(name).unwrap_or_default(), &secrets));
+        let (kept, datastore) = (kept.remove(name).unwrap_or_default(), external(target));
+        let secrets = datastore.map_or(&secrets, |_| &of_users);
+        asked.push(async move {
+            match datastore.and_then(|it| users.failure(it)) {
+                Some(why) => (Seen::Unknown(why), None),
+                None => ask_one(target, kept, secrets).await,
+            }
+        });
     }
     let results = join_all(asked).await;
     let mut answers = Answers::new();
@@ -203,6 +222,13 @@ async fn ask(
         kept.extend(connections.map(|connections| (name.clone(), connections)));
     }
     (answers, kept)
+}
+
+fn external(target: &Target) -> Option<&External> {
+    match target {
+        Target::External(datastore) => Some(datastore),
+        _ => None,
+    }
 }
 
 /// The connections of a datastore that does not answer are dropped.
@@ -228,7 +254,9 @@ fn is_answer(view: &Seen<View>) -> bool {
         Some(View::Redis(view)) => view.members.iter().any(|member| member.linked),
         Some(View::Gateway(reports)) => !reports.is_empty(),
         Some(View::SelfManaged(reports)) => !reports.is_empty(),
-        Some(View::Postgres(_) | View::RabbitMq(_) | View::Storage(_) | View::Observability(_)) => true,
+        Some(View::Postgres(_) | View::RabbitMq(_) | View::Storage(_) | View::Observability(_) | View::External(_)) => {
+            true
+        }
     }
 }
 

@@ -6,6 +6,7 @@ mod connections;
 pub mod contested;
 pub mod datastores;
 pub mod deleted_nodes;
+pub mod external;
 pub mod refusals;
 pub mod secrets;
 pub mod zones;

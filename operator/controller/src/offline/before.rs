@@ -186,6 +186,10 @@ async fn read_cluster(kubeconfig: &Kubeconfig, shop: &mut ShopDeployment) -> any
     }
     let mut seen = observe::observe(&cache, &key, &memory);
     seen.datastores = as_if_healthy(seen.stateful_sets.known().map(Vec::as_slice).unwrap_or_default());
+    let external = component::external::if_healthy(&key.namespace, &key.name, &shop.spec, &seen);
+    if let Seen::Known(views) = &mut seen.datastores {
+        views.extend(external);
+    }
     // A shop that is not there yet is explained as a whole.
     let seen = if objects.is_empty() { Observed::nothing() } else { seen };
     Ok((objects, seen))

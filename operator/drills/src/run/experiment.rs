@@ -237,7 +237,7 @@ impl<'a> Experiment<'a> {
         let outages = history.outages(now).filter(|_| journal.interruption().is_none());
         let outages = outages.chain([std::mem::take(&mut self.findings.outage)]);
         self.findings.outage = outages.max_by_key(|outage| outage.length).unwrap_or_default();
-        let noticed_after = NOTICED_AFTER + Duration::from_secs(1) / self.spec.orders_per_second.into();
+        let noticed_after = NOTICED_AFTER + Duration::from_secs(1) / u32::from(self.spec.orders_per_second);
         for (of, times) in &history.successes {
             let last = times.last().copied().unwrap_or_default();
             if let Some(since) = self.silent.get(of).copied() {

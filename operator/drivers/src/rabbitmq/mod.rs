@@ -10,6 +10,7 @@ mod layout;
 mod password;
 mod seen;
 pub(crate) mod statistics;
+pub(crate) mod tenant;
 mod topology;
 
 pub use error::RabbitError;
@@ -100,7 +101,7 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
             Ok(String::new())
         }
         Task::Purge(broker, _) => {
-            let purge = |password| async move { Ok(purge(&Admin::of(broker, password, secrets)).await?) };
+            let purge = |password| async move { Ok(purge(&Admin::of(broker, password, secrets), VHOST).await?) };
             secrets
                 .with_either(&broker.admin_password, Error::is_wrong_password, purge)
                 .await?;
@@ -126,12 +127,12 @@ async fn set_leaving(admin: &Admin, pod: Option<&str>) -> Result<(), RabbitError
 }
 
 /// Twice: a message may be on its way from one queue to another.
-async fn purge(admin: &Admin) -> Result<(), RabbitError> {
+async fn purge(admin: &Admin, vhost: &str) -> Result<(), RabbitError> {
     let (api, queues) = (Api::new(admin)?, layout::queues());
     for queue in queues.iter().chain(&queues) {
         let request = Request {
             method: reqwest::Method::DELETE,
-            path: ["queues", VHOST, queue.name, "contents"].map(str::to_owned).into(),
+            path: ["queues", vhost, queue.name, "contents"].map(str::to_owned).into(),
             body: serde_json::json!({}),
         };
         api.send(&request, &format!("purging queue {}", queue.name)).await?;

@@ -172,10 +172,24 @@ async fn read_definitions(api: &Api<'_>, wanted: &Wanted, has_vhost: bool) -> Re
         ..Seen::default()
     };
     if has_vhost {
-        let exchanges = api.get_definition::<Vec<Exchange>>(&["exchanges", VHOST]).await?;
-        seen.exchanges = exchanges.unwrap_or_default();
-        seen.bindings = api.get::<Vec<Binding>>(&["bindings", VHOST]).await?.unwrap_or_default();
-        seen.policies = api.get::<Vec<Policy>>(&["policies", VHOST]).await?.unwrap_or_default();
+        read_routing(api, VHOST, &mut seen).await?;
     }
+    Ok(seen)
+}
+
+async fn read_routing(api: &Api<'_>, vhost: &str, seen: &mut Seen) -> Result<(), RabbitError> {
+    seen.exchanges = api.get_definition(&["exchanges", vhost]).await?.unwrap_or_default();
+    seen.bindings = api.get(&["bindings", vhost]).await?.unwrap_or_default();
+    seen.policies = api.get(&["policies", vhost]).await?.unwrap_or_default();
+    Ok(())
+}
+
+/// Only what is inside one virtual host, which needs no administrator.
+pub(super) async fn read_vhost(api: &Api<'_>, vhost: &str) -> Result<Seen, RabbitError> {
+    let mut seen = Seen {
+        queues: api.get(&["queues", vhost]).await?.unwrap_or_default(),
+        ..Seen::default()
+    };
+    read_routing(api, vhost, &mut seen).await?;
     Ok(seen)
 }

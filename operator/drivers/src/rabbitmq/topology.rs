@@ -30,28 +30,31 @@ pub(super) fn steps(seen: &Seen, admin: &Admin, wanted: &Wanted) -> Vec<Step> {
     steps.extend(user(seen, wanted));
     steps.extend(permissions(seen, &admin.user, [".*", ".*", ".*"].map(str::to_owned)));
     steps.extend(permissions(seen, &wanted.user, service_rights()));
-    steps.extend(
-        exchanges()
-            .iter()
-            .filter_map(|wanted| exchange(seen, wanted.name, wanted.kind)),
-    );
+    steps.extend(layout(seen, VHOST, Some(wanted.nodes)));
+    steps
+}
+
+/// The writes inside a virtual host. Without `nodes`, the broker chooses the number of replicas of a queue.
+pub(super) fn layout(seen: &Seen, vhost: &str, nodes: Option<u16>) -> Vec<Step> {
+    let exchanges = exchanges().into_iter();
+    let mut steps = Vec::from_iter(exchanges.filter_map(|wanted| exchange(seen, vhost, wanted.name, wanted.kind)));
     let queues = queues();
     // Before the queues, so that no message is ever in a queue without its dead letters.
-    steps.extend(queues.iter().filter_map(|wanted| policy(seen, wanted)));
+    steps.extend(queues.iter().filter_map(|wanted| policy(seen, vhost, wanted)));
     for wanted_queue in &queues {
-        steps.extend(queue(seen, wanted_queue.name, wanted.nodes));
+        steps.extend(queue(seen, vhost, wanted_queue.name, nodes));
         let missing = wanted_queue.bindings.iter();
-        steps.extend(missing.filter_map(|(exchange, key)| binding(seen, exchange, wanted_queue.name, key)));
+        steps.extend(missing.filter_map(|(exchange, key)| binding(seen, vhost, exchange, wanted_queue.name, key)));
     }
     let is_lost = |wanted: &WantedQueue| seen.queues.iter().all(|queue| queue.name != wanted.name);
     if queues.iter().any(is_lost) {
-        steps.extend(seen.exchanges.iter().filter_map(delete_marker));
+        steps.extend(seen.exchanges.iter().filter_map(|it| delete_marker(vhost, it)));
     }
     steps.extend(
         seen.bindings
             .iter()
             .filter(|have| is_obsolete(have, &queues))
-            .map(unbind),
+            .map(|have| unbind(vhost, have)),
     );
     steps
 }
@@ -159,13 +162,13 @@ fn permissions(seen: &Seen, user: &str, rights: [String; 3]) -> Option<Step> {
     ))
 }
 
-fn exchange(seen: &Seen, name: &str, kind: &str) -> Option<Step> {
+pub(super) fn exchange(seen: &Seen, vhost: &str, name: &str, kind: &str) -> Option<Step> {
     let there = seen.exchanges.iter().any(|exchange| exchange.name == name);
     let body = json!({"type": kind, "durable": true});
-    (!there).then(|| put(format!("exchange {name}"), &["exchanges", VHOST, name], body))
+    (!there).then(|| put(format!("exchange {name}"), &["exchanges", vhost, name], body))
 }
 
-fn policy(seen: &Seen, queue: &WantedQueue) -> Option<Step> {
+fn policy(seen: &Seen, vhost: &str, queue: &WantedQueue) -> Option<Step> {
     let (name, pattern) = (queue.name, format!("^{}$", escaped(queue.name)));
     if seen
         .policies
@@ -175,25 +178,28 @@ fn policy(seen: &Seen, queue: &WantedQueue) -> Option<Step> {
         return None;
     }
     let body = json!({"pattern": pattern, "definition": queue.policy, "apply-to": "queues", "priority": 10});
-    Some(put(format!("policy {name}"), &["policies", VHOST, name], body))
+    Some(put(format!("policy {name}"), &["policies", vhost, name], body))
 }
 
-fn queue(seen: &Seen, name: &str, nodes: u16) -> Option<Step> {
+fn queue(seen: &Seen, vhost: &str, name: &str, nodes: Option<u16>) -> Option<Step> {
     if seen.queues.iter().any(|queue| queue.name == name) {
         return None;
     }
-    let arguments = json!({"x-queue-type": QUORUM, "x-quorum-initial-group-size": nodes.max(1)});
+    let mut arguments = json!({"x-queue-type": QUORUM});
+    if let Some(nodes) = nodes {
+        arguments["x-quorum-initial-group-size"] = nodes.max(1).into();
+    }
     let body = json!({"durable": true, "arguments": arguments});
     Some(Step {
         needs_all_nodes: true,
-        ..put(format!("queue {name}"), &["queues", VHOST, name], body)
+        ..put(format!("queue {name}"), &["queues", vhost, name], body)
     })
 }
 
 /// An outbox whose mark is missing publishes again what a lost queue may have held. Last, because that needs the queue and
 /// its bindings.
-fn delete_marker(exchange: &Exchange) -> Option<Step> {
-    let path = ["exchanges", VHOST, exchange.name.as_str()].map(str::to_owned);
+fn delete_marker(vhost: &str, exchange: &Exchange) -> Option<Step> {
+    let path = ["exchanges", vhost, exchange.name.as_str()].map(str::to_owned);
     exchange.name.starts_with(OUTBOX_MARK).then(|| Step {
         words: format!("removal of {}, so that this outbox is published again", exchange.name),
         needs_all_nodes: true,
@@ -205,12 +211,12 @@ fn delete_marker(exchange: &Exchange) -> Option<Step> {
     })
 }
 
-fn binding(seen: &Seen, exchange: &str, queue: &str, key: &str) -> Option<Step> {
+fn binding(seen: &Seen, vhost: &str, exchange: &str, queue: &str, key: &str) -> Option<Step> {
     let there = seen
         .bindings
         .iter()
         .any(|b| b.source == exchange && b.destination == queue && b.routing_key == key);
-    let path = binding_path(exchange, queue);
+    let path = binding_path(vhost, exchange, queue);
     (!there).then(|| Step {
         words: format!("binding of queue {queue} to exchange {exchange} by `{key}`"),
         needs_all_nodes: !seen.queues.iter().any(|have| have.name == queue),
@@ -234,8 +240,8 @@ fn is_obsolete(have: &Binding, queues: &[WantedQueue]) -> bool {
         .any(|(exchange, key)| *exchange == have.source && *key == have.routing_key)
 }
 
-fn unbind(have: &Binding) -> Step {
-    let mut path = binding_path(&have.source, &have.destination);
+fn unbind(vhost: &str, have: &Binding) -> Step {
+    let mut path = binding_path(vhost, &have.source, &have.destination);
     path.push(have.properties_key.clone());
     Step {
         words: format!(
@@ -251,8 +257,8 @@ fn unbind(have: &Binding) -> Step {
     }
 }
 
-fn binding_path(exchange: &str, queue: &str) -> Vec<String> {
-    let path = ["bindings", VHOST, "e", exchange, "q", queue];
+fn binding_path(vhost: &str, exchange: &str, queue: &str) -> Vec<String> {
+    let path = ["bindings", vhost, "e", exchange, "q", queue];
     path.map(str::to_owned).to_vec()
 }
 

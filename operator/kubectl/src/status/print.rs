@@ -8,6 +8,7 @@ use console::Color;
 use jiff::Timestamp;
 use shop_api::condition::{PROGRAMMED, RECONCILING, RECOVERABLE};
 use shop_api::status::{ComponentState, ComponentStatus, ShopDeploymentStatus};
+use shop_plan::component::external::EXTERNAL;
 use std::collections::BTreeMap;
 
 pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Timestamp) {
@@ -124,6 +125,9 @@ fn capacity(screen: &mut Screen, status: &ShopDeploymentStatus) {
 
 /// A line for each kind, such as all services.
 fn components(screen: &mut Screen, components: &[ComponentStatus]) {
+    let external = components.iter().filter(|it| it.message.starts_with(EXTERNAL));
+    let external = external.map(|it| format!("{}: {}", it.name, it.message.trim_start_matches(EXTERNAL)));
+    list(screen, None, "external", external);
     let mut kinds = BTreeMap::<&str, Vec<(&str, &ComponentStatus)>>::new();
     for component in components {
         let (kind, name) = component.name.split_once('/').unwrap_or((&component.name, ""));

@@ -31,9 +31,9 @@ fn needs(shop: &ValidatedShop, parts: &[Part], seen: &Observed) -> Vec<Need> {
         .databases
         .iter()
         .map(|it| volume(shop, it, demand, seen));
-    cpu.chain(volumes)
-        .chain([cache(shop, demand), queues(shop, demand)])
-        .collect()
+    let others = [cache(shop, demand), queues(shop, demand)].into_iter();
+    let others = others.filter(|it| shop.datastores.external(&it.part).is_none());
+    cpu.chain(volumes).chain(others).collect()
 }
 
 fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {

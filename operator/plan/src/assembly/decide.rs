@@ -3,7 +3,7 @@
 //! by the spec that was accepted last. Must do nothing itself.
 //! See docs/decisions/refused-spec.md.
 
-use crate::component::postgres;
+use crate::component::{external, postgres};
 use crate::inputs::Inputs;
 use crate::object::Plan;
 use crate::observed::Observed;
@@ -70,6 +70,7 @@ fn validated_with(
     let created = shop.metadata.creation_timestamp.as_ref();
     backup::validation::check_edit(&valid, created, seen, &mut problems);
     cluster::check_edit(&valid, seen, &mut problems);
+    external::check_edit(&valid, seen, &mut problems);
     if !problems.0.is_empty() {
         return Err(Refused::Invalid(problems.0));
     }

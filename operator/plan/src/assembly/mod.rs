@@ -67,6 +67,8 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
             && !has_run(&id, seen)
         {
             defer_start(&mut part, &id, &need.0);
+        } else if let Some(datastore) = component::external::gate::awaited_by(shop, &id, seen) {
+            defer_start(&mut part, &id, &format!("{datastore} to pass its preflight check"));
         } else if let Some(database) = operation::awaited_by(shop, &id, seen) {
             defer_start(
                 &mut part,

@@ -5,6 +5,7 @@
 //! [`crate::datastore`].
 
 mod common_objects;
+pub mod external;
 mod fragment;
 pub mod gateway;
 pub mod kafka;
@@ -54,8 +55,15 @@ pub fn all(shop: &ValidatedShop) -> Vec<Box<dyn Component>> {
             database: database.name.clone(),
         }));
     }
-    components.push(Box::new(redis::Redis));
-    components.push(Box::new(rabbitmq::RabbitMq));
+    for external in &shop.datastores.external {
+        components.push(Box::new(external.clone()));
+    }
+    if shop.datastores.external(redis::NAME).is_none() {
+        components.push(Box::new(redis::Redis));
+    }
+    if shop.datastores.external(rabbitmq::NAME).is_none() {
+        components.push(Box::new(rabbitmq::RabbitMq));
+    }
     if let Some(settings) = &shop.datastores.storage {
         components.push(Box::new(storage::Storage(settings.clone())));
     }

@@ -35,10 +35,12 @@ pub fn text(spec: &ShopDeploymentSpec) -> String {
     serde_json::to_string_pretty(spec).expect("a spec is JSON")
 }
 
-/// An operator of format 2 would restart the databases with a user who does not own their files.
+/// An operator of format 2 would restart the databases with a user who does not own their files, or create empty
+/// datastores in place of the external ones.
 pub fn format(spec: &ShopDeploymentSpec) -> Option<(&'static str, String)> {
     let has_other_ids = spec.pod_security.as_ref().is_some_and(|it| *it != Default::default());
-    has_other_ids.then(|| (FORMAT, "3".into()))
+    let has_external_data = spec.postgres.external.is_some() || spec.rabbitmq.external.is_some();
+    (has_other_ids || has_external_data).then(|| (FORMAT, "3".into()))
 }
 
 /// One that cannot be read counts as absent: it is written again with the next spec that is accepted.

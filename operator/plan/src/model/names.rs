@@ -35,6 +35,9 @@ pub const DO_NOT_DISRUPT_ANNOTATION: &str = "karpenter.sh/do-not-disrupt";
 pub const MEMBERS_PER_ZONE_ANNOTATION: &str = "shop-operator.io/members-per-zone";
 /// On a pod template: a digest of the workload identity annotations of its ServiceAccount.
 pub const IDENTITY_ANNOTATION: &str = "shop-operator.io/identity";
+/// On the pods of a service: for each external datastore that it uses, a digest of the settings and the version of the
+/// Secret that have passed the preflight check.
+pub const EXTERNAL_ANNOTATION: &str = "shop-operator.io/external";
 /// The label of nodes. Kubernetes 1.35 and later copies it to their pods.
 pub const ZONE_LABEL: &str = "topology.kubernetes.io/zone";
 /// Annotation on a HorizontalPodAutoscaler: why it differs from the spec for now, as JSON.

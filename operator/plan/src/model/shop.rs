@@ -293,7 +293,7 @@ impl ValidatedShop {
             .databases
             .iter()
             .find(|database| database.name == name)
-            .expect("validation fills in all three databases")
+            .expect("validation fills in all three databases unless they are external")
     }
     /// `https` or `http`, also as the name of its port.
     pub fn scheme_of(&self, service: &Service) -> &'static str {
@@ -305,6 +305,13 @@ impl ValidatedShop {
     }
     pub fn orders(&self) -> &Database {
         self.database(shop_contract::database::ORDERS)
+    }
+    /// The indexes of the shards of `orders` that serve, whoever runs them.
+    pub fn order_shards(&self) -> Vec<u16> {
+        match self.datastores.external(shop_contract::database::ORDERS) {
+            Some(orders) => (0..).take(orders.endpoints.len()).collect(),
+            None => self.orders().layout().indexes().collect(),
+        }
     }
     /// What the user says of a component's pods; what comes later wins.
     pub fn pods_of(&self, component: &ComponentId) -> impl Iterator<Item = &Pods> {

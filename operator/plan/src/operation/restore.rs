@@ -147,8 +147,21 @@ fn emptying(shop: &ValidatedShop, id: &str, seen: &Observed) -> Vec<crate::Task>
     if shards(shop).iter().any(|it| is_live(it, id, seen)) {
         return Vec::new();
     }
-    let tasks = [rabbitmq::purge(shop, id), redis::flush(shop, seen, id)];
-    tasks.into_iter().filter_map(|task| seen.due(task)).collect()
+    let purge = match shop.datastores.external(rabbitmq::NAME) {
+        Some(broker) => crate::datastore::external::Task::Purge(broker.clone(), id.into()).into(),
+        None => rabbitmq::purge(shop, id),
+    };
+    // In an external Redis, the keys get a new prefix instead.
+    let flush = shop
+        .datastores
+        .external(redis::NAME)
+        .is_none()
+        .then(|| redis::flush(shop, seen, id));
+    [purge]
+        .into_iter()
+        .chain(flush)
+        .filter_map(|task| seen.due(task))
+        .collect()
 }
 
 fn task(shard: &Shard<'_>, order: &str) -> crate::Task {

@@ -49,7 +49,7 @@ pub fn plan_synthetic_order(shop: &ValidatedShop, health: &BTreeMap<ComponentId,
     Some(Task::PlaceSyntheticOrder {
         gateway: names::host(&shop.namespace, &names::gateway(&shop.name)),
         synthetic_key: SecretRef::of(&shop.name, names::key::SYNTHETIC_KEY),
-        shards: shop.orders().layout().indexes().collect(),
+        shards: shop.order_shards(),
         generation: shop.generation,
         interval: if passed.iter().all(|health| health.serves()) {
             INTERVAL

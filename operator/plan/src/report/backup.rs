@@ -23,6 +23,12 @@ pub fn fill(
             let (holds, reason, message) = backup::verdict(shop, wanted, found, seen);
             conditions.set(RECOVERABLE, holds, reason, &message);
         }
+        None if shop.spec.postgres.external.is_some() => conditions.set(
+            RECOVERABLE,
+            "Unknown",
+            "ExternalDatabases",
+            "the databases are external, and their provider is responsible for backups",
+        ),
         None => conditions.remove(RECOVERABLE),
     }
     // A refused edit may be the one that calls it off.

@@ -1,7 +1,7 @@
 //! A line for each component and shard, the columns of `kubectl get shop`, the release, and where the gateway answers.
 
 use super::Running;
-use crate::component::observability;
+use crate::component::{external, observability};
 use crate::health::Health;
 use crate::names;
 use crate::object::ComponentId;
@@ -9,6 +9,7 @@ use crate::observed::Observed;
 use crate::operation::upgrade;
 use shop_api::ShopDeploymentStatus;
 use shop_api::status::{ComponentState, ComponentStatus};
+use shop_contract::database::ORDERS;
 
 pub fn fill(status: &mut ShopDeploymentStatus, running: Running, seen: &Observed) {
     let Running {
@@ -19,18 +20,28 @@ pub fn fill(status: &mut ShopDeploymentStatus, running: Running, seen: &Observed
     } = running;
     set_release(status, running, seen);
     let of = |prefix: &'static str| plan.health.iter().filter(move |(id, _)| id.0.starts_with(prefix));
-    let shards = |health: &Health| health.shards.iter().filter(|shard| shard.primary.is_some()).count();
-    let orders = plan.health.get(&shop.orders().component()).map_or(0, shards);
-    let primaries: usize = plan.health.values().map(shards).sum();
-    let wanted: u32 = shop
-        .datastores
-        .databases
-        .iter()
-        .map(|database| u32::from(database.shards))
-        .sum();
-    status.moves = crate::operation::moves::status(shop, &status.moves);
-    status.shards = format!("{orders}/{}", shop.orders().shards);
+    let own = shop.datastores.databases.iter().map(|database| {
+        let shards = plan
+            .health
+            .get(&database.component())
+            .into_iter()
+            .flat_map(|it| &it.shards);
+        let primaries = shards.filter(|shard| shard.primary.is_some()).count();
+        (&database.name, primaries, usize::from(database.shards))
+    });
+    let others = shop.datastores.external.iter().filter(|it| it.is_postgres()).map(|it| {
+        let usable = external::view(it, seen).map_or(0, |view| view.usable.into());
+        (&it.name, usable, it.endpoints.len())
+    });
+    let (mut primaries, mut wanted) = (0, 0);
+    for (name, has, needs) in own.chain(others) {
+        (primaries, wanted) = (primaries + has, wanted + needs);
+        if name == ORDERS {
+            status.shards = format!("{has}/{needs}");
+        }
+    }
     status.primaries = format!("{primaries}/{wanted}");
+    status.moves = crate::operation::moves::status(shop, &status.moves);
     status.services = format!(
         "{}/{}",
         of("service/").filter(|(_, health)| health.serves()).count(),

@@ -3,6 +3,7 @@
 use super::conditions::Conditions;
 use super::ready::{Facts, Ready};
 use super::{Running, pod_problems, programmed, serves};
+use crate::component::external::gate;
 use crate::component::gateway::Programming;
 use crate::decide::Refused;
 use crate::health::State;
@@ -47,6 +48,9 @@ fn stall(facts: &Facts) -> Option<(&'static str, String)> {
     if !problems.is_empty() {
         return Some(("PodCannotStart", problems.join("; ")));
     }
+    if let Some(why) = failed_preflight(facts) {
+        return Some(("PreflightFailed", why));
+    }
     if let Some(why) = crate::operation::moves::refusal(facts.running.shop) {
         return Some(("MoveRefused", why));
     }
@@ -63,6 +67,24 @@ fn stall(facts: &Facts) -> Option<(&'static str, String)> {
     let told = |(cause, pods): (String, BTreeSet<&str>)| format!("{}: {cause}", Vec::from_iter(pods).join(", "));
     let lost = Vec::from_iter(by_cause.into_iter().map(told));
     (!lost.is_empty()).then(|| (NODE_LOST, lost.join("; ")))
+}
+
+/// An external datastore that fails its check with settings that the services do not have yet. A failure with the settings
+/// in use is an outage, which only degrades the shop.
+fn failed_preflight(facts: &Facts) -> Option<String> {
+    let Running { shop, plan, .. } = facts.running;
+    let new = shop
+        .datastores
+        .external
+        .iter()
+        .filter(|it| gate::admitted(it, shop, facts.seen).is_none());
+    let healths = new.filter_map(|it| plan.health.get(&it.component()));
+    let failures = Vec::from_iter(
+        healths
+            .filter(|it| it.state == State::Unavailable)
+            .map(|it| it.message.as_str()),
+    );
+    (!failures.is_empty()).then(|| failures.join("; "))
 }
 
 fn pending(facts: &Facts, ready: &Ready, conditions: &Conditions) -> Option<(&'static str, String)> {

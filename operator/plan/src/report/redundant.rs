@@ -62,7 +62,7 @@ pub fn set(facts: &Facts, conditions: &mut Conditions) {
                 Some(message) => conditions.set(REDUNDANT, "False", "PodsOnOneNode", &message),
                 None => {
                     let (status, reason, message) = super::zones::verdict(shop, facts.seen);
-                    conditions.set(REDUNDANT, status, reason, &message);
+                    conditions.set(REDUNDANT, status, reason, &(message + &not_covered(shop)));
                 }
             },
         };
@@ -75,6 +75,17 @@ pub fn set(facts: &Facts, conditions: &mut Conditions) {
         message.push_str("; losing a volume loses its data");
     }
     conditions.set(REDUNDANT, "False", "SingleInstance", &message);
+}
+
+fn not_covered(shop: &ValidatedShop) -> String {
+    let names = Vec::from_iter(shop.datastores.external.iter().map(|it| it.name.as_str()));
+    match names.is_empty() {
+        true => String::new(),
+        false => format!(
+            "; this does not cover the external datastores, whose redundancy is up to their provider: {}",
+            names.join(", ")
+        ),
+    }
 }
 
 /// What an order needs and the spec, or the user's autoscaler, asks for only once. Pods that restart change nothing here.

@@ -4,7 +4,6 @@
 use crate::stream::Stream;
 use lapin::options::ConfirmSelectOptions;
 use lapin::runtime::default_runtime;
-use lapin::tcp::{OwnedIdentity, OwnedTLSConfig};
 use lapin::uri::{AMQPAuthority, AMQPQueryString, AMQPScheme, AMQPUri, AMQPUserInfo};
 use lapin::{Channel, Connection, ConnectionProperties};
 use shop_contract::env;
@@ -83,7 +82,7 @@ impl Broker {
             .optional(env::RABBITMQ_VHOST)
             .unwrap_or_else(|| shop_contract::event::VHOST.to_owned());
         Some(Self {
-            tls: Tls::optional(env),
+            tls: Tls::for_datastore(env, "rabbitmq"),
             stream: Stream::read(env)?,
             ..Self::new(addresses?, &vhost, &user?, password?)
         })
@@ -111,7 +110,7 @@ impl Broker {
 
     async fn dial(&self, at: &HostPort, name: &str) -> lapin::Result<(Connection, Channel)> {
         let properties = ConnectionProperties::default().with_connection_name(name.into());
-        let tls = self.tls.as_ref().map(tls_config).transpose()?.unwrap_or_default();
+        let tls = shop_kit_tls::amqp_config(self.tls.as_ref())?;
         let connection = Connection::connect_uri_with_config(self.uri(at), properties, tls, default_runtime()?).await?;
         let channel = connection.create_channel().await?;
         channel.confirm_select(ConfirmSelectOptions::default()).await?;
@@ -142,15 +141,4 @@ impl Broker {
             },
         }
     }
-}
-
-fn tls_config(tls: &Tls) -> io::Result<OwnedTLSConfig> {
-    let identity = tls.identity()?;
-    Ok(OwnedTLSConfig {
-        identity: Some(OwnedIdentity::PKCS8 {
-            pem: identity.certificate.into(),
-            key: identity.key.expose().into(),
-        }),
-        cert_chain: Some(identity.authorities),
-    })
 }

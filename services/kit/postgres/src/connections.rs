@@ -26,7 +26,7 @@ const TEST_TIMEOUT: Duration = Duration::from_millis(100);
 #[derive(Debug)]
 pub(crate) struct Connections {
     pool: PgPool,
-    spare: Spare,
+    spare: Option<Spare>,
     /// One for each connection the pool may have, so that whoever has a permit finds a connection.
     permits: Arc<Permits>,
     acquire_timeout: Mutex<AcquireTimeout>,
@@ -59,7 +59,7 @@ pub(crate) struct PooledConnection {
 
 impl Connections {
     /// `acquire_timeout` is how long a request waits for a connection.
-    pub(crate) fn new(pool: PgPool, spare: Spare, acquire_timeout: Duration) -> Self {
+    pub(crate) fn new(pool: PgPool, spare: Option<Spare>, acquire_timeout: Duration) -> Self {
         let permits = pool.options().get_max_connections() as usize;
         Self {
             pool,
@@ -126,7 +126,11 @@ impl Connections {
     fn log_in(self: &Arc<Self>, permit: Permit) -> oneshot::Receiver<(sqlx::Result<PoolConnection<Postgres>>, Permit)> {
         let (home, (request, outcome)) = (self.clone(), oneshot::channel());
         tokio::spawn(async move {
-            if let Err((Ok(connection), _permit)) = request.send((home.spare.race(&home.pool).await, permit)) {
+            let connection = match &home.spare {
+                Some(spare) => spare.race(&home.pool).await,
+                None => home.pool.acquire().await,
+            };
+            if let Err((Ok(connection), _permit)) = request.send((connection, permit)) {
                 home.keep_warm(connection, Instant::now());
             }
         });
@@ -203,7 +207,9 @@ impl Connections {
         self.permits.close();
         self.idle().warm.clear();
         self.pool.close().await;
-        self.spare.close().await;
+        if let Some(spare) = &self.spare {
+            spare.close().await;
+        }
     }
 }
 

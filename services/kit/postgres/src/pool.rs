@@ -45,15 +45,20 @@ pub struct Pool {
 impl Pool {
     /// Opens nothing yet. Must be called inside a runtime.
     pub fn lazy(tier: &str, at: &Address, credentials: &Credentials, timeouts: Timeouts) -> Self {
-        let port = at.port;
+        let (port, is_external) = (at.port, credentials.external.is_some());
         let pool = PgPoolOptions::new()
             .max_connections(timeouts.connections)
             .acquire_timeout(timeouts.acquire)
             .idle_timeout(Duration::from_secs(300))
             .max_lifetime(Duration::from_secs(1800))
-            .after_connect(move |_, _| {
+            .after_connect(move |connection, _| {
                 shop_kit_network::detect_lost_peers(port);
-                Box::pin(async { Ok(()) })
+                Box::pin(async move {
+                    if is_external {
+                        require_primary(connection).await?;
+                    }
+                    Ok(())
+                })
             })
             .test_before_acquire(false)
             .before_acquire(|connection, metadata| {
@@ -66,7 +71,8 @@ impl Pool {
             })
             .after_release(|connection, _| Box::pin(is_alive(connection)))
             .connect_lazy_with(connect_options(at, credentials));
-        let spare = Spare::of(&pool, credentials.tls.clone());
+        // The spare way connects by a remembered address. After a failover, an external name has another one.
+        let spare = (!is_external).then(|| Spare::of(&pool, credentials.tls.clone()));
         Self {
             connections: Arc::new(Connections::new(pool, spare, timeouts.acquire)),
             tier: tier.into(),
@@ -212,6 +218,16 @@ pub(crate) async fn within<T>(limit: Duration, statement: impl Future<Output = s
     }
 }
 
+/// For some time after a failover, a name can still resolve to the former primary, which has come back as a standby. A
+/// connection to it would fail every write for as long as the pool keeps it.
+async fn require_primary(connection: &mut PgConnection) -> sqlx::Result<()> {
+    let select = sqlx::query_scalar("select pg_is_in_recovery()").fetch_one(connection);
+    match within(LOST, select).await? {
+        true => Err(io::Error::other("the server is a standby").into()),
+        false => Ok(()),
+    }
+}
+
 async fn is_alive(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
     match tokio::time::timeout(LOST, connection.ping()).await {
         Ok(answer) => answer.map(|()| true),
@@ -226,7 +242,7 @@ pub(crate) fn connect_options(at: &Address, credentials: &Credentials) -> PgConn
         .port(at.port)
         .username(&credentials.user)
         .password(credentials.password.expose())
-        .database(&credentials.database)
+        .database(credentials.external.as_ref().unwrap_or(&credentials.database))
         .extra_float_digits(None)
         .statement_cache_capacity(100);
     shop_kit_tls::postgres_options(options, credentials.tls.as_ref())

@@ -14,6 +14,8 @@ pub struct Credentials {
     pub user: String,
     pub password: Secret,
     pub tls: Option<Tls>,
+    /// Set for an external server, which has no pooler that follows a failover: the name of the database there.
+    pub external: Option<String>,
 }
 
 /// How long to wait for a connection, and how many to hold to one server.
@@ -127,11 +129,18 @@ impl OrdersSettings {
 
 fn credentials(env: &Env, (database, user, password): (&str, &str, &str)) -> Option<Credentials> {
     let (user, password) = (env.text(user), env.secret(password));
+    let name = match database {
+        database::CATALOG => env::CATALOG_DATABASE,
+        database::ORDERS => env::ORDERS_DATABASE,
+        _ => env::PAYMENTS_DATABASE,
+    };
+    let external = env.optional(&env::external(database));
     Some(Credentials {
+        external: external.map(|_| env.optional(name).unwrap_or_else(|| database.to_owned())),
         database: database.to_owned(),
         user: user?,
         password: password?,
-        tls: Tls::optional(env),
+        tls: Tls::for_datastore(env, database),
     })
 }
 

@@ -152,6 +152,7 @@ mod tests {
         let path = folder.path().join("shard-map.json");
         std::fs::write(&path, map(2, 1)).unwrap();
         let credentials = Credentials {
+            external: None,
             database: "orders".into(),
             user: "orders".into(),
             password: Secret::new("x"),

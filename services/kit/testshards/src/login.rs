@@ -19,6 +19,7 @@ pub(crate) const TIMEOUTS: Timeouts = Timeouts {
 
 pub(crate) fn credentials(database: &str) -> Credentials {
     Credentials {
+        external: None,
         database: database.to_owned(),
         user: ROLE.to_owned(),
         password: Secret::new(PASSWORD),

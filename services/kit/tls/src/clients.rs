@@ -1,6 +1,7 @@
 //! The same rules for each library that connects. Without a [`Tls`] they speak clear text.
 
 use crate::{Tls, config};
+use lapin::tcp::{OwnedIdentity, OwnedTLSConfig};
 use redis::{ClientTlsConfig, ConnectionAddr, RedisResult, TlsCertificates};
 use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY};
 use sqlx::postgres::{PgConnectOptions, PgSslMode};
@@ -51,7 +52,27 @@ pub fn postgres_options(options: PgConnectOptions, tls: Option<&Tls>) -> PgConne
             .ssl_root_cert_from_pem(identity.authorities.clone().into())
             .ssl_client_cert_from_pem(&identity.certificate)
             .ssl_client_key_from_pem(identity.key.expose()),
+        Some(Tls::External(authorities)) => options
+            .ssl_mode(PgSslMode::VerifyFull)
+            .ssl_root_cert_from_pem(authorities.as_bytes().to_vec()),
     }
+}
+
+/// With the certificate of this moment. lapin also trusts the public CAs.
+pub fn amqp_config(tls: Option<&Tls>) -> std::io::Result<OwnedTLSConfig> {
+    let (identity, authorities) = match tls {
+        None => return Ok(OwnedTLSConfig::default()),
+        Some(Tls::External(authorities)) => (None, authorities.to_string()),
+        Some(tls) => {
+            let identity = tls.identity()?;
+            let (pem, key) = (identity.certificate.into(), identity.key.expose().into());
+            (Some(OwnedIdentity::PKCS8 { pem, key }), identity.authorities)
+        }
+    };
+    Ok(OwnedTLSConfig {
+        identity,
+        cert_chain: Some(authorities),
+    })
 }
 
 /// With the certificate of this moment.
@@ -67,11 +88,17 @@ pub fn redis_address(host: &str, port: u16, tls: Option<&Tls>) -> RedisResult<Co
     };
     let client = redis::Client::build_with_tls(address, redis_certificates(tls)?)?;
     let mut address = client.get_connection_info().addr().clone();
-    address.set_danger_accept_invalid_hostnames(is_address(host));
+    address.set_danger_accept_invalid_hostnames(is_address(host) && !matches!(tls, Tls::External(_)));
     Ok(address)
 }
 
 fn redis_certificates(tls: &Tls) -> RedisResult<TlsCertificates> {
+    if let Tls::External(authorities) = tls {
+        return Ok(TlsCertificates {
+            client_tls: None,
+            root_cert: Some(authorities.as_bytes().to_vec()),
+        });
+    }
     let identity = tls.identity()?;
     Ok(TlsCertificates {
         client_tls: Some(ClientTlsConfig {

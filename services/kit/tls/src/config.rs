@@ -30,6 +30,10 @@ impl Tls {
 
     /// For any number of connections.
     pub fn client_config(&self) -> ClientConfig {
+        if let Self::External(authorities) = self {
+            let roots = roots(authorities).unwrap_or_else(|_| RootCertStore::empty());
+            return client().with_root_certificates(roots).with_no_client_auth();
+        }
         let this = Arc::new(self.clone());
         let verified = client().dangerous().with_custom_certificate_verifier(this.clone());
         let mut config = verified.with_client_cert_resolver(this);
@@ -39,11 +43,7 @@ impl Tls {
     }
 
     fn roots(&self) -> Result<RootCertStore, Error> {
-        let mut roots = RootCertStore::empty();
-        for authority in certificates(&self.identity().map_err(general)?.authorities)? {
-            roots.add(authority)?;
-        }
-        Ok(roots)
+        roots(&self.identity().map_err(general)?.authorities)
     }
 
     fn signing_key(&self) -> Result<CertifiedKey, Error> {
@@ -56,6 +56,14 @@ impl Tls {
 pub fn signing_key(chain: &str, key: &str) -> Result<CertifiedKey, Error> {
     let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(general)?;
     CertifiedKey::from_der(certificates(chain)?, key, &PROVIDER)
+}
+
+pub fn roots(authorities: &str) -> Result<RootCertStore, Error> {
+    let mut roots = RootCertStore::empty();
+    certificates(authorities)?
+        .into_iter()
+        .try_for_each(|it| roots.add(it))?;
+    Ok(roots)
 }
 
 /// Trusts nobody.

@@ -6,9 +6,12 @@
 mod body;
 mod clients;
 mod config;
+mod external;
 
 pub use body::{BodyError, read_body};
-pub use clients::{http_client, plain_http_client, postgres_options, public_http_client, redis_address, scheme};
+pub use clients::{
+    amqp_config, http_client, plain_http_client, postgres_options, public_http_client, redis_address, scheme,
+};
 pub use config::{public_client_config, signing_key};
 
 use shop_contract::env;
@@ -32,6 +35,8 @@ pub enum Tls {
     /// With the files of [`shop_contract::tls`].
     Folder(PathBuf),
     Fixed(Arc<Identity>),
+    /// No identity, and the CAs (PEM) of a server outside the shop; see [`Tls::external`].
+    External(Arc<str>),
 }
 
 impl Identity {
@@ -61,6 +66,7 @@ impl Tls {
         let folder = match self {
             Self::Fixed(identity) => return Ok(Identity::clone(identity)),
             Self::Folder(folder) => folder,
+            Self::External(_) => return Err(io::Error::other("external servers get no client certificate")),
         };
         Identity::read(|file| {
             let path = folder.join(file);

@@ -171,6 +171,7 @@ async fn without_a_redis_that_stopped_products_are_still_read() {
 async fn a_redis_that_was_late_is_not_logged_in_to_again() {
     let server = Redis::start().await.unwrap();
     let settings = RedisSettings {
+        prefix: "shop:".into(),
         tls: None,
         addresses: vec![HostPort {
             host: server.host(),

@@ -73,6 +73,7 @@ impl Catalogue {
     ) -> Self {
         let pool = database().await;
         let settings = RedisSettings {
+            prefix: "shop:".into(),
             tls: None,
             addresses: vec![redis.clone()],
             cluster,

@@ -31,7 +31,7 @@ async fn note_index(shop: &Catalogue) -> Uuid {
     let holder = Uuid::now_v7();
     let mut progress = search::take_lease(&shop.pool, holder, LEASE).await.unwrap().unwrap();
     progress.live = Some(Index {
-        name: new_name(),
+        name: new_name("products"),
         mapping: String::new(),
         rebuilds_asked: 0,
     });

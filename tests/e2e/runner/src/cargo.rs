@@ -153,12 +153,13 @@ const ALL_AT_ONCE: &str = "--test-threads=64";
 pub const UPGRADE: &str = "upgrade_from_release::";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 32] = [
+pub const LONG: [&str; 33] = [
     UPGRADE,
     "load_balancer::",
     "zones::a_database_is_protected",
     "replication_slots::",
     "engines::long_",
+    "engines::external::",
     "moves::",
     "overlapping_operations::",
     "resizes::",
@@ -189,7 +190,8 @@ pub const LONG: [&str; 32] = [
 ];
 
 /// They make shops of their own, and need no demo shop.
-const ON_TINY_SHOPS: [&str; 10] = [
+const ON_TINY_SHOPS: [&str; 11] = [
+    "external_datastores::",
     "lifecycle::",
     "strict_namespace::",
     "engines::",

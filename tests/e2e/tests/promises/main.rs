@@ -16,6 +16,7 @@ mod deletion;
 mod deletion_leftovers;
 mod drift_repair;
 mod engines;
+mod external_datastores;
 mod failed_rollouts;
 mod fenced_member;
 mod gateway_admission;

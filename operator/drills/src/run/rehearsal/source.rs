@@ -35,6 +35,11 @@ impl Source {
             .rehearsal_namespace
             .as_ref()
             .context("the drill runner has no namespace for restore tests")?;
+        anyhow::ensure!(
+            !world.spec["postgres"]["external"].is_object(),
+            "the databases of {} are external, so test their backups with the tools of their provider",
+            world.name
+        );
         let status = world
             .status
             .backup

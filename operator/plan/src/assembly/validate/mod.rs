@@ -13,7 +13,7 @@ mod storefront;
 mod traffic;
 
 use crate::capacity::Demand;
-use crate::component::{kafka, observability, opensearch, rabbitmq, redis, storage};
+use crate::component::{external, kafka, observability, opensearch, rabbitmq, redis, storage};
 use crate::datastore::Datastores;
 use crate::inputs::Inputs;
 use crate::names;
@@ -49,8 +49,9 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         sizes: sizing::sizes(tier),
         demand: Demand::of(&shop.spec.audience),
     };
+    let namespace = shop.metadata.namespace.as_deref().unwrap_or("default");
     let mut validated = ValidatedShop {
-        namespace: shop.metadata.namespace.clone().unwrap_or_else(|| "default".into()),
+        namespace: namespace.into(),
         uid: shop.metadata.uid.clone().unwrap_or_default(),
         map_generation: shop
             .status
@@ -84,7 +85,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         now: inputs.now,
         installation: managed_by.unwrap_or_else(|| format!("{}/{}", inputs.operator_namespace, names::OPERATOR)),
         image_pull_secrets: inputs.image_pull_secrets.clone(),
-        datastores: datastores(&context, &mut problems),
+        datastores: datastores(namespace, &context, &mut problems),
         gateway: gateway::validate(&context, &mut problems),
         email: email::email(&context, &mut problems),
         services: services::services(&context, &mut problems),
@@ -94,7 +95,9 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     validated
         .operations
         .extend(moves::in_progress(&validated.datastores.databases));
-    backup::validation::check(&validated, &mut problems);
+    if shop.spec.postgres.external.is_none() {
+        backup::validation::check(&validated, &mut problems);
+    }
     if problems.0.is_empty() {
         replicas::fit_connection_budget(&mut validated);
         let budgets = connections::budgets(&validated);
@@ -109,9 +112,13 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     }
 }
 
-fn datastores(context: &Context, problems: &mut Problems) -> Datastores {
+fn datastores(namespace: &str, context: &Context, problems: &mut Problems) -> Datastores {
     Datastores {
-        databases: moves::databases(context, problems),
+        databases: match context.spec.postgres.external {
+            Some(_) => Vec::new(),
+            None => moves::databases(context, problems),
+        },
+        external: external::validate(namespace, context.shop, context.spec, problems),
         redis: redis::validate(context, problems),
         rabbitmq: rabbitmq::validate(context, problems),
         kafka: kafka::validate(context, problems),

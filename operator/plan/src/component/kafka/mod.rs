@@ -47,7 +47,7 @@ const DAY_MS: u64 = 86_400_000;
 pub struct Kafka(pub Settings);
 
 pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
-    let spec = context.spec.kafka.as_ref()?;
+    let spec = context.spec.kafka.as_ref().filter(|it| it.external.is_none())?;
     problems.between(
         "spec.kafka.retentionDays",
         spec.retention_days,

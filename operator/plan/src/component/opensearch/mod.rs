@@ -39,7 +39,8 @@ pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Set
             "its index follows the event stream: add `kafka: {}`, or remove both",
         );
     }
-    Some(ENGINE.validate(context, spec, problems))
+    let is_own = spec.external.is_none();
+    is_own.then(|| ENGINE.validate(context, &spec.members, problems))
 }
 
 /// In which a service finds it.

@@ -68,6 +68,10 @@ impl contract::Engine for Engine {
     }
 
     fn shared_objects(&self, owner: &ComponentId, shop: &ValidatedShop, seen: &Observed) -> Vec<Object> {
+        // A Role that names no pod would apply to all.
+        if shop.datastores.databases.is_empty() {
+            return Vec::new();
+        }
         account::objects(owner, shop, seen)
     }
 

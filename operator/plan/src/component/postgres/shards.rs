@@ -2,12 +2,13 @@
 //! See docs/decisions/pod-addresses.md.
 
 use super::names;
+use crate::component::external;
 use crate::datastore::View;
 pub use crate::datastore::postgres::{ShardId, ids};
 use crate::names::host;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
-use shop_contract::database::{CATALOG, PAYMENTS};
+use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use shop_contract::port;
 use shop_contract::shard_map::{Address, ShardMap};
 
@@ -52,6 +53,9 @@ pub fn even_map(shop: &ValidatedShop) -> ShardMap {
 /// The map to publish. One that exists keeps its buckets until a mover reports another. Where customers may have moved, one
 /// that is lost is asked of the shards.
 pub fn map(shop: &ValidatedShop, seen: &Observed) -> Result<ShardMap, String> {
+    if let Some(orders) = shop.datastores.external(ORDERS) {
+        return external::gate::shard_map(orders, shop, seen);
+    }
     let orders = shop.orders();
     let moved = orders.moving.as_ref().and_then(|it| it.report.map.as_ref());
     let is_its = |map: &&ShardMap| {

@@ -3,7 +3,7 @@
 
 use super::{Program, wake};
 use crate::component::fragment::env::{optional_secret, plain, secret};
-use crate::component::{kafka, observability, opensearch, provider, storage};
+use crate::component::{external, kafka, observability, opensearch, provider, storage};
 use crate::names::{self, key};
 use crate::shop::{self, ValidatedShop};
 use crate::task::SecretRef;
@@ -70,6 +70,9 @@ fn accepted(shop: &ValidatedShop, name: &str, key: &str) -> EnvVar {
 
 /// A datastore tells itself how it is found.
 pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
+    if let Some(datastore) = external::gate::providing(shop, uses) {
+        return external::client::environment(datastore, shop);
+    }
     if let Some((_, engine)) = provider(uses) {
         return engine.environment(uses, shop);
     }

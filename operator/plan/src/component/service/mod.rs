@@ -8,8 +8,8 @@ mod pod;
 mod tests;
 mod wake;
 
-use super::provider;
 use super::workload_status::{only_rolls_out, stateless, wanted};
+use super::{external, provider};
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::{Health, State};
 use crate::names;
@@ -51,11 +51,12 @@ impl Component for Service {
             .collect()
     }
 
-    fn plan(&self, shop: &ValidatedShop, _seen: &Observed) -> Result<ComponentPlan, PlanError> {
+    fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
         let service = self.of(shop)?;
+        let stamps = external::gate::stamps(shop, service, seen);
         let objects = programs(shop, service)
             .into_iter()
-            .flat_map(|program| objects::objects(&program, self.id()));
+            .flat_map(|program| objects::objects(&program, self.id(), stamps.as_deref()));
         Ok(ComponentPlan {
             objects: objects.collect(),
             ..ComponentPlan::default()

@@ -5,7 +5,7 @@ use crate::component::common_objects::{Backends, Owner, port};
 use crate::component::workload::deployment;
 use crate::object::{ComponentId, Object};
 
-pub fn objects(program: &Program<'_>, component: ComponentId) -> Vec<Object> {
+pub fn objects(program: &Program<'_>, component: ComponentId, stamps: Option<&str>) -> Vec<Object> {
     let owner = Owner {
         shop: program.shop,
         id: component,
@@ -25,7 +25,7 @@ pub fn objects(program: &Program<'_>, component: ComponentId) -> Vec<Object> {
     if program.replicas().max() > 1 {
         objects.push(owner.budget(&name));
     }
-    let pod = pod::pod(program, &owner);
+    let pod = pod::pod(program, &owner, stamps);
     objects.push(deployment(&owner, &name, program.replicas().min(), pod));
     objects
 }

@@ -3,11 +3,12 @@
 use super::{Program, environment};
 use crate::certificates::CLIENT;
 use crate::component::common_objects::Owner;
+use crate::component::external;
 use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::security;
 use crate::component::fragment::volume::PodVolumes;
-use crate::component::storage::external;
+use crate::component::storage::external::account_annotations;
 use crate::component::workload::Pod;
 use crate::names;
 use crate::names::ALL_IN_ONE;
@@ -22,7 +23,8 @@ use std::collections::BTreeMap;
 /// The verb of a built-in service's program that serves its API.
 const SERVE: &str = "serve";
 
-pub fn pod(program: &Program<'_>, owner: &Owner<'_>) -> Pod {
+/// `stamps` are those of the external datastores that it uses.
+pub fn pod(program: &Program<'_>, owner: &Owner<'_>, stamps: Option<&str>) -> Pod {
     let volumes = volumes(program);
     let spec = PodSpec {
         service_account_name: Some(program.object()),
@@ -35,9 +37,11 @@ pub fn pod(program: &Program<'_>, owner: &Owner<'_>) -> Pod {
         ..placement::stateless(&owner.selector())
     };
     let (shop, service) = (program.shop, program.service);
-    let pod = Pod::new(spec)
+    let mut pod = Pod::new(spec)
         .with_identity(&identity(program))
         .with_certificate(shop, if service.has_tls { &service.name } else { CLIENT });
+    pod.annotations
+        .extend(stamps.map(|it| (names::EXTERNAL_ANNOTATION.into(), it.into())));
     match service.built_in {
         Some(_) => pod.replaced_with_passwords(shop, &program.object()),
         None => pod,
@@ -54,6 +58,8 @@ fn uses(program: &Program<'_>, what: Uses) -> bool {
 /// The shard map is a folder, not a file: the kubelet replaces it under a running pod, and the service reloads it.
 fn volumes(program: &Program<'_>) -> PodVolumes {
     let scratch = PodVolumes::default().empty_dir("tmp", "/tmp");
+    let scratch =
+        external::gate::used_by(program.shop, program.service).fold(scratch, external::client::with_authorities);
     if uses(program, Uses::Orders) {
         scratch.config(
             "shard-map",
@@ -111,7 +117,7 @@ fn secrets(program: &Program<'_>) -> Option<Vec<EnvFromSource>> {
 pub fn identity(program: &Program<'_>) -> BTreeMap<String, String> {
     let storage = program.shop.spec.storage.as_ref();
     let storage = storage.filter(|it| it.picture_bucket.is_some() && uses(program, Uses::Pictures));
-    external::account_annotations(storage.and_then(|it| it.external.as_ref()))
+    account_annotations(storage.and_then(|it| it.external.as_ref()))
 }
 
 /// `serve order`; one process for all services names none. A custom service gets no arguments.

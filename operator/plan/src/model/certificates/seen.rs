@@ -161,8 +161,11 @@ pub fn are_in_use(seen: &Observed) -> Option<bool> {
     let can_speak = [postgres::NAME, redis::NAME, rabbitmq::NAME];
     let is_datastore =
         |meta: &&ObjectMeta| label(meta, names::COMPONENT).is_some_and(|name| can_speak.contains(&name.as_str()));
-    let running = templates.chain(pods).filter(is_datastore);
-    running.map(|meta| label(meta, names::TLS_LABEL).is_some()).max()
+    let running = templates.chain(pods.clone()).filter(is_datastore);
+    let has_tls = |meta| label(meta, names::TLS_LABEL).is_some();
+    // With only external datastores, the services alone must agree with each other.
+    let services = pods.filter(|meta| template::annotation(meta, names::EXTERNAL_ANNOTATION).is_some());
+    running.map(has_tls).max().or_else(|| services.map(has_tls).max())
 }
 
 pub fn has_tls(template: &PodTemplateSpec) -> bool {

@@ -1,6 +1,7 @@
 //! For each engine, its validated settings, what it reports about itself, and the tasks that its driver carries out. A
 //! new datastore gets a module here and a variant of each type below, and the compiler finds the other places.
 
+pub mod external;
 pub mod gateway;
 pub mod observability;
 pub mod postgres;
@@ -17,8 +18,9 @@ use std::collections::BTreeMap;
 /// The validated sections of the datastores.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Datastores {
-    /// `catalog`, `orders`, `payments`, in this order.
+    /// `catalog`, `orders`, `payments`, in this order. Empty if they are external.
     pub databases: Vec<Database>,
+    /// These two are unused while their datastore is external.
     pub redis: redis::Settings,
     pub rabbitmq: rabbitmq::Settings,
     pub kafka: Option<self_managed::Settings>,
@@ -27,6 +29,8 @@ pub struct Datastores {
     pub storage: Option<storage::Settings>,
     /// `None`: nothing collects its telemetry.
     pub observability: Option<observability::Settings>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub external: Vec<external::External>,
 }
 
 /// What a datastore says of itself.
@@ -39,6 +43,7 @@ pub enum View {
     Observability(observability::collector::Status),
     Gateway(gateway::View),
     SelfManaged(self_managed::View),
+    External(external::View),
 }
 
 /// Whom to ask for it.
@@ -53,6 +58,7 @@ pub enum Target {
     /// That of each pod's report, by pod.
     Gateway(BTreeMap<String, String>),
     SelfManaged(BTreeMap<String, String>),
+    External(external::External),
 }
 
 /// Work on a datastore, carried out by its driver.
@@ -62,9 +68,15 @@ pub enum DatastoreTask {
     Redis(redis::Task),
     RabbitMq(rabbitmq::Task),
     Storage(storage::Task),
+    External(external::Task),
 }
 
 impl Datastores {
+    /// The datastore of this name, such as `orders` or `redis`, if it is external.
+    pub fn external(&self, name: &str) -> Option<&external::External> {
+        self.external.iter().find(|it| it.name == name)
+    }
+
     /// What is sized at creation, by field: the same fields for the same spec.
     pub fn sizes(&self) -> Vec<(String, String)> {
         let of_database = |database: &Database| {
@@ -93,6 +105,7 @@ impl Datastores {
         if let Some(storage::Server::Own { volume, .. }) = self.storage.as_ref().map(|storage| &storage.server) {
             sizes.push(("spec.storage.volume.size".into(), volume.size.to_string()));
         }
+        sizes.retain(|(field, _)| field.split('.').nth(1).and_then(|name| self.external(name)).is_none());
         sizes
     }
 
@@ -107,6 +120,7 @@ impl Datastores {
             ("redis".to_owned(), self.redis.replicas + 1, 2),
             ("rabbitmq".to_owned(), self.rabbitmq.nodes, 3),
         ];
+        let others = others.into_iter().filter(|(name, ..)| self.external(name).is_none());
         self.databases.iter().flat_map(of_database).chain(others).collect()
     }
 }
@@ -129,6 +143,14 @@ impl View {
     pub fn rabbitmq(&self) -> Option<&rabbitmq::View> {
         match self {
             View::RabbitMq(view) => Some(view),
+            View::External(view) => view.broker.as_ref(),
+            _ => None,
+        }
+    }
+
+    pub fn external(&self) -> Option<&external::View> {
+        match self {
+            View::External(view) => Some(view),
             _ => None,
         }
     }
@@ -170,7 +192,8 @@ impl View {
             | View::Storage(_)
             | View::Observability(_)
             | View::Gateway(_)
-            | View::SelfManaged(_) => Vec::new(),
+            | View::SelfManaged(_)
+            | View::External(_) => Vec::new(),
         }
     }
 
@@ -179,9 +202,12 @@ impl View {
         match self {
             View::Postgres(view) => view.free_space().into_iter().collect(),
             View::RabbitMq(view) => view.free_space(),
-            View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) | View::SelfManaged(_) => {
-                Vec::new()
-            }
+            View::Redis(_)
+            | View::Storage(_)
+            | View::Observability(_)
+            | View::Gateway(_)
+            | View::SelfManaged(_)
+            | View::External(_) => Vec::new(),
         }
     }
 
@@ -190,6 +216,7 @@ impl View {
         match self {
             View::Postgres(view) => View::Postgres(view.steady()),
             View::RabbitMq(view) => View::RabbitMq(view.steady()),
+            View::External(view) => View::External(view.steady()),
             View::Redis(_) | View::Storage(_) | View::Observability(_) | View::Gateway(_) | View::SelfManaged(_) => {
                 self.clone()
             }
@@ -204,6 +231,7 @@ impl DatastoreTask {
             DatastoreTask::Redis(task) => task.summary(),
             DatastoreTask::RabbitMq(task) => task.summary(),
             DatastoreTask::Storage(task) => task.summary(),
+            DatastoreTask::External(task) => task.summary(),
         }
     }
 }
@@ -229,5 +257,11 @@ impl From<rabbitmq::Task> for Task {
 impl From<storage::Task> for Task {
     fn from(task: storage::Task) -> Self {
         Task::Datastore(DatastoreTask::Storage(task))
+    }
+}
+
+impl From<external::Task> for Task {
+    fn from(task: external::Task) -> Self {
+        Task::Datastore(DatastoreTask::External(task))
     }
 }

@@ -81,16 +81,19 @@ fn budget(database: &Database, services: &[Service]) -> Budget {
     Budget {
         largest: largest.map(|service| service.name.clone()).unwrap_or_default(),
         database: database.name.clone(),
-        clients: services
-            .iter()
-            .map(|service| clients(service, &database.name))
-            .fold(0, u32::saturating_add),
+        clients: all_clients(services, &database.name),
         clients_accepted: left.saturating_mul(database.pooler.max_clients),
         servers: most_pods(database.pooler.replicas)
             .saturating_mul(database.pooler.pool_size)
             .saturating_add(RESERVED),
         max_connections: database.max_connections,
     }
+}
+
+/// The most that all services may open to each shard.
+pub fn all_clients(services: &[Service], database: &str) -> u32 {
+    let each = services.iter().map(|service| clients(service, database));
+    each.fold(0, u32::saturating_add)
 }
 
 pub fn clients(service: &Service, database: &str) -> u32 {

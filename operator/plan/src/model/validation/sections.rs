@@ -100,7 +100,7 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
     );
     for (name, members) in [
         ("kafka", kafka.as_ref().map(|it| &it.members)),
-        ("opensearch", opensearch.as_ref()),
+        ("opensearch", opensearch.as_ref().map(|it| &it.members)),
     ] {
         sections.extend(members.map(|it| Section::new(name, &it.pods, &it.service_metadata)));
     }

@@ -30,6 +30,9 @@ pub struct Stream {
     addresses: Vec<HostPort>,
     user: String,
     password: Secret,
+    mechanism: String,
+    /// The text before each topic name.
+    prefix: String,
     tls: Option<Tls>,
     /// Seconds since 1970. Earlier records may tell of what a restore has undone.
     restored_at: i64,
@@ -55,7 +58,9 @@ impl Stream {
             addresses: addresses?,
             user: user?,
             password: password?,
-            tls: Tls::optional(env),
+            mechanism: env.optional(env::KAFKA_MECHANISM).unwrap_or_default(),
+            prefix: env.optional(env::KAFKA_PREFIX).unwrap_or_default(),
+            tls: Tls::for_datastore(env, "kafka"),
             restored_at: restored_at?,
         }))
     }

@@ -104,12 +104,17 @@ impl fmt::Display for PartitionId {
 impl Partition {
     pub async fn open(stream: &Stream, id: PartitionId) -> Result<Self, StreamError> {
         let login = Credentials::new(stream.user.clone(), stream.password.expose().into());
+        let sasl = match stream.mechanism.as_str() {
+            "SCRAM-SHA-256" => SaslConfig::ScramSha256(login),
+            "SCRAM-SHA-512" => SaslConfig::ScramSha512(login),
+            _ => SaslConfig::Plain(login),
+        };
         let never = BackoffConfig {
             deadline: Some(Duration::ZERO),
             ..BackoffConfig::default()
         };
         let mut builder = ClientBuilder::new(stream.addresses.iter().map(ToString::to_string).collect())
-            .sasl_config(SaslConfig::Plain(login))
+            .sasl_config(sasl)
             .backoff_config(never);
         if let Some(tls) = &stream.tls {
             builder = builder.tls_config(tls.client_config().into());
@@ -119,7 +124,11 @@ impl Partition {
             .within(
                 TIMEOUT * 3,
                 client
-                    .partition_client(id.topic, id.number, UnknownTopicHandling::Error)
+                    .partition_client(
+                        format!("{}{}", stream.prefix, id.topic),
+                        id.number,
+                        UnknownTopicHandling::Error,
+                    )
                     .boxed(),
             )
             .await?;

@@ -14,7 +14,6 @@ use tokio_util::sync::CancellationToken;
 
 /// Of a request.
 const TIMEOUT: Duration = Duration::from_millis(50);
-const PREFIX: &str = "shop:product:";
 /// Versions are compared as numbers, which Lua keeps exactly up to 2^53.
 const PUT_NEWER: &str = "local held = redis.call('GET', KEYS[1])
 local version = held and tonumber(string.match(held, '^(%d+):'))
@@ -31,6 +30,7 @@ pub struct Down;
 pub struct RedisCache {
     slots: Arc<Slots>,
     timeout: Duration,
+    prefix: Arc<str>,
 }
 
 impl RedisCache {
@@ -41,9 +41,12 @@ impl RedisCache {
 
     /// With another timeout, for tests on slow machines.
     pub fn start_with(settings: RedisSettings, timeout: Duration, stop: CancellationToken) -> Self {
-        let slots = Arc::new(Slots::default());
+        let (slots, prefix) = (
+            Arc::new(Slots::default()),
+            format!("{}product:", settings.prefix).into(),
+        );
         tokio::spawn(stop.run_until_cancelled_owned(slots.clone().follow(settings)));
-        Self { slots, timeout }
+        Self { slots, timeout, prefix }
     }
 
     /// To the servers of all keys.
@@ -52,7 +55,7 @@ impl RedisCache {
     }
 
     pub async fn get(&self, key: &str) -> Result<Option<Entry>, Down> {
-        let key = format!("{PREFIX}{key}");
+        let key = format!("{}{key}", self.prefix);
         self.run(&key, redis::cmd("GET").arg(&key)).await
     }
 
@@ -63,7 +66,7 @@ impl RedisCache {
 
     /// Writes the entry unless there is a newer one, which is then returned.
     pub async fn put_newer(&self, key: &str, entry: &Entry, ttl: Duration) -> Result<Option<Entry>, Down> {
-        let (key, mut command) = (format!("{PREFIX}{key}"), redis::cmd("EVAL"));
+        let (key, mut command) = (format!("{}{key}", self.prefix), redis::cmd("EVAL"));
         command.arg(PUT_NEWER).arg(1).arg(&key);
         command
             .arg(entry.version)

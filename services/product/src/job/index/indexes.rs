@@ -2,7 +2,7 @@
 
 use super::Indexer;
 use super::documents::BATCH;
-use crate::search::engine::layout::{self, ALIAS};
+use crate::search::engine::layout;
 use crate::store::search::{self, Index};
 use anyhow::{Result, ensure};
 use reqwest::Method;
@@ -23,17 +23,17 @@ impl Indexer<'_> {
             self.indexes().await?,
             self.client.get("_cluster/health?level=indices").await?,
         );
-        let progress = &mut self.progress;
+        let (alias, progress) = (self.client.alias(), &mut self.progress);
         let is_red = |index: &Index| health["indices"][&index.name]["status"] == "red";
         let any_is_red = progress.live.iter().chain(&progress.building).any(is_red);
         self.red_since = any_is_red.then(|| self.red_since.unwrap_or_else(Instant::now));
         let stays_red = self.red_since.is_some_and(|since| since.elapsed() > RED_GRACE);
-        let in_use = Vec::from_iter(in_use(&found));
+        let in_use = Vec::from_iter(in_use(alias, &found));
         for (place, is_live) in [(&mut progress.live, true), (&mut progress.building, false)] {
             let Some(index) = place else { continue };
             let flaw = match found.get(&index.name) {
                 None => "is missing",
-                Some(_) if !layout::is_of_this_release(&index.name) => "is of another release",
+                Some(_) if !layout::is_of_this_release(alias, &index.name) => "is of another release",
                 Some(it) if layout::digest(it["mappings"].clone()) != index.mapping => {
                     progress.set_aside = Some(index.name.clone());
                     "has another mapping and is set aside"
@@ -50,7 +50,7 @@ impl Indexer<'_> {
         let mut needed = in_use;
         needed.extend(self.progress.building.as_ref().map(|index| &index.name));
         needed.extend(&self.progress.set_aside);
-        let is_left_over = |name: &&String| layout::is_of_any_release(name) && !needed.contains(name);
+        let is_left_over = |name: &&String| layout::is_of_any_release(alias, name) && !needed.contains(name);
         let left_over = Vec::from_iter(found.keys().filter(is_left_over).cloned());
         if self.progress != self.saved || !left_over.is_empty() {
             // This also shows that no later holder of the lease has made one of those that were found.
@@ -84,7 +84,7 @@ impl Indexer<'_> {
     }
 
     async fn begin(&mut self, rebuilds_asked: i64) -> Result<()> {
-        let name = layout::new_name();
+        let name = layout::new_name(self.client.alias());
         let made = self
             .client
             .send(Method::PUT, &format!("{name}?timeout=10s"), &layout::definition())
@@ -107,14 +107,14 @@ impl Indexer<'_> {
     async fn switch(&mut self, name: String) -> Result<()> {
         self.client.get(&format!("{name}/_refresh")).await?;
         self.client.get(&format!("{name}/_flush")).await?;
-        let found = self.indexes().await?;
-        let mut actions = vec![json!({"add": {"index": name, "alias": ALIAS}})];
-        for old in Vec::from_iter(in_use(&found).filter(|old| **old != name)) {
-            let (kept, action) = match old == ALIAS {
+        let (alias, found) = (self.client.alias(), self.indexes().await?);
+        let mut actions = vec![json!({"add": {"index": name, "alias": alias}})];
+        for old in Vec::from_iter(in_use(alias, &found).filter(|old| **old != name)) {
+            let (kept, action) = match old == alias {
                 true => (self.copy_namesake().await?, json!({"remove_index": {"index": old}})),
-                false => (old.clone(), json!({"remove": {"index": old, "alias": ALIAS}})),
+                false => (old.clone(), json!({"remove": {"index": old, "alias": alias}})),
             };
-            if !layout::is_of_any_release(old) {
+            if !layout::is_of_any_release(alias, old) {
                 tracing::warn!("search index: {old} was not made by this shop, and is set aside as {kept}");
                 self.progress.set_aside = Some(kept);
             }
@@ -133,32 +133,34 @@ impl Indexer<'_> {
 
     /// An index that has the alias's name has to go, and cannot be renamed. Returns the name of its copy.
     async fn copy_namesake(&self) -> Result<String> {
-        let (copy, block) = (layout::new_name(), json!({"index.blocks.write": true}));
+        let alias = self.client.alias();
+        let (copy, block) = (layout::new_name(alias), json!({"index.blocks.write": true}));
         self.client
-            .send(Method::PUT, &format!("{ALIAS}/_settings"), &block)
+            .send(Method::PUT, &format!("{alias}/_settings"), &block)
             .await?;
         let settings = json!({"settings": {"index.auto_expand_replicas": "0-2"}});
         let made = self
             .client
-            .send(Method::PUT, &format!("{ALIAS}/_clone/{copy}"), &settings)
+            .send(Method::PUT, &format!("{alias}/_clone/{copy}"), &settings)
             .await?;
         ensure!(
             made["shards_acknowledged"] == true,
-            "the index {ALIAS} is in the way and cannot be copied: delete it"
+            "the index {alias} is in the way and cannot be copied: delete it"
         );
         Ok(copy)
     }
 
     /// By name; also those that only have the alias.
     async fn indexes(&self) -> Result<Map<String, Value>> {
-        let found = self.client.get(&format!("{ALIAS}*?expand_wildcards=all")).await?;
+        let alias = self.client.alias();
+        let found = self.client.get(&format!("{alias}*?expand_wildcards=all")).await?;
         Ok(serde_json::from_value(found)?)
     }
 }
 
 /// Those that a search reaches.
-fn in_use(found: &Map<String, Value>) -> impl Iterator<Item = &String> {
+fn in_use<'a>(alias: &'a str, found: &'a Map<String, Value>) -> impl Iterator<Item = &'a String> {
     found
         .keys()
-        .filter(|name| *name == ALIAS || found[*name]["aliases"].get(ALIAS).is_some())
+        .filter(move |name| *name == alias || found[*name]["aliases"].get(alias).is_some())
 }

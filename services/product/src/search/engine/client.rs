@@ -3,11 +3,12 @@
 use reqwest::{Method, RequestBuilder, StatusCode, Url};
 use serde_json::Value;
 use shop_contract::env;
-use shop_kit_config::Env;
+use shop_kit_config::{Env, Secret};
 use shop_kit_tls::Tls;
 use std::fmt;
 use std::time::Duration;
 
+const ALIAS: &str = "products";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const TIMEOUT: Duration = Duration::from_secs(40);
 
@@ -15,6 +16,8 @@ const TIMEOUT: Duration = Duration::from_secs(40);
 pub struct Client {
     http: reqwest::Client,
     base: String,
+    login: Option<(String, Secret)>,
+    alias: String,
 }
 
 #[derive(Debug)]
@@ -31,11 +34,13 @@ impl Client {
             return Some(None);
         }
         let url: Url = env.parsed(env::SEARCH_URL)?;
-        let client = Self::new(url.as_str(), Tls::optional(env).as_ref());
-        client
-            .map(Some)
-            .map_err(|error| env.problem(env::SEARCH_URL, error))
-            .ok()
+        let client = Self::new(url.as_str(), Tls::for_datastore(env, "opensearch").as_ref());
+        let mut client = client.map_err(|error| env.problem(env::SEARCH_URL, error)).ok()?;
+        if let Some(user) = env.optional(env::SEARCH_USER) {
+            client.login = Some((user, env.secret(env::SEARCH_PASSWORD)?));
+        }
+        client.alias = env.optional(env::SEARCH_PREFIX).unwrap_or_default() + ALIAS;
+        Some(Some(client))
     }
 
     pub fn new(url: &str, tls: Option<&Tls>) -> reqwest::Result<Self> {
@@ -43,7 +48,14 @@ impl Client {
         Ok(Self {
             http: http.timeout(TIMEOUT).build()?,
             base: url.trim_end_matches('/').to_owned(),
+            login: None,
+            alias: ALIAS.into(),
         })
+    }
+
+    /// The alias of the index in use. The names of all indexes of this shop start with it.
+    pub fn alias(&self) -> &str {
+        &self.alias
     }
 
     pub(crate) async fn get(&self, path: &str) -> Result<Value, EngineError> {
@@ -70,7 +82,11 @@ impl Client {
     }
 
     fn request(&self, method: Method, path: &str) -> RequestBuilder {
-        self.http.request(method, format!("{}/{path}", self.base))
+        let request = self.http.request(method, format!("{}/{path}", self.base));
+        match &self.login {
+            Some((user, password)) => request.basic_auth(user, Some(password.expose())),
+            None => request,
+        }
     }
 }
 

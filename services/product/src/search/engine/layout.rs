@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 use uuid::Uuid;
 
-pub const ALIAS: &str = "products";
 pub const SOURCES: &str = include_str!("sources.sql");
 pub const DOCUMENTS: &str = include_str!("documents.sql");
 
@@ -37,22 +36,23 @@ const STEMMERS: [(&str, &str); 21] = [
 /// Languages that join words.
 const COMPOUNDING: [&str; 8] = ["da", "de", "fi", "hu", "nb", "nl", "no", "sv"];
 
-/// Of the names of this release's indexes. It changes with the layout, which makes the worker build a new one.
-static PREFIX: LazyLock<String> = LazyLock::new(|| {
+/// Part of the names of this release's indexes. It changes with the layout, which makes the worker build a new one.
+static LAYOUT: LazyLock<String> = LazyLock::new(|| {
     let sample = document(json!({"name": "ab 1", "labels": "cd", "description": "ef", "language": "de"}));
-    format!("{ALIAS}-{}-", digest(json!([definition(), SOURCES, DOCUMENTS, sample])))
+    digest(json!([definition(), SOURCES, DOCUMENTS, sample]))
 });
 
-pub fn new_name() -> String {
-    format!("{}{}", *PREFIX, Uuid::now_v7().simple())
+pub fn new_name(alias: &str) -> String {
+    format!("{alias}-{}-{}", *LAYOUT, Uuid::now_v7().simple())
 }
 
-pub fn is_of_this_release(index: &str) -> bool {
-    index.starts_with(&*PREFIX)
+pub fn is_of_this_release(alias: &str, index: &str) -> bool {
+    index.starts_with(&format!("{alias}-{}-", *LAYOUT))
 }
 
-pub fn is_of_any_release(index: &str) -> bool {
-    matches!(Vec::from_iter(index.split('-'))[..], [ALIAS, layout, id] if layout.len() == 8 && Uuid::parse_str(id).is_ok())
+pub fn is_of_any_release(alias: &str, index: &str) -> bool {
+    let parts = Vec::from_iter(index.strip_prefix(alias).unwrap_or_default().split('-'));
+    matches!(parts[..], ["", layout, id] if layout.len() == 8 && Uuid::parse_str(id).is_ok())
 }
 
 pub fn digest(mut of: Value) -> String {

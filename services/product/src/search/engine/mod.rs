@@ -150,7 +150,7 @@ impl Engine {
 
     pub async fn index(&self, pool: &Pool) -> Result<SearchIndex, StoreError> {
         let mut index = crate::store::search::index(pool).await?;
-        index.state = state(&context(pool.clone(), Vec::new()).await?);
+        index.state = state(self.client.alias(), &context(pool.clone(), Vec::new()).await?);
         if index.state == SearchIndexState::Missing {
             return Ok(index);
         }
@@ -158,7 +158,7 @@ impl Engine {
             "post_filter": {"term": {"refused": true}}, "size": 20, "_source": false,
             "aggs": {"found": {"value_count": {"field": "weight"}}},
         });
-        match self.client.search(layout::ALIAS, &request, TIMEOUT).await {
+        match self.client.search(self.client.alias(), &request, TIMEOUT).await {
             Ok(answer) => {
                 index.products = answer["aggregations"]["found"]["value"].as_i64();
                 index.refused = entries(&answer["hits"]["hits"])
@@ -178,12 +178,12 @@ impl Engine {
             .postgres
             .run(false, move |pool| context(pool, terms.clone()))
             .await?;
-        Ok(Some(context).filter(|context| state(context) == SearchIndexState::Current))
+        Ok(Some(context).filter(|context| state(self.client.alias(), context) == SearchIndexState::Current))
     }
 
     async fn ask(&self, request: &Value, deadline: Instant) -> Option<Value> {
         let limit = deadline.saturating_duration_since(Instant::now());
-        let answer = self.client.search(layout::ALIAS, request, limit).await;
+        let answer = self.client.search(self.client.alias(), request, limit).await;
         if let Err(error) = &answer {
             tracing::warn!("searching in PostgreSQL instead: {error}");
             // Else anybody could open it, with a search that the engine refuses.
@@ -200,9 +200,12 @@ async fn context(pool: Pool, terms: Vec<String>) -> Result<Context, StoreError> 
     pool.fetch_one(select, |row| Ok(row.try_get::<Json<_>, _>(0)?.0)).await
 }
 
-fn state(context: &Context) -> SearchIndexState {
+fn state(alias: &str, context: &Context) -> SearchIndexState {
     match (
-        context.live.as_deref().is_some_and(layout::is_of_this_release),
+        context
+            .live
+            .as_deref()
+            .is_some_and(|it| layout::is_of_this_release(alias, it)),
         context.is_behind,
     ) {
         (false, _) => SearchIndexState::Missing,

@@ -1,4 +1,4 @@
-//! The chart's lists of images and issuers apply to every field that names one.
+//! The chart's lists of images, issuers and endpoints apply to every field that names one.
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 use anyhow::ensure;
@@ -55,6 +55,7 @@ async fn only_listed_images_and_issuers_are_admitted() {
             r#"watchNamespaces=["e2e-allow-lists"]"#,
             r#"allowedImages=["registry.example/shops/*"]"#,
             r#"allowedClusterIssuers=["internal"]"#,
+            r#"allowedEndpoints=["*.db.example:5432"]"#,
         ];
         install_another("allow-lists", &values).await.unwrap();
         eventually(SOON, "the policy is in force", || async {
@@ -93,6 +94,25 @@ async fn only_listed_images_and_issuers_are_admitted() {
                     "{spec}: {found}"
                 );
             }
+        }
+        for refused in 0..=8 {
+            let at = |field| format!("{field}.db.example:{}", if field == refused { 22 } else { 5432 });
+            let secret = json!({"name": "login"});
+            let one = |field| json!({"endpoint": at(field), "secretRef": secret});
+            let many = |field| json!({"endpoints": ["first.db.example:5432", at(field)], "secretRef": secret});
+            let spec = json!({
+                "postgres": {"external": {"catalog": one(0), "orders": many(1), "payments": one(2)}},
+                "redis": {"external": one(3)},
+                "rabbitmq": {"external": {"endpoint": at(4), "managementEndpoint": at(5), "secretRef": secret}},
+                "kafka": {"external": many(6)},
+                "opensearch": {"external": one(7)},
+            });
+            let found = refusal(&shop, spec).await;
+            let is_named = found.contains(&format!("{refused}.db.example:22 is not in allowedEndpoints"));
+            assert!(
+                if refused == 8 { found.is_empty() } else { is_named },
+                "{refused}: {found}"
+            );
         }
         // This panics if the image from before the policy is refused.
         shop.edit(json!({"overcommit": true})).await;

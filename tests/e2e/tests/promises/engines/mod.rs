@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
+mod external;
 mod learning;
 mod search;
 mod stream;
