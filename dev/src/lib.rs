@@ -18,6 +18,7 @@ macro_rules! screen_line {
     }};
 }
 
+pub mod architecture;
 pub mod choice;
 pub mod cluster;
 pub mod command;

@@ -8,6 +8,8 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, bail};
 use sha2::{Digest, Sha256};
 
+use crate::architecture::Architecture;
+
 /// The one folder that every checkout on a machine shares while a cluster runs.
 pub const RUNTIME: &str = "/run/shop-operator";
 
@@ -31,6 +33,21 @@ pub enum Build {
     Release,
     /// Mostly unoptimised, for the tests and the embedded cluster.
     Quick,
+    /// Optimised, for another architecture than this machine's.
+    Cross(Architecture),
+}
+
+impl Build {
+    pub fn foreign(self) -> Option<Architecture> {
+        match self {
+            Build::Cross(architecture) => Some(architecture),
+            Build::Release | Build::Quick => None,
+        }
+    }
+
+    pub fn architecture(self) -> Architecture {
+        self.foreign().unwrap_or(Architecture::HOST)
+    }
 }
 
 impl Place {
@@ -67,6 +84,15 @@ impl Place {
             cache,
             build: Build::Quick,
         })
+    }
+
+    /// The same place, where programs and images are built for this architecture.
+    pub fn for_architecture(&self, architecture: Architecture) -> Place {
+        let build = match architecture == Architecture::HOST {
+            true => self.build,
+            false => Build::Cross(architecture),
+        };
+        Place { build, ..self.clone() }
     }
 
     pub fn state(&self) -> PathBuf {

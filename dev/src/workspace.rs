@@ -50,8 +50,9 @@ impl Workspace {
     /// Where cargo puts a program.
     pub fn built(&self, build: Build, binary: &str) -> PathBuf {
         let folder = match build {
-            Build::Release => "release",
-            Build::Quick => "quick",
+            Build::Release => "release".into(),
+            Build::Quick => "quick".into(),
+            Build::Cross(architecture) => architecture.rust_target() + "/release",
         };
         self.target.join(folder).join(binary)
     }

@@ -9,6 +9,7 @@ use std::process::Command;
 use anyhow::{Result, bail};
 
 use super::debian;
+use crate::architecture::Architecture;
 use crate::command;
 use crate::failure::Failure;
 
@@ -17,22 +18,31 @@ const CERTIFICATES: &str = "/etc/ssl/certs/ca-certificates.crt";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Builder {
-    Buildah { store: PathBuf, has_overlay: bool },
+    Buildah {
+        store: PathBuf,
+        has_overlay: bool,
+        /// The architecture of its images, unless it is this machine's.
+        foreign: Option<Architecture>,
+    },
     Podman,
     Docker,
 }
 
 impl Builder {
-    pub fn find(work: &Path) -> Result<Builder> {
+    pub fn find(work: &Path, foreign: Option<Architecture>) -> Result<Builder> {
         let works = |program: &str| command::succeeds(Command::new(program).arg("version"));
         if works("buildah") {
             let buildah = |folder: &str, has_overlay: bool| Builder::Buildah {
                 store: work.join(folder),
                 has_overlay,
+                foreign,
             };
             let layered = buildah("layers", true);
             let has_overlay = command::succeeds(layered.command().arg("images"));
             return Ok(if has_overlay { layered } else { buildah("store", false) });
+        }
+        if let Some(architecture) = foreign {
+            bail!("images for {architecture} need buildah");
         }
         if works("podman") {
             return Ok(Builder::Podman);
@@ -61,9 +71,16 @@ impl Builder {
         }
     }
 
+    pub fn foreign(&self) -> Option<Architecture> {
+        match self {
+            Builder::Buildah { foreign, .. } => *foreign,
+            Builder::Podman | Builder::Docker => None,
+        }
+    }
+
     fn command(&self) -> Command {
         let mut command = Command::new(self.name());
-        if let Builder::Buildah { store, has_overlay } = self {
+        if let Builder::Buildah { store, has_overlay, .. } = self {
             command
                 .arg("--root")
                 .arg(store.join("root"))
@@ -118,7 +135,11 @@ impl Builder {
                 .arg("/"),
             log,
         )?;
-        command::logged(self.command().args(["config", "--cmd", "/bin/sh", &container]), log)?;
+        let mut config = self.command();
+        config
+            .arg("config")
+            .args(self.foreign().map(|it| format!("--arch={it}")));
+        command::logged(config.args(["--cmd", "/bin/sh", &container]), log)?;
         command::logged(
             self.command()
                 .args(["commit", "--quiet", "--rm", &container, reference]),
@@ -143,6 +164,7 @@ impl Builder {
         let mut command = self.command();
         command
             .arg("build")
+            .args(self.foreign().map(|it| format!("--platform=linux/{it}")))
             .args(version.map(|it| format!("--build-arg=VERSION={it}")));
         match self {
             Builder::Buildah { has_overlay, .. } => {
@@ -171,6 +193,28 @@ impl Builder {
         command
     }
 
+    /// `members` are references with a tag and a digest, in the repository of `remote`.
+    pub fn push_index(&self, members: &[String], remote: &str, plain_http: bool, log: &Path) -> Result<()> {
+        const LIST: &str = "localhost/shop/index";
+        anyhow::ensure!(matches!(self, Builder::Buildah { .. }), "an image index needs buildah");
+        let manifest = |verb: &str| {
+            let mut command = self.command();
+            command.args(["manifest", verb]);
+            command
+        };
+        let tls = plain_http.then_some("--tls-verify=false");
+        // An interrupted release may have left it.
+        command::succeeds(manifest("rm").arg(LIST));
+        command::logged(manifest("create").arg(LIST), log)?;
+        for member in members {
+            let source = format!("docker://{}", without_tag(member));
+            command::logged(manifest("add").args(tls).args([LIST, &source]), log)?;
+        }
+        let mut push = manifest("push");
+        push.args(["--quiet", "--rm", "--all=false", "--format=oci"]).args(tls);
+        command::logged(push.args([LIST, &format!("docker://{remote}")]), log)
+    }
+
     /// `plain_http` is for the embedded registry alone; docker allows it by its own configuration.
     pub fn push(&self, local: &str, remote: &str, plain_http: bool, log: &Path) -> Result<()> {
         if self == &Builder::Docker {
@@ -185,6 +229,14 @@ impl Builder {
         }
         command::logged(command.arg(local).arg(format!("docker://{remote}")), log)
     }
+}
+
+/// Buildah refuses a reference that has both a tag and a digest.
+fn without_tag(pinned: &str) -> String {
+    let parts = pinned
+        .split_once('@')
+        .and_then(|(tagged, digest)| Some((tagged.rsplit_once(':')?.0, digest)));
+    parts.map_or(pinned.into(), |(repository, digest)| format!("{repository}@{digest}"))
 }
 
 #[cfg(test)]
@@ -216,11 +268,14 @@ mod tests {
     }
 
     #[test]
-    fn buildah_keeps_its_store_where_it_is_told() {
+    fn buildah_is_told_its_store_and_its_platform() {
         let builder = Builder::Buildah {
             store: PathBuf::from("cache/images/store"),
             has_overlay: false,
+            foreign: Some(Architecture::Arm64),
         };
+        let build = words(&builder.build_command(Path::new("images/redis"), ["--tag", "k"], None));
+        assert!(build.contains(&"--platform=linux/arm64".into()), "{build:?}");
         let words = words(&builder.command());
         assert_eq!(words[..2], ["--root", "cache/images/store/root"]);
     }

@@ -46,7 +46,13 @@ pub(super) fn ensure(builder: &Builder, work: &Path, log: &Path) -> Result<()> {
     }
     let folder = tempfile::Builder::new().prefix("base-").tempdir_in(work)?;
     let archive = folder.path().join("trixie.tar");
-    super::retry_once(log, || command::logged(mmdebstrap().arg(RELEASE).arg(&archive), log))?;
+    let mut bootstrap = mmdebstrap();
+    // The check for an emulator needs a further package, and the caller has made its own.
+    let foreign = builder
+        .foreign()
+        .map(|it| [format!("--architectures={it}"), "--skip=check/qemu".into()]);
+    bootstrap.args(foreign.into_iter().flatten()).arg(RELEASE).arg(&archive);
+    super::retry_once(log, || command::logged(&mut bootstrap, log))?;
     let _ = std::fs::remove_file(work.join(UPGRADED));
     builder.import(&archive, &builder.base_reference(), log)?;
     std::fs::write(&mark, wanted)?;

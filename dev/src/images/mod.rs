@@ -65,7 +65,22 @@ pub fn wanted_names() -> impl Iterator<Item = &'static str> {
     recipe::wanted().map(|recipe| recipe.name)
 }
 
-/// A program of the workspace for this machine: compiled with all others, unless it is there already.
+/// Pushes an image index for images that are in the registry, one for each architecture, and returns its reference.
+pub fn push_index(request: &Request<'_>, name: &str, members: &[String]) -> Result<String> {
+    let work = request.place.cache.join("images");
+    let _lock = lock(&work, request.progress)?;
+    let reference = index_reference(request.registry, name, members);
+    let pushed = Builder::find(&work, None)?.push_index(members, &reference, request.plain_http, request.log);
+    pushed.with_context(|| format!("cannot push the index {reference}"))?;
+    Ok(reference)
+}
+
+/// The tag follows from the digests of the members, so an unchanged image keeps it from one release to the next.
+fn index_reference(registry: Option<&str>, name: &str, members: &[String]) -> String {
+    recipe::reference(registry, name, &source::Hash::new().text(&members.join(" ")).short())
+}
+
+/// A program of the workspace: compiled with all others, unless it is there already.
 pub fn program(place: &Place, binary: &str, log: &Path) -> Result<PathBuf> {
     let (checkout, cache, build) = (&place.checkout, &place.cache, place.build);
     let wanted: Vec<Program> = recipe::programs().collect();
@@ -99,7 +114,9 @@ pub fn build_and_push(request: &Request<'_>) -> Result<Built> {
 }
 
 fn build_and_push_with(request: &Request<'_>, wanted: &[Program]) -> Result<Built> {
-    let work = request.place.cache.join("images");
+    let mut work = request.place.cache.join("images");
+    // Each architecture has its own store, because the base image has the same name in all.
+    work.extend(request.place.build.foreign().map(|it| it.to_string()));
     let _lock = lock(&work, request.progress)?;
     for _ in 0..TRIES {
         let keys = source::program_keys(&request.place.checkout, request.place.build, wanted)?;
@@ -138,7 +155,7 @@ fn items(request: &Request<'_>, keys: &BTreeMap<&'static str, String>) -> Result
             Content::Packages | Content::Module(_) => None,
             Content::Program(program) => keys.get(program.binary).map(String::as_str),
         };
-        let key = recipe.key(&request.place.checkout, program)?;
+        let key = recipe.key(&request.place.checkout, request.place.build.architecture(), program)?;
         Ok(Item {
             recipe,
             manifest: seen(request, recipe, &key),
@@ -162,7 +179,7 @@ fn make(
     wanted: &[Program],
     keys: &BTreeMap<&'static str, String>,
 ) -> Result<bool> {
-    let builder = Builder::find(work)?;
+    let builder = Builder::find(work, request.place.build.foreign())?;
     let (compiled, others): (Vec<&Item>, Vec<&Item>) = missing
         .iter()
         .partition(|item| matches!(item.recipe.content, Content::Program(_)));

@@ -58,9 +58,10 @@ pub fn kept(cache: &Path, key: &str, binary: &str) -> PathBuf {
 fn cargo_build(workspace: &Workspace, build: Build, programs: &[Program]) -> Command {
     let binaries = programs.iter().flat_map(|program| ["--bin", program.binary]);
     let mut cargo = match build {
-        Build::Release => {
+        Build::Release | Build::Cross(_) => {
             let mut cargo = workspace.cargo();
             cargo.args(["build", "--release", "--locked"]);
+            build.foreign().inspect(|it| it.select(&mut cargo));
             cargo.args(programs.iter().flat_map(|program| ["--package", program.package]));
             cargo
         }

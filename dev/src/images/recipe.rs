@@ -8,6 +8,7 @@ use anyhow::Result;
 
 use super::debian;
 use super::source::Hash;
+use crate::architecture::Architecture;
 use crate::tools::list::{FREE_SPACE, REDIS, STORAGE, Tool, VICTORIA};
 use crate::tools::{node, web};
 
@@ -141,10 +142,10 @@ impl Recipe {
     }
 
     /// `program_key` is that of the program in it, if there is one.
-    pub fn key(&self, checkout: &Path, program_key: Option<&str>) -> Result<String> {
+    pub fn key(&self, checkout: &Path, architecture: Architecture, program_key: Option<&str>) -> Result<String> {
         let mut hash = Hash::new();
         hash.text(GENERATION)
-            .text(std::env::consts::ARCH)
+            .text(architecture.machine())
             .text(debian::recipe_text().as_str());
         if let Some(requested) = super::refresh::requested(checkout)? {
             hash.text(&requested);
@@ -269,7 +270,7 @@ mod tests {
     #[test]
     fn another_program_is_another_image() {
         let recipe = ALL.iter().find(|recipe| recipe.name == "server").unwrap();
-        let key = |program| recipe.key(&checkout(), Some(program)).unwrap();
+        let key = |program| recipe.key(&checkout(), Architecture::HOST, Some(program)).unwrap();
         assert_eq!(key("a"), key("a"));
         assert_ne!(key("a"), key("b"));
     }

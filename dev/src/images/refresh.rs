@@ -47,15 +47,17 @@ pub(super) fn upgrade_base(builder: &Builder, work: &Path, requested: &str, log:
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::architecture::Architecture;
     use crate::images::recipe::ALL;
 
     #[test]
-    fn a_refresh_gives_an_unchanged_recipe_a_new_tag() {
+    fn a_refresh_or_another_architecture_gives_an_unchanged_recipe_a_new_tag() {
         let checkout = tempfile::tempdir().unwrap();
         std::fs::create_dir_all(checkout.path().join("images/rabbitmq")).unwrap();
         let recipe = ALL.iter().find(|it| it.name == "rabbitmq").unwrap();
-        let key = || recipe.key(checkout.path(), None).unwrap();
+        let key = || recipe.key(checkout.path(), Architecture::Amd64, None).unwrap();
         let before = key();
+        assert_ne!(recipe.key(checkout.path(), Architecture::Arm64, None).unwrap(), before);
         request(checkout.path()).unwrap();
         assert_ne!(key(), before);
         assert_eq!(key(), key());

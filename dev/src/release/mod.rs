@@ -2,22 +2,23 @@
 //! See docs/releases.md.
 
 mod charts;
+mod images;
 pub mod licences;
 mod plugin;
 mod sbom;
 mod signing;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use sha2::{Digest, Sha256};
 
+use crate::architecture::Architecture;
 use crate::failure::Failure;
 use crate::place::Place;
 use crate::shop::install::{CRDS, RELEASE};
 use crate::user;
-use crate::verbs::images;
 use crate::verbs::release::Release;
 use charts::Charts;
 use signing::Signer;
@@ -30,6 +31,7 @@ struct Job<'a> {
     registry: &'a str,
     plain_http: bool,
     version: String,
+    architectures: BTreeSet<Architecture>,
     folder: &'a Path,
     log: PathBuf,
 }
@@ -45,8 +47,9 @@ pub fn publish(place: &Place, flags: &Release, say: &dyn Fn(&str)) -> Result<Str
     let job = Job {
         place,
         registry: flags.registry.trim_end_matches('/'),
-        plain_http: images::is_embedded(&flags.registry),
+        plain_http: crate::verbs::images::is_embedded(&flags.registry),
         version: flags.version.to_string(),
+        architectures: flags.arch.iter().copied().collect(),
         folder: &out,
         log: place.log("publish"),
     };
@@ -60,23 +63,14 @@ pub fn publish(place: &Place, flags: &Release, say: &dyn Fn(&str)) -> Result<Str
 /// Everything but the operator's chart in the registry.
 fn prepare<'a>(job: &'a Job<'a>, flags: &Release, say: &dyn Fn(&str)) -> Result<(Signer<'a>, Charts<'a>)> {
     say("checking the key, the version and the licences");
+    let mut foreign = job.architectures.iter().filter(|it| **it != Architecture::HOST);
+    foreign.try_for_each(|it| it.require_tools())?;
     let signer = Signer::new(job, &flags.key, flags.password_file.as_deref())?;
     let charts = Charts::new(job)?;
     charts.require_new_version()?;
     licences::check(job.place)?;
 
-    // The build itself asks the registry without credentials, and would overwrite the tags of earlier releases.
-    let build = |skipped: &[&str]| images::build(job.place, Some(job.registry), skipped, say);
-    let references = build(&Vec::from_iter(crate::images::wanted_names()))?.references;
-    let published = references.iter().filter(|(_, reference)| signer.pin(reference).is_ok());
-    let mut pinned = BTreeMap::new();
-    for (name, reference) in build(&Vec::from_iter(published.map(|(name, _)| name.as_str())))?.references {
-        say(&format!("signing and scanning the image {name}"));
-        let reference = signer.pin(&reference)?;
-        signer.sign(&reference)?;
-        sbom::of_image(job, &name, &reference)?;
-        pinned.insert(name, reference);
-    }
+    let pinned = images::publish(job, &signer, say)?;
     say("packaging the charts and the plugin");
     sbom::of_sources(job)?;
     charts.package(&pinned)?;

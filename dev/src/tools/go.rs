@@ -18,7 +18,11 @@ use crate::user;
 /// Where a tool's binary is or will be.
 pub fn path(place: &Place, tool: &Tool) -> Result<PathBuf> {
     let digest = digest(&module(place, tool), tool)?;
-    Ok(place.tools().join(format!("{}-{digest}", tool.name)).join(tool.name))
+    let foreign = place.build.foreign().map(|it| format!("-{it}")).unwrap_or_default();
+    Ok(place
+        .tools()
+        .join(format!("{}-{digest}{foreign}", tool.name))
+        .join(tool.name))
 }
 
 fn module(place: &Place, tool: &Tool) -> PathBuf {
@@ -37,7 +41,8 @@ pub fn build(place: &Place, tool: &Tool, log: &Path) -> Result<()> {
     go.args(["-n", "19", "go"]);
     // The compiler is a Go program itself, and by default spends a quarter of its time collecting garbage.
     go.current_dir(&module)
-        .envs([("CGO_ENABLED", "0"), ("GOGC", "400"), ("GOMEMLIMIT", "2GiB")]);
+        .envs([("CGO_ENABLED", "0"), ("GOGC", "400"), ("GOMEMLIMIT", "2GiB")])
+        .envs(place.build.foreign().map(|it| ("GOARCH", it.to_string())));
     go.args([
         "build",
         "-mod=readonly",

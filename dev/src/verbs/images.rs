@@ -4,6 +4,7 @@ use anyhow::{Context, Result};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use crate::architecture::Architecture;
 use crate::images::{self, Built, Request};
 use crate::place::{Build, Place};
 use crate::screen::{self, Screen};
@@ -19,13 +20,17 @@ pub struct Images {
     /// Rebuild all images with the latest security updates, under new tags; commit images/refreshed afterwards
     #[arg(long)]
     pub refresh: bool,
+    /// Build for this CPU architecture; another one than this machine's is built under emulation
+    #[arg(long, default_value_t = Architecture::HOST)]
+    pub arch: Architecture,
 }
 
 pub fn run(place: &Place, flags: &Images) -> Result<()> {
     let embedded = crate::owner::running(place).is_ok();
     let own = crate::cluster::address::REGISTRY;
     let registry = flags.registry.as_deref().or(embedded.then_some(own));
-    let place = &for_registry(place, registry);
+    let place = &for_registry(place, registry).for_architecture(flags.arch);
+    place.build.foreign().map(Architecture::require_tools).transpose()?;
     if flags.refresh {
         images::refresh::request(&place.checkout)?;
     }

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use anyhow::Result;
 use semver::Version;
 
+use crate::architecture::Architecture;
 use crate::place::Place;
 use crate::release;
 use crate::screen::Screen;
@@ -29,6 +30,9 @@ pub struct Release {
     /// The URL at which you will publish the folder, for the krew manifest
     #[arg(long)]
     pub download_url: Option<String>,
+    /// The CPU architectures of the images and the plugin, such as amd64,arm64; others than this machine's need emulation
+    #[arg(long, value_delimiter = ',', default_values_t = [Architecture::HOST])]
+    pub arch: Vec<Architecture>,
 }
 
 fn version(text: &str) -> Result<Version> {

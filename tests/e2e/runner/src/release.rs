@@ -34,6 +34,7 @@ pub fn check(place: &Place, step: &Step<'_>) -> Result<((), String)> {
         out: folder.join("release"),
         version: format!("0.0.{}", jiff::Timestamp::now().as_second()).parse()?,
         download_url: None,
+        arch: vec![shop_dev::architecture::Architecture::HOST],
     };
     let crds = format!("{REGISTRY}/charts/shop-operator-crds:{}", flags.version);
     let charts = [release::publish(place, &flags, &|text| step.say(text))?, crds];
