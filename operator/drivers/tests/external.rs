@@ -159,10 +159,7 @@ async fn postgres_names_what_is_missing_and_remembers_whose_each_database_is() {
     assert_eq!(check(&shop).await.missing.len(), 2);
     prepare(&shop).await.unwrap();
     let view = passes(&shop).await;
-    assert_eq!(
-        (view.usable, view.has_tables, view.max_connections),
-        (2, false, Some(40))
-    );
+    assert_eq!((view.usable, view.has_data, view.max_connections), (2, false, Some(40)));
     names_wrong_logins(&shop).await;
     fails(
         &orders(&[b, a.clone()], "shop"),

@@ -4,6 +4,7 @@ use shop_contract::env;
 use shop_kit_config::{Env, Secret};
 use shop_kit_events::Broker;
 use shop_kit_postgres::OrdersSettings;
+use shop_kit_tls::Tls;
 use shop_kit_token::Verifier;
 use std::num::NonZeroU32;
 
@@ -18,6 +19,8 @@ pub struct ApiConfig {
     pub synthetic_key: Secret,
     pub product_url: String,
     pub inventory_url: String,
+    /// For the calls of these two services.
+    pub tls: Option<Tls>,
 }
 
 #[derive(Clone)]
@@ -40,6 +43,7 @@ impl ApiConfig {
             synthetic_key: synthetic_key?,
             product_url: product_url?,
             inventory_url: inventory_url?,
+            tls: Tls::optional(env),
         })
     }
 }

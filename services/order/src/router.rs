@@ -46,7 +46,7 @@ impl AppState {
         registry: &Registry,
         timeout: Duration,
     ) -> anyhow::Result<Self> {
-        let client = shop_kit_tls::http_client(config.orders.credentials.tls.as_ref());
+        let client = shop_kit_tls::http_client(config.tls.as_ref());
         let client = shop_kit_network::http_client(client, &[&config.product_url, &config.inventory_url])
             .pool_idle_timeout(IDLE_TIMEOUT)
             .build()?;

@@ -21,8 +21,9 @@ pub(super) async fn check(login: &Login<'_>, mechanism: &str, prefix: &str) -> O
         let client = connect(login, mechanism).await?;
         let missing = missing(&client, login, prefix).await?;
         let present = names(prefix).filter(|it| !missing.contains(it));
-        try_join_all(Vec::from_iter(present.map(|topic| read(&client, topic)))).await?;
+        let ends = try_join_all(Vec::from_iter(present.map(|topic| read(&client, topic)))).await?;
         Ok(View {
+            has_data: ends.iter().any(|end| *end > 0),
             missing: missing.iter().map(|it| format!("topic {it}")).collect(),
             ..View::default()
         })
@@ -110,14 +111,14 @@ async fn missing(client: &Client, login: &Login<'_>, prefix: &str) -> Outcome<Ve
     Ok(missing)
 }
 
-/// Boxed, because the futures of the client nest deeper than the compiler follows.
-fn read(client: &Client, topic: String) -> BoxFuture<'_, Outcome<()>> {
+/// Returns the end offset of its first partition. Boxed, because the futures of the client nest deeper than the compiler follows.
+fn read(client: &Client, topic: String) -> BoxFuture<'_, Outcome<i64>> {
     Box::pin(async move {
         let failed = |error| format!("topic {topic} cannot be read: {}", words(&error));
         let partition = client.partition_client(topic.clone(), 0, UnknownTopicHandling::Error);
         let partition = partition.boxed().await.map_err(failed)?;
         let end = partition.get_offset(OffsetAt::Latest).boxed().await.map_err(failed)?;
         partition.fetch_records(end, 0..1, 0).boxed().await.map_err(failed)?;
-        Ok(())
+        Ok(end)
     })
 }

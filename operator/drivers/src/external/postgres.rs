@@ -57,7 +57,7 @@ pub(super) async fn check(login: &Login<'_>, database: &str) -> View {
         let table = || format!("table shop_identity in {}:{}/{database}", at.host, at.port);
         view.missing.extend((!found.is_claimed).then(table));
         view.usable += u16::from(found.is_claimed);
-        view.has_tables |= found.has_tables;
+        view.has_data |= found.has_tables;
         view.max_connections = view.max_connections.into_iter().chain([found.max_connections]).min();
     }
     view

@@ -68,9 +68,11 @@ fn validated_with(
     let valid = validate(shop, inputs, shape).map_err(Refused::Invalid)?;
     let mut problems = Problems::default();
     let created = shop.metadata.creation_timestamp.as_ref();
-    backup::validation::check_edit(&valid, created, seen, &mut problems);
+    if shop.spec.postgres.external.is_none() {
+        backup::validation::check_edit(&valid, created, seen, &mut problems);
+    }
     cluster::check_edit(&valid, seen, &mut problems);
-    external::check_edit(&valid, seen, &mut problems);
+    external::check_edit(&valid, release.upgrade_blocker.as_deref(), seen, &mut problems);
     if !problems.0.is_empty() {
         return Err(Refused::Invalid(problems.0));
     }

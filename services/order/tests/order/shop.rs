@@ -226,6 +226,7 @@ fn state(two: &TwoShards, pools: ShardedPool, product: &str, inventory: &str) ->
         verifier: Signer::from_seed(SEED).unwrap().verifier(),
         synthetic_key: Secret::new(KEY),
         product_url: product.to_owned(),
+        tls: None,
         inventory_url: inventory.to_owned(),
     };
     AppState::new(&config, pools, &Registry::new(), TIMEOUT).unwrap()

@@ -1,13 +1,24 @@
 //! The environment and the files through which a service finds an external datastore.
 
 use super::{External, Kind};
-use crate::component::fragment::env::{plain, secret};
+use crate::component::fragment::env::{optional_config, plain, secret};
 use crate::component::fragment::volume::PodVolumes;
 use crate::datastore::external::{AUTHORITIES, PASSWORD, USERNAME};
+use crate::names;
 use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::EnvVar;
 use shop_contract::database::{CATALOG, ORDERS};
 use shop_contract::{env, shard_map};
+
+const CACHE_PREFIX: &str = "cache-prefix";
+
+/// The entry of the shop's records that holds the prefix of its keys in an external Redis. No cached value survives a
+/// restore, or a shop that is created again. A pod template could not carry it, because it is held while an upgrade waits.
+pub fn cache_prefix(shop: &ValidatedShop) -> Option<(&'static str, String)> {
+    shop.datastores.external(crate::component::redis::NAME)?;
+    let restore = shop.restored_at.map_or(0, |it| it.as_second());
+    Some((CACHE_PREFIX, format!("shop:{}:{restore}:", shop.uid)))
+}
 
 fn folder(external: &External) -> String {
     format!("/etc/shop/external/{}", external.name)
@@ -28,12 +39,10 @@ pub fn environment(external: &External, shop: &ValidatedShop) -> Vec<EnvVar> {
     let ([user, password], mut variables) = match &external.kind {
         Kind::Postgres { database } => postgres(external, database),
         Kind::Redis { is_cluster } => {
-            // No entry survives a restore, or a shop that is created again on other databases.
-            let restore = shop.restored_at.map_or(0, |it| it.as_second());
             let variables = vec![
                 plain(env::REDIS_ADDRESSES, addresses),
                 plain(env::REDIS_MODE, if *is_cluster { "cluster" } else { "single" }),
-                plain(env::REDIS_PREFIX, format!("shop:{}:{restore}:", shop.uid)),
+                optional_config(env::REDIS_PREFIX, &names::accepted_spec(&shop.name), CACHE_PREFIX),
             ];
             ([env::REDIS_USER, env::REDIS_PASSWORD], variables)
         }

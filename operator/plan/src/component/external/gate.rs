@@ -4,17 +4,19 @@
 use super::{External, Step, View, settings, view};
 use crate::component::service;
 use crate::datastore;
-use crate::names::EXTERNAL_ANNOTATION;
+use crate::names::{self, EXTERNAL_ANNOTATION};
 use crate::object::ComponentId;
 use crate::observed::{Observed, Seen};
+use crate::pod;
 use crate::shop::ValidatedShop;
 use crate::template::annotation;
+use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use shop_api::ShopDeploymentSpec;
 use shop_contract::service::Uses;
 use shop_contract::shard_map::ShardMap;
 
-/// The stamp of a suspended shop, which is not checked. It equals no other, so a check precedes the next start.
+/// The stamp of a shop that has been suspended since before its first check.
 const UNCHECKED: &str = "unchecked";
 
 /// The external datastores that a service uses.
@@ -38,12 +40,10 @@ pub fn providing(shop: &ValidatedShop, uses: Uses) -> Option<&External> {
 
 /// The value of [`EXTERNAL_ANNOTATION`]. Its change replaces the pods.
 pub fn stamps(shop: &ValidatedShop, service: &crate::shop::Service, seen: &Observed) -> Option<String> {
+    // A stopped service keeps the stamp that it ran with, so that only a change needs a check before it starts again.
     let entry = |it: &External| {
-        format!(
-            "{}={}",
-            it.name,
-            admitted(it, shop, seen).as_deref().unwrap_or(UNCHECKED)
-        )
+        let stamp = admitted(it, shop, seen).or_else(|| deployed(it, seen).next().map(str::to_owned));
+        format!("{}={}", it.name, stamp.as_deref().unwrap_or(UNCHECKED))
     };
     let all = Vec::from_iter(used_by(shop, service).map(entry));
     (!all.is_empty()).then(|| all.join(","))
@@ -82,7 +82,8 @@ fn stamp_in<'a>(pod: &'a ObjectMeta, external: &External) -> Option<&'a str> {
 
 fn deployed<'a>(external: &'a External, seen: &'a Observed) -> impl Iterator<Item = &'a str> {
     let deployments = seen.deployments.known().into_iter().flatten();
-    deployments.filter_map(|it| stamp_in(it.spec.as_ref()?.template.metadata.as_ref()?, external))
+    let stamps = deployments.filter_map(|it| stamp_in(it.spec.as_ref()?.template.metadata.as_ref()?, external));
+    stamps.filter(|it| *it != UNCHECKED)
 }
 
 /// Whether any service has been given this datastore.
@@ -90,10 +91,23 @@ pub(super) fn is_deployed(external: &External, seen: &Observed) -> bool {
     deployed(external, seen).next().is_some()
 }
 
-/// Whether services run with this datastore.
-pub(super) fn is_adopted(external: &External, seen: &Observed) -> bool {
-    let mut pods = seen.pods.known().into_iter().flatten();
-    seen.is_offline() || pods.any(|it| crate::pod::is_ready(it) && stamp_in(&it.metadata, external).is_some())
+/// Whether all running pods that use this datastore have been given it.
+pub(super) fn is_adopted(external: &External, shop: &ValidatedShop, seen: &Observed) -> bool {
+    let uses_it = |pod: &&Pod| {
+        let name = pod::label(pod, names::NAME)
+            .unwrap_or_default()
+            .trim_end_matches("-work");
+        let mut services = shop.services.iter().filter(|it| it.name == name);
+        services.any(|it| used_by(shop, it).any(|it| it == external))
+    };
+    let pods = seen
+        .pods
+        .known()
+        .into_iter()
+        .flatten()
+        .filter(|it| !pod::is_replaced(it));
+    let users = Vec::from_iter(pods.filter(uses_it));
+    seen.is_offline() || (!users.is_empty() && users.iter().all(|it| stamp_in(&it.metadata, external).is_some()))
 }
 
 /// The shard map is first published when all databases are usable, so this tells whether they may have data.

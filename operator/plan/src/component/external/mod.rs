@@ -70,7 +70,7 @@ impl External {
         // An empty database may be claimed only by a new shop. For any other, it means that an endpoint is wrong.
         let databases = shop.datastores.external.iter().filter(|it| it.is_postgres());
         let views = Vec::from_iter(databases.map(|it| view(it, seen)));
-        if gate::has_started(shop, seen) || views.iter().flatten().any(|it| it.has_tables) {
+        if gate::has_started(shop, seen) || views.iter().flatten().any(|it| it.has_data) {
             return Step::Correct(format!(
                 "{missing} is missing, so this is an empty database and not the one with the shop's data: correct {}, or \
                  restore the database",
@@ -86,11 +86,18 @@ impl External {
 
     /// Events from before a restore would act on orders that the restored databases do not have.
     fn stale_messages(&self, found: &View, shop: &ValidatedShop, seen: &Observed) -> Option<String> {
-        let is_restoring = shop.spec.restore_from.is_some() && !gate::is_deployed(self, seen);
-        let mut backlogs = found.broker.iter().flat_map(|it| &it.backlogs);
-        let (queue, _) = backlogs.find(|(_, it)| is_restoring && it.waiting > 0)?;
+        if shop.spec.restore_from.is_none() || gate::is_deployed(self, seen) {
+            return None;
+        }
+        let mut backlogs = found.broker.iter().flat_map(|it| it.backlogs.values());
+        let remedy = match self.kind {
+            Kind::RabbitMq { .. } if backlogs.any(|it| it.waiting > 0) => "virtualHost",
+            Kind::Kafka { .. } if found.has_data => "topicPrefix",
+            _ => return None,
+        };
         Some(format!(
-            "queue {queue} has messages of an earlier shop, and spec.restoreFrom needs empty queues: use a new virtual host"
+            "it holds events of an earlier shop, which spec.restoreFrom cannot be combined with: set another {}.{remedy}",
+            self.field()
         ))
     }
 
@@ -127,7 +134,7 @@ impl Component for External {
         Ok(ComponentPlan {
             tasks: Vec::from_iter(is_due.then(|| Task::Prepare(self.clone()).into())),
             // The shop's own servers, if it had any, stay until the services have left them.
-            incomplete: !shop.suspend && !gate::is_adopted(self, seen),
+            incomplete: !shop.suspend && !gate::is_adopted(self, shop, seen),
             ..ComponentPlan::default()
         })
     }

@@ -159,11 +159,18 @@ fn check_alone<T: Serialize + Default>(name: &str, section: &T, problems: &mut P
 }
 
 /// The operator copies no data between its own servers and external ones, or between external shards.
-pub(crate) fn check_edit(shop: &ValidatedShop, seen: &Observed, problems: &mut Problems) {
+/// `upgrade_blocker` says why the shop's pod templates are held.
+pub(crate) fn check_edit(
+    shop: &ValidatedShop,
+    upgrade_blocker: Option<&str>,
+    seen: &Observed,
+    problems: &mut Problems,
+) {
     let accepted = seen.accepted_spec.known().filter(|it| it.shop == shop.uid);
     let before = accepted
         .map(|it| of(&shop.namespace, &shop.name, &it.spec))
         .unwrap_or_default();
+    let is_running = accepted.is_some_and(|it| !it.spec.suspend);
     for (engine, name) in [(postgres::NAME, ORDERS), (rabbitmq::NAME, rabbitmq::NAME)] {
         let field = format!("spec.{engine}.external");
         let was = before.iter().find(|it| it.name == name);
@@ -187,8 +194,22 @@ pub(crate) fn check_edit(shop: &ValidatedShop, seen: &Observed, problems: &mut P
                 let rule = format!("must list {} shards: external databases cannot be resharded", was.endpoints.len());
                 problems.add(format!("{}.endpoints", now.field()), now.endpoints.len(), rule);
             }
+            (Some(was), Some(now)) if is_in_use(was) && was.kind != now.kind && is_running => {
+                if let (Kind::RabbitMq { vhost: former, .. }, Kind::RabbitMq { vhost, .. }) = (&was.kind, &now.kind)
+                    && former != vhost
+                {
+                    let rule = "can be changed only while the shop is suspended, because queued events are left behind";
+                    problems.add(format!("{field}.virtualHost"), vhost, rule);
+                }
+            }
             _ => {}
         }
+    }
+    // The shard map would lead to the new servers while the held templates lead to the old ones.
+    let mut all = shop.datastores.external.iter().filter(|_| accepted.is_some());
+    if let (Some(why), Some(changed)) = (upgrade_blocker, all.find(|it| !before.contains(it))) {
+        let rule = format!("cannot be changed while the shop's pods wait for an upgrade: {why}");
+        problems.add(changed.field(), "set", rule);
     }
 }
 

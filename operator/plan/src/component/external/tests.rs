@@ -156,7 +156,7 @@ fn an_empty_database_never_replaces_one_that_has_data() {
     let lacks_table = |name: &str, view: &mut View| view.missing.extend((name == "orders").then(|| "table".into()));
     let recreated = checked(&mistyped, empty_world(), |name, view| {
         lacks_table(name, view);
-        view.has_tables = name == "catalog";
+        view.has_data = name == "catalog";
     });
     for seen in [checked(&mistyped, running(), lacks_table), recreated] {
         let plan = planned(&mistyped, &seen);
@@ -210,50 +210,104 @@ fn a_changed_secret_replaces_the_pods_unless_it_is_wrong_and_an_outage_holds_up_
     assert!(condition(&spec(), &outage, STALLED).starts_with("False"));
 }
 
-#[test]
-fn settings_that_change_while_the_shop_is_suspended_are_checked_before_it_resumes() {
-    let mut moved = edited("/postgres/external/catalog/endpoint", json!("c:5432"));
-    moved["suspend"] = json!(true);
-    let mut seen = running();
-    let plan = planned(&moved, &seen);
-    let stamps = &template(&plan, "demo-inventory").unwrap()["metadata"]["annotations"][EXTERNAL_ANNOTATION];
-    assert!(stamps.as_str().unwrap().contains("catalog=unchecked"));
-    seen.deployments = Seen::Known(Vec::from_iter(
-        bodies(&plan, "Deployment").map(|it| from_value(it.clone()).unwrap()),
-    ));
-    moved["suspend"] = json!(false);
-    let seen = checked(&moved, seen, |name, view| {
-        view.problems.extend((name == "catalog").then(|| "no".into()))
+/// Whether `inventory` starts when a shop that was suspended with this spec resumes while the check of a datastore fails.
+fn resumes(mut spec: Value, mut seen: Observed, failing: &str) -> bool {
+    spec["suspend"] = json!(true);
+    seen.datastores = empty_world().datastores;
+    let plan = planned(&spec, &seen);
+    let stopped = bodies(&plan, "Deployment").map(|it| from_value(it.clone()).unwrap());
+    seen.deployments = Seen::Known(stopped.collect());
+    spec["suspend"] = json!(false);
+    let seen = checked(&spec, seen, |name, view| {
+        view.problems.extend((name == failing).then(|| "no".into()))
     });
-    assert_eq!(template(&planned(&moved, &seen), "demo-inventory"), None);
+    template(&planned(&spec, &seen), "demo-inventory").is_some()
 }
 
 #[test]
-fn the_own_cache_stays_until_the_services_use_the_external_one() {
-    let mut seen = running();
-    assert!(planned(&spec(), &seen).keep.contains(&"redis".into()));
-    let mut pod = fixtures::pod("demo", "service", "product", "demo-product-1");
-    pod.metadata.annotations = Some([(EXTERNAL_ANNOTATION.into(), "redis=a/1".into())].into());
-    seen.pods = Seen::Known(vec![pod]);
-    assert!(!planned(&spec(), &seen).keep.contains(&"redis".into()));
+fn a_suspended_shop_waits_only_for_the_checks_of_what_has_changed() {
+    let moved = edited("/postgres/external/catalog/endpoint", json!("c:5432"));
+    assert!(!resumes(moved.clone(), running(), "catalog"));
+    assert!(resumes(moved, running(), "kafka"));
+    assert!(!resumes(spec(), empty_world(), "kafka"));
 }
 
 #[test]
-fn a_restored_shop_refuses_the_messages_of_its_predecessor() {
+fn the_own_cache_stays_until_all_its_users_have_left_it() {
+    let is_kept = |stamps: &[&str]| {
+        let pod = |(name, stamp): (&str, &&str)| {
+            let mut pod = fixtures::pod("demo", "service", name, name);
+            pod.metadata.annotations = Some([(EXTERNAL_ANNOTATION.into(), stamp.to_string())].into());
+            pod
+        };
+        let pods = ["product", "product-work", "order"].into_iter().zip(stamps).map(pod);
+        let seen = Observed {
+            pods: Seen::Known(pods.collect()),
+            ..running()
+        };
+        planned(&spec(), &seen).keep.contains(&"redis".into())
+    };
+    assert!(is_kept(&[]) && is_kept(&["redis=a/1", "catalog=a/1"]));
+    assert!(!is_kept(&["redis=a/1", "redis=a/1", "orders=a/1"]));
+}
+
+#[test]
+fn a_restore_changes_the_keys_of_the_cache_without_a_new_template() {
+    let mut shop = fixtures::shop_of(&spec().to_string());
+    let of = |shop: &ValidatedShop| {
+        let variables = client::environment(shop.datastores.external("redis").unwrap(), shop);
+        (variables, client::cache_prefix(shop))
+    };
+    let before = of(&shop);
+    shop.restored_at = Some(inputs().now);
+    assert!(of(&shop).0 == before.0 && of(&shop).1 != before.1);
+}
+
+fn restore_from() -> Value {
     let store = json!({"endpoint": "https://s3.example", "secretRef": {"name": "store"}});
-    let from = json!({"store": store, "bucket": "backups", "path": "/old", "keySecretRef": {"name": "key"}, "point": "20270101T000000Z"});
-    let spec = json!({"rabbitmq": spec()["rabbitmq"], "restoreFrom": from});
-    let state = |waiting| {
-        let seen = checked(&spec, empty_world(), |_, view| {
+    json!({"store": store, "bucket": "backups", "path": "/old", "keySecretRef": {"name": "key"}, "point": "20270101T000000Z"})
+}
+
+#[test]
+fn a_restored_shop_refuses_the_events_of_its_predecessor() {
+    let spec = json!({"rabbitmq": spec()["rabbitmq"], "kafka": spec()["kafka"], "restoreFrom": restore_from()});
+    let mut suspended = spec.clone();
+    suspended["suspend"] = json!(true);
+    let created = planned(&suspended, &empty_world());
+    let stopped = Vec::from_iter(bodies(&created, "Deployment").map(|it| from_value(it.clone()).unwrap()));
+    for (waiting, expected) in [(0, State::Ready), (1, State::Unavailable)] {
+        let mut seen = checked(&spec, empty_world(), |_, view| {
             let backlog = crate::component::rabbitmq::Backlog { waiting, arriving: 0 };
             view.broker
                 .get_or_insert_default()
                 .backlogs
                 .insert("work".into(), backlog);
+            view.has_data = waiting > 0;
         });
-        planned(&spec, &seen).health[&"rabbitmq".into()].state
+        seen.deployments = Seen::Known(stopped.clone());
+        let health = planned(&spec, &seen).health;
+        assert_eq!(["rabbitmq", "kafka"].map(|it| health[&it.into()].state), [expected; 2]);
+    }
+}
+
+#[test]
+fn a_shop_that_was_restored_can_be_given_external_databases_without_a_panic() {
+    let mut seen = running();
+    if let Seen::Known(accepted) = &mut seen.accepted_spec {
+        accepted.spec = deployment(&json!({"restoreFrom": restore_from()}).to_string()).spec;
+    }
+    assert!(decided(&spec(), &seen).is_ok());
+}
+
+#[test]
+fn nothing_changes_while_the_templates_wait_for_an_upgrade() {
+    let problems = |spec: Value| {
+        let (shop, mut problems) = (fixtures::shop_of(&spec.to_string()), Default::default());
+        check_edit(&shop, Some("a canary has failed"), &running(), &mut problems);
+        problems.0.len()
     };
-    assert_eq!([0, 1].map(state), [State::Ready, State::Unavailable]);
+    let moved = edited("/postgres/external/payments/endpoint", json!("c:5432"));
+    assert_eq!([spec(), moved].map(problems), [0, 1]);
 }
 
 #[test]
@@ -262,6 +316,11 @@ fn edits_that_would_strand_data_or_do_nothing_are_refused() {
     for (pointer, value, words) in [
         ("/postgres/external", Value::Null, "cannot be removed"),
         ("/rabbitmq/external", Value::Null, "cannot be removed"),
+        (
+            "/rabbitmq/external/virtualHost",
+            json!("other"),
+            "only while the shop is suspended",
+        ),
         (
             "/postgres/external/orders/endpoints",
             json!(["a:5432"]),

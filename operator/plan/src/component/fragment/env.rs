@@ -1,7 +1,7 @@
 //! Environment variables of a container. A secret is only ever named, its value is put in by the kubelet.
 
 use crate::task::SecretRef;
-use k8s_openapi::api::core::v1::{EnvVar, EnvVarSource, ObjectFieldSelector, SecretKeySelector};
+use k8s_openapi::api::core::v1::{ConfigMapKeySelector, EnvVar, EnvVarSource, ObjectFieldSelector, SecretKeySelector};
 
 pub fn plain(name: &str, value: impl Into<String>) -> EnvVar {
     EnvVar {
@@ -40,6 +40,24 @@ pub fn optional_secret(name: &str, reference: &SecretRef) -> EnvVar {
         key.optional = Some(true);
     }
     variable
+}
+
+/// Absent when the ConfigMap lacks the key.
+pub fn optional_config(name: &str, config_map: &str, key: &str) -> EnvVar {
+    let key = ConfigMapKeySelector {
+        name: config_map.into(),
+        key: key.into(),
+        optional: Some(true),
+    };
+    let source = EnvVarSource {
+        config_map_key_ref: Some(key),
+        ..EnvVarSource::default()
+    };
+    EnvVar {
+        name: name.into(),
+        value: None,
+        value_from: Some(source),
+    }
 }
 
 /// A field of the pod itself, such as `status.podIP`.

@@ -114,6 +114,7 @@ fn accepted_spec(owner: &Owner<'_>) -> Object {
     let (spec, release) = (accepted::text(&shop.spec), shop.release.version.clone());
     let mut files = vec![(accepted::FILE, spec), (accepted::RELEASE, release)];
     files.extend(accepted::format(&shop.spec));
+    files.extend(super::external::client::cache_prefix(shop));
     files.extend(crate::component::postgres::floor::record(shop).map(|text| (accepted::FLOORS, text)));
     owner.config_map(&name, &files)
 }

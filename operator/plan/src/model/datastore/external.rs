@@ -50,8 +50,8 @@ pub struct View {
     pub missing: Vec<String>,
     /// The number of PostgreSQL shards that have no problem and lack nothing.
     pub usable: u16,
-    /// Whether the services have created tables in any shard.
-    pub has_tables: bool,
+    /// Whether the services have created tables in any shard, or written to any topic.
+    pub has_data: bool,
     /// The connections that the smallest PostgreSQL shard accepts from this user.
     pub max_connections: Option<u32>,
     /// Of RabbitMQ; only its backlogs are filled in.
