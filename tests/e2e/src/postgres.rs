@@ -13,7 +13,7 @@ use crate::Shop;
 
 /// A connection to the primary of one shard, with the services' own role.
 pub async fn connect(shop: &Shop, database: &str, shard: u16) -> Result<PgConnection> {
-    if let Some(connection) = crate::external::connect(shop, database, shard).await? {
+    if let Some(connection) = Box::pin(crate::external::connect(shop, database, shard)).await? {
         return Ok(connection);
     }
     let (host, port) = primary_address(shop, database, shard).await?;

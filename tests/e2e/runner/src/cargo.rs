@@ -153,13 +153,12 @@ const ALL_AT_ONCE: &str = "--test-threads=64";
 pub const UPGRADE: &str = "upgrade_from_release::";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 33] = [
+pub const LONG: [&str; 32] = [
     UPGRADE,
     "load_balancer::",
     "zones::a_database_is_protected",
     "replication_slots::",
     "engines::long_",
-    "engines::external::",
     "moves::",
     "overlapping_operations::",
     "resizes::",

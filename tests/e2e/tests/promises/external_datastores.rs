@@ -7,6 +7,8 @@ use kube::ResourceExt;
 use kube::api::{Patch, PatchParams};
 use serde_json::{Value, json};
 use shop_api::condition::{DEGRADED, STALLED};
+use shop_contract::api::PRODUCTS;
+use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::customers::under_load;
 use shop_e2e::external::{Protocol, Provider};
 use shop_e2e::fixture::minutes;
@@ -164,78 +166,102 @@ async fn sells_in_second_shard(shop: &Shop) {
     .await;
 }
 
+async fn starts_only_with_a_valid_secret(shop: &Shop, provider: &Provider) {
+    let all = [
+        "postgres/catalog",
+        "postgres/orders",
+        "postgres/payments",
+        "redis",
+        "rabbitmq",
+    ];
+    let put_both = async |password, authority: &str| {
+        for name in ["login", "orders"] {
+            put_secret(shop, name, password, authority).await;
+        }
+    };
+    shop.create().await;
+    is_stalled_by(shop, "does not exist", &all).await;
+    put_both("first", &Provider::new(shop).unwrap().authority).await;
+    is_stalled_by(shop, "its certificate is not signed by a trusted CA", &all).await;
+    assert_eq!(service_pods(shop).await, [""; 0]);
+    put_both("first", &provider.authority).await;
+    assert_eq!(shop.settles().await.status.unwrap().primaries, "4/4");
+    let others = shop
+        .pod_names("app.kubernetes.io/component notin (service, gateway)")
+        .await;
+    assert_eq!(others, [""; 0]);
+}
+
+async fn follows_a_failover(shop: &Shop, provider: &Provider, servers: &Servers) {
+    sells_in_second_shard(shop).await;
+    servers.primary.shut_down(true).await.unwrap();
+    publish(provider, "second", &servers.standby).await;
+    shop.until_condition(DEGRADED, "True", &["it is a standby"]).await;
+    sql(&servers.standby, "select pg_promote()").await;
+    sells_in_second_shard(shop).await;
+}
+
+async fn takes_a_new_password_once_it_is_valid(shop: &Shop, provider: &Provider, servers: &Servers) {
+    let before = service_pods(shop).await;
+    put_secret(shop, "orders", "second", &provider.authority).await;
+    is_stalled_by(shop, "the password of user tenant is refused", &["postgres/orders"]).await;
+    let customer = shop.gateway().await.unwrap().register().await.unwrap();
+    customer.buy().await.unwrap();
+    assert_eq!(service_pods(shop).await, before);
+    for server in [&servers.shared, &servers.standby] {
+        sql(server, "alter role tenant password 'second'").await;
+    }
+    // The other two databases have the same role.
+    let renewed = json!({"secretRef": {"name": "orders"}});
+    shop.edit(json!({"postgres": {"external": {"catalog": renewed, "payments": renewed}}}))
+        .await;
+    shop.settles().await;
+    assert_ne!(service_pods(shop).await, before);
+}
+
+async fn uses_the_cache_and_names_the_providers_duties(shop: &Shop, servers: &Servers) {
+    eventually(SOON, "a product that was viewed is in the cache", || async {
+        let url = format!("{}{PRODUCTS}/{PRODUCT}", shop.gateway().await?.address);
+        shop_kit_tls::plain_http_client()
+            .get(url)
+            .send()
+            .await?
+            .error_for_status()?;
+        let pattern = format!("shop:{}:0:product:*", shop.get().await?.uid().unwrap());
+        let keys: Vec<String> = redis::cmd("KEYS")
+            .arg(pattern)
+            .query_async(&mut servers.cache().await)
+            .await?;
+        ensure!(!keys.is_empty(), "it has no key of this shop");
+        Ok(())
+    })
+    .await;
+    let refused = shop.plugin(&["psql", "orders-0"]).await.unwrap_err();
+    assert!(format!("{refused:#}").contains("are external"), "{refused:#}");
+    let status = shop.plugin(&["status"]).await.unwrap();
+    assert!(
+        status.contains("its provider is responsible for failover, backups"),
+        "{status}"
+    );
+}
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn a_shop_sells_on_external_datastores_through_a_failover_and_a_new_password() {
     let test = async |unconfigured: Shop| {
-        let (servers, provider) = (Servers::start().await, Provider::new(&unconfigured).unwrap());
+        let (servers, provider) = (Box::pin(Servers::start()).await, Provider::new(&unconfigured).unwrap());
         let shop = &Shop::tiny(
             &unconfigured.cluster,
             unconfigured.namespace(),
-            servers.spec(&provider).await,
+            Box::pin(servers.spec(&provider)).await,
         );
-        let all = [
-            "postgres/catalog",
-            "postgres/orders",
-            "postgres/payments",
-            "redis",
-            "rabbitmq",
-        ];
-        let put_both = async |password, authority: &str| {
-            for name in ["login", "orders"] {
-                put_secret(shop, name, password, authority).await;
-            }
-        };
-        shop.create().await;
-        is_stalled_by(shop, "does not exist", &all).await;
-        put_both("first", &Provider::new(shop).unwrap().authority).await;
-        is_stalled_by(shop, "its certificate is not signed by a trusted CA", &all).await;
-        assert_eq!(service_pods(shop).await, [""; 0]);
-        put_both("first", &provider.authority).await;
-        assert_eq!(shop.settles().await.status.unwrap().primaries, "4/4");
-        let others = shop
-            .pod_names("app.kubernetes.io/component notin (service, gateway)")
-            .await;
-        assert_eq!(others, [""; 0]);
-
+        Box::pin(starts_only_with_a_valid_secret(shop, &provider)).await;
         let incidents = async {
-            sells_in_second_shard(shop).await;
-            servers.primary.shut_down(true).await.unwrap();
-            publish(&provider, "second", &servers.standby).await;
-            shop.until_condition(DEGRADED, "True", &["it is a standby"]).await;
-            sql(&servers.standby, "select pg_promote()").await;
-            sells_in_second_shard(shop).await;
-
-            let before = service_pods(shop).await;
-            put_secret(shop, "orders", "second", &provider.authority).await;
-            is_stalled_by(shop, "the password of user tenant is refused", &["postgres/orders"]).await;
-            sells_in_second_shard(shop).await;
-            assert_eq!(service_pods(shop).await, before);
-            for server in [&servers.shared, &servers.standby] {
-                sql(server, "alter role tenant password 'second'").await;
-            }
-            // The other two databases have the same role.
-            let renewed = json!({"secretRef": {"name": "orders"}});
-            shop.edit(json!({"postgres": {"external": {"catalog": renewed, "payments": renewed}}}))
-                .await;
-            shop.settles().await;
-            assert_ne!(service_pods(shop).await, before);
+            Box::pin(follows_a_failover(shop, &provider, &servers)).await;
+            Box::pin(takes_a_new_password_once_it_is_valid(shop, &provider, &servers)).await;
         };
-        under_load(shop, 4, Box::pin(incidents)).await;
-
-        let keys: Vec<String> = redis::cmd("KEYS")
-            .arg("shop:*:product:*")
-            .query_async(&mut servers.cache().await)
-            .await
-            .unwrap();
-        assert!(!keys.is_empty(), "the cache is not used");
-        let refused = shop.plugin(&["psql", "orders-0"]).await.unwrap_err();
-        assert!(format!("{refused:#}").contains("are external"), "{refused:#}");
-        let status = shop.plugin(&["status"]).await.unwrap();
-        assert!(
-            status.contains("its provider is responsible for failover, backups"),
-            "{status}"
-        );
+        Box::pin(under_load(shop, 4, incidents)).await;
+        Box::pin(uses_the_cache_and_names_the_providers_duties(shop, &servers)).await;
     };
     minutes(12).with_tiny_shop("external", json!({}), test).await;
 }
