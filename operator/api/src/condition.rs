@@ -40,6 +40,8 @@ pub const CHECKOUT_FAILS: &str = "CheckoutFails";
 /// [`READY`] is false because `spec.suspend` is in effect. [`RECOVERABLE`] and [`CAPACITY_SUFFICIENT`] use the same
 /// reason when they are unknown because the shop is suspended.
 pub const SUSPENDED: &str = "Suspended";
+/// [`RECOVERABLE`] is unknown because the provider of the databases is responsible for their backups.
+pub const EXTERNAL_DATABASES: &str = "ExternalDatabases";
 /// [`RESTORED`] is false because a restore is in progress. The message describes the current step.
 pub const RESTORING: &str = "Restoring";
 /// [`ENCRYPTED`] has this reason while the certificate authority (CA) is being replaced and new certificates are rolled

@@ -82,7 +82,13 @@ impl<'a> Login<'a> {
 
 /// Limits the time of the work on one server, and names the server in the error.
 async fn on<T>(server: &Address, limit: Duration, work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
-    let silent = |_| Err(format!("no answer within {} s", limit.as_secs()));
+    // A server that expects plaintext may wait for the rest of a request instead of refusing the TLS handshake.
+    let silent = |_| {
+        Err(format!(
+            "no answer within {} s: check the network, and whether tls is set as the server expects",
+            limit.as_secs()
+        ))
+    };
     let outcome = tokio::time::timeout(limit, work).await.unwrap_or_else(silent);
     outcome.map_err(|why| format!("{}:{}: {why:.MOST_QUOTED$}", server.host, server.port))
 }

@@ -12,7 +12,8 @@ use console::Color;
 use serde::Serialize;
 use shop_api::backup::Phase;
 use shop_api::condition::{
-    CAPACITY_SUFFICIENT, DEGRADED, ENCRYPTED, READY, RECOVERABLE, REDUNDANT, RESTORED, ROLLING_OUT, STALLED, VALID,
+    CAPACITY_SUFFICIENT, DEGRADED, ENCRYPTED, EXTERNAL_DATABASES, READY, RECOVERABLE, REDUNDANT, RESTORED, ROLLING_OUT,
+    STALLED, VALID,
 };
 use shop_contract::gateway::SHARED_ADDRESS;
 use shop_operator::VERSION;
@@ -105,6 +106,7 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         };
         let (outcome, page) = match (kind, found.status.as_str(), found.reason.as_str()) {
             (READY, "Unknown", _) => (Failed, "ShopReadyUnknown"),
+            (RECOVERABLE, _, EXTERNAL_DATABASES) => return Check::skipped(name, found.message.clone()),
             (CAPACITY_SUFFICIENT, ..) => (Warning, page),
             (RECOVERABLE, _, "NoPointYet" | "StoreInCluster" | "KeyOnlyInCluster") => (Warning, ""),
             (ENCRYPTED | RESTORED, ..) | (DEGRADED, _, ROLLING_OUT) | (REDUNDANT, _, "SingleInstance") => (Warning, ""),

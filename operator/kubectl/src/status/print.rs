@@ -139,16 +139,21 @@ fn components(screen: &mut Screen, components: &[ComponentStatus]) {
         kinds.entry(kind).or_default().push((name, component));
     }
     for (kind, mut all) in kinds {
-        // What has no pods is worth a word only when something is wrong with it.
-        all.retain(|(_, it)| it.wanted > 0 || it.state != ComponentState::Ready);
         let is_well = |it: &ComponentStatus| matches!(it.state, ComponentState::Ready | ComponentState::Suspended);
+        // What has no pods is worth a word only when something is wrong with it.
+        all.retain(|(_, it)| it.wanted > 0 || it.ready > 0 || !is_well(it));
         let each = all.iter().map(|(name, it)| {
             let state = if is_well(it) {
                 String::new()
             } else {
                 format!("{:?}", it.state).to_uppercase()
             };
-            format!("{name} {}/{} {state}", it.ready, it.wanted).trim().to_owned()
+            match (it.ready, it.wanted) {
+                (0, 0) => format!("{name} {state}"),
+                (ready, wanted) => format!("{name} {ready}/{wanted} {state}"),
+            }
+            .trim()
+            .to_owned()
         });
         let colour = (!all.iter().all(|(_, it)| is_well(it))).then_some(Color::Yellow);
         list(screen, colour, kind, Some(Vec::from_iter(each).join(", ")));

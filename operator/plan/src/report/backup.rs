@@ -7,7 +7,7 @@ use crate::operation::backup;
 use crate::operation::restore;
 use crate::template::annotation;
 use shop_api::backup::{CONFIRM_ANNOTATION, Phase};
-use shop_api::condition::{RECOVERABLE, RESTORED};
+use shop_api::condition::{EXTERNAL_DATABASES, RECOVERABLE, RESTORED};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 
 pub fn fill(
@@ -26,7 +26,7 @@ pub fn fill(
         None if shop.spec.postgres.external.is_some() => conditions.set(
             RECOVERABLE,
             "Unknown",
-            "ExternalDatabases",
+            EXTERNAL_DATABASES,
             "the databases are external, and their provider is responsible for backups",
         ),
         None => conditions.remove(RECOVERABLE),

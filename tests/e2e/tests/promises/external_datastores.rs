@@ -238,6 +238,13 @@ async fn uses_the_cache_and_names_the_providers_duties(shop: &Shop, servers: &Se
     .await;
     let refused = shop.plugin(&["psql", "orders-0"]).await.unwrap_err();
     assert!(format!("{refused:#}").contains("are external"), "{refused:#}");
+    let checks = shop.plugin(&["check"]).await.unwrap();
+    assert!(
+        checks
+            .lines()
+            .any(|it| it.starts_with("skipped") && it.contains("backups")),
+        "{checks}"
+    );
     let status = shop.plugin(&["status"]).await.unwrap();
     assert!(
         status.contains("its provider is responsible for failover, backups"),

@@ -113,8 +113,13 @@ impl External {
         } else {
             "failover and upgrades"
         };
+        let first = &self.endpoints[0];
+        let more = (self.endpoints.len() > 1).then(|| format!(" and {} more", self.endpoints.len() - 1));
         format!(
-            "{EXTERNAL}its provider is responsible for {duties}{}",
+            "{EXTERNAL}{}:{}{} passed the check; its provider is responsible for {duties}{}",
+            first.host,
+            first.port,
+            more.unwrap_or_default(),
             connections.unwrap_or_default()
         )
     }

@@ -98,12 +98,23 @@ impl Sizing {
             doubts: doubts(&shop.spec)
                 .into_iter()
                 .chain(never_scaled_up(planned))
+                .chain(unchecked(planned))
                 .chain(crate::operation::moves::announcements(&planned.shop))
                 .collect(),
             sized,
             before: None,
         }
     }
+}
+
+fn unchecked(planned: &Planned) -> Option<String> {
+    let names = Vec::from_iter(planned.shop.datastores.external.iter().map(|it| it.name.as_str())).join(", ");
+    (!names.is_empty()).then(|| {
+        format!(
+            "external datastores are not part of the size or the cost, and are checked only after the spec is applied: \
+             {names}; suspend the shop before you move one to another server"
+        )
+    })
 }
 
 /// The needs are those of a part with all its pods.
