@@ -1,7 +1,7 @@
 //! Which settings of an external datastore the services may have. New settings or a changed Secret reach their pods only
 //! after the preflight check has passed with them. Until then, the pods that run stay as they are.
 
-use super::{External, Step, View, settings, view};
+use super::{External, Step, View, settings, step, view};
 use crate::component::service;
 use crate::datastore;
 use crate::names::{self, EXTERNAL_ANNOTATION};
@@ -67,7 +67,7 @@ pub fn admitted(external: &External, shop: &ValidatedShop, seen: &Observed) -> O
         return Some(format!("{}/", external.digest()));
     }
     let stamp = stamp(view(external, seen)?)?;
-    let has_passed = matches!(external.step(shop, seen), Step::Use(_));
+    let has_passed = matches!(step(external, shop, seen), Step::Use(_));
     (has_passed || deployed(external, seen).any(|it| it == stamp)).then_some(stamp)
 }
 

@@ -46,83 +46,79 @@ enum Step<'a> {
     Use(&'a View),
 }
 
-impl External {
-    fn step<'a>(&self, shop: &ValidatedShop, seen: &'a Observed) -> Step<'a> {
-        let Some(found) = view(self, seen) else {
-            return Step::Check;
-        };
-        if !found.problems.is_empty() {
-            let shown = Vec::from_iter(found.problems.iter().take(PROBLEMS_SHOWN).cloned()).join("; ");
-            return Step::Correct(match found.problems.len().saturating_sub(PROBLEMS_SHOWN) {
-                0 => shown,
-                more => format!("{shown}; and {more} more"),
-            });
-        }
-        if let Some(why) = self.stale_messages(found, shop, seen) {
-            return Step::Correct(why);
-        }
-        let Some(missing) = found.missing.first() else {
-            return Step::Use(found);
-        };
-        if !self.is_postgres() {
-            return Step::Prepare(missing);
-        }
-        // An empty database may be claimed only by a new shop. For any other, it means that an endpoint is wrong.
-        let databases = shop.datastores.external.iter().filter(|it| it.is_postgres());
-        let views = Vec::from_iter(databases.map(|it| view(it, seen)));
-        if gate::has_started(shop, seen) || views.iter().flatten().any(|it| it.has_data) {
-            return Step::Correct(format!(
-                "{missing} is missing, so this is an empty database and not the one with the shop's data: correct {}, or \
-                 restore the database",
-                self.field()
-            ));
-        }
-        let are_all_known = views.iter().all(|it| it.is_some_and(|it| it.problems.is_empty()));
-        match (are_all_known, &seen.shard_map) {
-            (true, Seen::Absent) => Step::Prepare(missing),
-            _ => Step::Check,
-        }
-    }
-
-    /// Events from before a restore would act on orders that the restored databases do not have.
-    fn stale_messages(&self, found: &View, shop: &ValidatedShop, seen: &Observed) -> Option<String> {
-        if shop.spec.restore_from.is_none() || gate::is_deployed(self, seen) {
-            return None;
-        }
-        let mut backlogs = found.broker.iter().flat_map(|it| it.backlogs.values());
-        let remedy = match self.kind {
-            Kind::RabbitMq { .. } if backlogs.any(|it| it.waiting > 0) => "virtualHost",
-            Kind::Kafka { .. } if found.has_data => "topicPrefix",
-            _ => return None,
-        };
-        Some(format!(
-            "it holds events of an earlier shop, which spec.restoreFrom cannot be combined with: set another {}.{remedy}",
-            self.field()
-        ))
-    }
-
-    fn responsibilities(&self, found: &View, shop: &ValidatedShop) -> String {
-        let wanted = connections::all_clients(&shop.services, &self.name);
-        let connections = found.max_connections.filter(|most| *most < wanted).map(|most| {
-            format!(
-                "; with their most replicas the services may open {wanted} connections, and the server accepts {most}"
-            )
+fn step<'a>(external: &External, shop: &ValidatedShop, seen: &'a Observed) -> Step<'a> {
+    let Some(found) = view(external, seen) else {
+        return Step::Check;
+    };
+    if !found.problems.is_empty() {
+        let shown = Vec::from_iter(found.problems.iter().take(PROBLEMS_SHOWN).cloned()).join("; ");
+        return Step::Correct(match found.problems.len().saturating_sub(PROBLEMS_SHOWN) {
+            0 => shown,
+            more => format!("{shown}; and {more} more"),
         });
-        let duties = if self.is_postgres() {
-            "failover, backups and upgrades"
-        } else {
-            "failover and upgrades"
-        };
-        let first = &self.endpoints[0];
-        let more = (self.endpoints.len() > 1).then(|| format!(" and {} more", self.endpoints.len() - 1));
-        format!(
-            "{EXTERNAL}{}:{}{} passed the check; its provider is responsible for {duties}{}",
-            first.host,
-            first.port,
-            more.unwrap_or_default(),
-            connections.unwrap_or_default()
-        )
     }
+    if let Some(why) = stale_messages(external, found, shop, seen) {
+        return Step::Correct(why);
+    }
+    let Some(missing) = found.missing.first() else {
+        return Step::Use(found);
+    };
+    if !external.is_postgres() {
+        return Step::Prepare(missing);
+    }
+    // An empty database may be claimed only by a new shop. For any other, it means that an endpoint is wrong.
+    let databases = shop.datastores.external.iter().filter(|it| it.is_postgres());
+    let views = Vec::from_iter(databases.map(|it| view(it, seen)));
+    if gate::has_started(shop, seen) || views.iter().flatten().any(|it| it.has_data) {
+        return Step::Correct(format!(
+            "{missing} is missing, so this is an empty database and not the one with the shop's data: correct {}, or \
+                 restore the database",
+            external.field()
+        ));
+    }
+    let are_all_known = views.iter().all(|it| it.is_some_and(|it| it.problems.is_empty()));
+    match (are_all_known, &seen.shard_map) {
+        (true, Seen::Absent) => Step::Prepare(missing),
+        _ => Step::Check,
+    }
+}
+
+/// Events from before a restore would act on orders that the restored databases do not have.
+fn stale_messages(external: &External, found: &View, shop: &ValidatedShop, seen: &Observed) -> Option<String> {
+    if shop.spec.restore_from.is_none() || gate::is_deployed(external, seen) {
+        return None;
+    }
+    let mut backlogs = found.broker.iter().flat_map(|it| it.backlogs.values());
+    let remedy = match external.kind {
+        Kind::RabbitMq { .. } if backlogs.any(|it| it.waiting > 0) => "virtualHost",
+        Kind::Kafka { .. } if found.has_data => "topicPrefix",
+        _ => return None,
+    };
+    Some(format!(
+        "it holds events of an earlier shop, which spec.restoreFrom cannot be combined with: set another {}.{remedy}",
+        external.field()
+    ))
+}
+
+fn responsibilities(external: &External, found: &View, shop: &ValidatedShop) -> String {
+    let wanted = connections::all_clients(&shop.services, &external.name);
+    let connections = found.max_connections.filter(|most| *most < wanted).map(|most| {
+        format!("; with their most replicas the services may open {wanted} connections, and the server accepts {most}")
+    });
+    let duties = if external.is_postgres() {
+        "failover, backups and upgrades"
+    } else {
+        "failover and upgrades"
+    };
+    let first = &external.endpoints[0];
+    let more = (external.endpoints.len() > 1).then(|| format!(" and {} more", external.endpoints.len() - 1));
+    format!(
+        "{EXTERNAL}{}:{}{} passed the check; its provider is responsible for {duties}{}",
+        first.host,
+        first.port,
+        more.unwrap_or_default(),
+        connections.unwrap_or_default()
+    )
 }
 
 impl Component for External {
@@ -135,7 +131,7 @@ impl Component for External {
     }
 
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
-        let is_due = !shop.suspend && matches!(self.step(shop, seen), Step::Prepare(_));
+        let is_due = !shop.suspend && matches!(step(self, shop, seen), Step::Prepare(_));
         Ok(ComponentPlan {
             tasks: Vec::from_iter(is_due.then(|| Task::Prepare(self.clone()).into())),
             // The shop's own servers, if it had any, stay until the services have left them.
@@ -149,8 +145,8 @@ impl Component for External {
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
-        let (state, message) = match self.step(shop, seen) {
-            Step::Use(found) => return Health::new(State::Ready, self.responsibilities(found, shop), 0, 0),
+        let (state, message) = match step(self, shop, seen) {
+            Step::Use(found) => return Health::new(State::Ready, responsibilities(self, found, shop), 0, 0),
             Step::Check => match seen.datastore(&self.key(), datastore::View::external) {
                 Seen::Unknown(why) => (State::Unknown, why),
                 _ => (State::Progressing, "waiting for the preflight checks".into()),
