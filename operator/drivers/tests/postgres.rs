@@ -126,15 +126,12 @@ async fn repairs_just_what_somebody_changed() {
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_role_at_its_connection_limit_is_not_taken_for_a_wrong_password() {
-    let (login, database) = (
-        superuser().await,
-        Database {
-            max_connections: 1,
-            ..wanted("full")
-        },
-    );
+    let (login, mut database) = (superuser().await, wanted("full"));
     ensure_database(&login, &database).await.unwrap();
+    // The limit is lowered afterwards, because the backend that checked the password may not have exited yet.
     let _only = connect(&as_role(&login, &database)).await.unwrap();
+    database.max_connections = 1;
+    ensure_database(&login, &database).await.unwrap();
     assert_eq!(ensure_database(&login, &database).await.unwrap(), Report::default());
 }
 
