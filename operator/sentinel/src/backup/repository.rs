@@ -164,11 +164,21 @@ pub const STORE_FAILS: &str = "StoreFails";
 /// The reason for the condition `Recoverable` or `Restored`, and a message that stays the same while the cause does.
 pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
     let text = format!("{error:#}");
-    let known: [(&[&str], _, _); 11] = [
+    let known: [(&[&str], _, _); 13] = [
         (&[HAS_NO_ROOM], "VolumeTooSmall", None),
         (&[IS_DAMAGED], "BackupDamaged", None),
         (&[HAS_EXPIRED, "no restore point at"], "PointExpired", None),
         (&[IS_MISSING], "SecretMissing", None),
+        (
+            &["service-account.json' for read"],
+            "SecretMissing",
+            Some("the store's Secret has no entry service-account.json"),
+        ),
+        (
+            &["'AWS_WEB_IDENTITY_TOKEN_FILE' are not set"],
+            "AccessDenied",
+            Some("the pod has no workload identity: check the annotations of its ServiceAccount"),
+        ),
         (
             &["NoSuchBucket", "ContainerNotFound", "bucket does not exist"],
             BUCKET_MISSING,
@@ -185,7 +195,12 @@ pub fn explain(error: &anyhow::Error) -> (&'static str, String) {
             Some("the store returns server errors: it may be full"),
         ),
         (
-            &["with 403", "with 401"],
+            &[
+                "with 403",
+                "with 401",
+                "unable to get authentication token",
+                "InvalidIdentityToken",
+            ],
             "AccessDenied",
             Some("the store refuses the credentials"),
         ),
@@ -267,6 +282,18 @@ mod tests {
                 "StoreUnreachable",
             ),
             ("[FormatError] unable to load info file", "WrongKey"),
+            (
+                "[ProtocolError] unable to get authentication token: [invalid_grant] Invalid JWT Signature.",
+                "AccessDenied",
+            ),
+            (
+                "[055]: unable to open missing file '/store/service-account.json' for read",
+                "SecretMissing",
+            ),
+            (
+                "option 'repo1-s3-key-type' is 'web-id' but 'AWS_ROLE_ARN' and 'AWS_WEB_IDENTITY_TOKEN_FILE' are not set",
+                "AccessDenied",
+            ),
         ] {
             let told = super::explain(&anyhow::anyhow!(said));
             assert!(told.0 == reason && !told.1.contains("1234ms"), "{told:?}");
