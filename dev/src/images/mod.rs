@@ -4,6 +4,7 @@
 //! the others.
 
 mod builder;
+pub mod contexts;
 pub mod debian;
 pub mod program;
 mod recipe;
@@ -20,6 +21,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result};
 
 use builder::Builder;
+use program::Programs;
 use recipe::{Content, Program, Recipe};
 use registry::Manifest;
 
@@ -150,12 +152,7 @@ fn built(request: &Request<'_>, items: &mut [Item]) -> Built {
 
 fn items(request: &Request<'_>, keys: &BTreeMap<&'static str, String>) -> Result<Vec<Item>> {
     let item = |recipe: &'static Recipe| {
-        // The Go module lies in the recipe's folder, which the key covers.
-        let program = match recipe.content {
-            Content::Packages | Content::Module(_) => None,
-            Content::Program(program) => keys.get(program.binary).map(String::as_str),
-        };
-        let key = recipe.key(&request.place.checkout, request.place.build.architecture(), program)?;
+        let key = key(request.place, recipe, keys)?;
         Ok(Item {
             recipe,
             manifest: seen(request, recipe, &key),
@@ -163,6 +160,15 @@ fn items(request: &Request<'_>, keys: &BTreeMap<&'static str, String>) -> Result
         })
     };
     recipe::wanted().map(item).collect()
+}
+
+fn key(place: &Place, recipe: &Recipe, program_keys: &BTreeMap<&'static str, String>) -> Result<String> {
+    // The Go module lies in the recipe's folder, which the key covers.
+    let program = match recipe.content {
+        Content::Packages | Content::Module(_) => None,
+        Content::Program(program) => program_keys.get(program.binary).map(String::as_str),
+    };
+    recipe.key(&place.checkout, place.build.architecture(), program)
 }
 
 fn seen(request: &Request<'_>, recipe: &Recipe, key: &str) -> Option<Manifest> {
@@ -202,16 +208,7 @@ fn make(
         };
         let Some(programs) = programs else { return Ok(false) };
         for item in &compiled {
-            let Content::Program(program) = item.recipe.content else {
-                continue;
-            };
-            let file = programs.get(program.binary);
-            let file = file.with_context(|| format!("binary {} not found", program.binary))?;
-            let mut files = vec![file.clone()];
-            if item.recipe.has_storefront() {
-                files.push(tools::web::Web::ensure(request.place, request.progress)?.archive());
-            }
-            with_programs(request, &builder, item, &files)?;
+            with_programs(request, &builder, item, &programs)?;
         }
         Ok(true)
     })
@@ -227,13 +224,7 @@ fn without_cargo(request: &Request<'_>, builder: &Builder, work: &Path, items: &
         refresh::upgrade_base(builder, work, &requested, request.log).context("cannot upgrade the base image")?;
     }
     for item in items {
-        let Content::Module(wanted) = item.recipe.content else {
-            one(request, builder, item, &item.recipe.context(&place.checkout))?;
-            continue;
-        };
-        tools::ensure(place, wanted, request.log, request.progress)?;
-        let programs: Result<Vec<PathBuf>> = wanted.iter().map(|tool| tools::path(place, tool)).collect();
-        with_programs(request, builder, item, &programs?)?;
+        with_programs(request, builder, item, &Programs::new())?;
     }
     Ok(())
 }
@@ -278,16 +269,34 @@ fn one(request: &Request<'_>, builder: &Builder, item: &Item, context: &Path) ->
     .with_context(|| format!("image {name} cannot be pushed to {registry}"))
 }
 
-/// The same with nothing but the recipe's own files and programs in the build context.
-fn with_programs(request: &Request<'_>, builder: &Builder, item: &Item, programs: &[PathBuf]) -> Result<()> {
+/// The same, with the recipe's own files and its programs in the build context.
+fn with_programs(request: &Request<'_>, builder: &Builder, item: &Item, programs: &Programs) -> Result<()> {
+    let built = built_files(request, item.recipe, programs)?;
     let folder = tempfile::tempdir_in(request.place.cache.join("images"))?;
-    let beside = std::fs::read_dir(item.recipe.context(&request.place.checkout))?;
-    let beside = Vec::from_iter(beside.flatten().map(|entry| entry.path()).filter(|path| path.is_file()));
-    for file in programs.iter().chain(&beside) {
-        let name = file.file_name().context("a file has a name")?;
-        std::fs::copy(file, folder.path().join(name)).with_context(|| format!("cannot read {}", file.display()))?;
-    }
+    contexts::assemble(&request.place.checkout, item.recipe, &built, folder.path())?;
     one(request, builder, item, folder.path())
+}
+
+/// The files that an image needs besides its own. Go programs and the storefront are built here if they are missing.
+fn built_files(request: &Request<'_>, recipe: &Recipe, programs: &Programs) -> Result<Vec<PathBuf>> {
+    let place = request.place;
+    match recipe.content {
+        Content::Packages => Ok(Vec::new()),
+        Content::Module(wanted) => {
+            tools::ensure(place, wanted, request.log, request.progress)?;
+            wanted.iter().map(|tool| tools::path(place, tool)).collect()
+        }
+        Content::Program(Program { binary, .. }) => {
+            let file = programs
+                .get(binary)
+                .with_context(|| format!("binary {binary} not found"))?;
+            let mut files = vec![file.clone()];
+            if recipe.has_storefront() {
+                files.push(tools::web::Web::ensure(place, request.progress)?.archive());
+            }
+            Ok(files)
+        }
+    }
 }
 
 /// One build at a time per cache; the lock goes with the process.

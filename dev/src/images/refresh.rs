@@ -44,6 +44,19 @@ pub(super) fn upgrade_base(builder: &Builder, work: &Path, requested: &str, log:
     Ok(std::fs::write(mark, wanted)?)
 }
 
+/// Makes a build context upgrade its own base image, for a builder whose base image is not ours to replace.
+pub(super) fn upgrade_in(context: &Path, requested: &str) -> Result<()> {
+    let file = context.join("Containerfile");
+    let base = format!("FROM {}", debian::NAME);
+    let upgraded = |line: &str| match line.starts_with(&base) {
+        true => format!("{line}\n{UPGRADE}\n"),
+        false => format!("{line}\n"),
+    };
+    let recipe: String = std::fs::read_to_string(&file)?.lines().map(upgraded).collect();
+    std::fs::write(file, recipe)?;
+    Ok(std::fs::write(context.join("refreshed"), requested)?)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

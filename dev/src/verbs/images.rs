@@ -23,9 +23,16 @@ pub struct Images {
     /// Build for this CPU architecture; another one than this machine's is built under emulation
     #[arg(long, default_value_t = Architecture::HOST)]
     pub arch: Architecture,
+    /// Compile in a container, so that this machine needs only docker or podman
+    #[arg(long)]
+    pub in_container: bool,
+    /// Write a build context for each image to this new folder, and build no image
+    #[arg(long, hide = true)]
+    pub contexts: Option<PathBuf>,
 }
 
 pub fn run(place: &Place, flags: &Images) -> Result<()> {
+    anyhow::ensure!(!flags.in_container, "--in-container works only through ./shop");
     let embedded = crate::owner::running(place).is_ok();
     let own = crate::cluster::address::REGISTRY;
     let registry = flags.registry.as_deref().or(embedded.then_some(own));
@@ -34,16 +41,23 @@ pub fn run(place: &Place, flags: &Images) -> Result<()> {
     if flags.refresh {
         images::refresh::request(&place.checkout)?;
     }
-    let built = Screen::new(1).step("images", |step| {
-        let built = self::build(place, registry, &[], &|text| step.say(text))?;
+    let references = Screen::new(1).step("images", |step| {
+        let progress = |text: &str| step.say(text);
+        if let Some(folder) = &flags.contexts {
+            let references = logged(place, registry, &[], &progress, |it| {
+                images::contexts::export(it, folder)
+            })?;
+            return Ok((references, format!("build contexts in {}", folder.display())));
+        }
+        let built = self::build(place, registry, &[], &progress)?;
         let text = format!("{} images, {}", built.references.len(), screen::size(built.bytes));
-        Ok((built, text))
+        Ok((built.references, text))
     })?;
-    for (name, reference) in &built.references {
+    for (name, reference) in &references {
         screen_line!("{name:<16} {reference}");
     }
     if let Some(file) = &flags.values {
-        let values = serde_saphyr::to_string(&BTreeMap::from([("images", &built.references)]))?;
+        let values = serde_saphyr::to_string(&BTreeMap::from([("images", &references)]))?;
         std::fs::write(file, values).with_context(|| format!("write {}", file.display()))?;
     }
     Ok(())
@@ -63,8 +77,18 @@ pub fn is_embedded(registry: &str) -> bool {
     registry.split('/').next() == Some(crate::cluster::address::REGISTRY)
 }
 
-/// The log starts anew, so that its end belongs to this run.
 pub fn build(place: &Place, registry: Option<&str>, skipped: &[&str], progress: &dyn Fn(&str)) -> Result<Built> {
+    logged(place, registry, skipped, progress, images::build_and_push)
+}
+
+/// The log starts anew, so that its end belongs to this run.
+fn logged<T>(
+    place: &Place,
+    registry: Option<&str>,
+    skipped: &[&str],
+    progress: &dyn Fn(&str),
+    work: impl FnOnce(&Request<'_>) -> Result<T>,
+) -> Result<T> {
     let log = place.log("images");
     let _ = std::fs::remove_file(&log);
     let request = Request {
@@ -75,7 +99,7 @@ pub fn build(place: &Place, registry: Option<&str>, skipped: &[&str], progress: 
         log: &log,
         progress,
     };
-    images::build_and_push(&request).map_err(|error| {
+    work(&request).map_err(|error| {
         if error.downcast_ref::<crate::failure::Failure>().is_some() {
             return error;
         }
