@@ -34,7 +34,7 @@ const SOURCES: [&str; 6] = [
 ];
 
 /// Literals in that code that look like reasons, but belong to Kubernetes, S3 or pgBackRest.
-const FOREIGN: [&str; 21] = [
+const FOREIGN: [&str; 22] = [
     "AmbiguousSelector",
     "AverageValue",
     "ContainerNotFound",
@@ -43,6 +43,7 @@ const FOREIGN: [&str; 21] = [
     "False",
     "FormatError",
     "HorizontalPodAutoscaler",
+    "InvalidIdentityToken",
     "NoSuchBucket",
     "PersistentVolumeClaim",
     "Pod",
