@@ -21,6 +21,7 @@ pub mod spec;
 mod staff;
 pub mod status;
 mod traffic;
+pub mod transfer;
 
 pub use crd::{crd, documented_crd, drill_crd};
 pub use spec::{ShopDeployment, ShopDeploymentSpec};

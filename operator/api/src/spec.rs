@@ -17,7 +17,7 @@ pub use crate::component::kafka::{Kafka, Subscriber};
 pub use crate::component::members::{Members, OpenSearch};
 pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};
-pub use crate::component::postgres::{Database, Pooler, Postgres, ReplicationSlot, ShardedDatabase};
+pub use crate::component::postgres::{Database, PaymentsDatabase, Pooler, Postgres, ReplicationSlot, ShardedDatabase};
 pub use crate::component::rabbitmq::RabbitMq;
 pub use crate::component::redis::Redis;
 pub use crate::component::resources::{ResourceList, Resources, Storage};

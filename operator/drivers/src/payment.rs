@@ -1,15 +1,37 @@
-//! Reads from the metrics of the payment workers whether the payment provider accepts their keys.
+//! Reads from the metrics of the payment workers whether the payment provider accepts their keys, and how far the
+//! transfer of payments into the shards has come.
 
 use crate::statistics::series;
 use crate::{limit, reports};
-use shop_plan::datastore::payment::{Keys, View};
+use shop_plan::datastore::payment::{Keys, Report, Transfer, View};
 use std::collections::BTreeMap;
 
 const KEY_REFUSED: &str = "shop_payment_provider_key_refused";
 const KEY_MISMATCH: &str = "shop_payment_provider_key_mismatch";
+const TRANSFER: &str = "shop_payment_transfer_percent";
 
 pub async fn read_view(urls: &BTreeMap<String, String>) -> View {
-    reports::read_with(urls, limit::METRICS, |page| keys(str::from_utf8(page).ok()?)).await
+    reports::read_with(urls, limit::METRICS, |page| report(str::from_utf8(page).ok()?)).await
+}
+
+fn report(page: &str) -> Option<Report> {
+    let (keys, transfer) = (keys(page), transfer(page));
+    (keys.is_some() || transfer.is_some()).then_some(Report { keys, transfer })
+}
+
+/// A worker shows two phases for a moment when one ends.
+fn transfer(page: &str) -> Option<Transfer> {
+    let read = |(labels, percent): (&str, f64)| {
+        let phase = labels.split(',').find_map(|label| label.strip_prefix("phase="))?;
+        match phase.trim_matches('"') {
+            "preparing" => Some(Transfer::Preparing),
+            "copying" => Some(Transfer::Copying(percent as u8)),
+            "verifying" => Some(Transfer::Verifying(percent as u8)),
+            "completed" => Some(Transfer::Completed),
+            _ => None,
+        }
+    };
+    series(page, TRANSFER).filter_map(read).max()
 }
 
 /// A worker that has not exported both gauges has reported nothing, unless one of them already shows a problem.
@@ -27,6 +49,15 @@ fn keys(page: &str) -> Option<Keys> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_latest_known_phase_of_the_transfer_is_reported() {
+        let line = |phase, percent| format!("{TRANSFER}{{service=\"payment\",phase=\"{phase}\"}} {percent}\n");
+        let read = |page: String| report(&page).map(|it| (it.keys, it.transfer));
+        let both = line("copying", 99) + &line("verifying", 3);
+        assert_eq!(read(both), Some((None, Some(Transfer::Verifying(3)))));
+        assert_eq!(read(line("later", 0)), None);
+    }
 
     #[test]
     fn a_missing_gauge_is_not_read_as_a_good_key() {

@@ -43,6 +43,8 @@ pub const PAYMENTS_PRIMARY_HOST: &str = "SHOP_PAYMENTS_PRIMARY_HOST";
 pub const PAYMENTS_PRIMARY_PORT: &str = "SHOP_PAYMENTS_PRIMARY_PORT";
 pub const PAYMENTS_USER: &str = "SHOP_PAYMENTS_USER";
 pub const PAYMENTS_PASSWORD: &str = "SHOP_PAYMENTS_PASSWORD";
+/// Set if payments are to be stored in the shards of `orders`: [`TRANSFER_PREPARE`] or [`TRANSFER_START`].
+pub const PAYMENT_TRANSFER: &str = "SHOP_PAYMENT_TRANSFER";
 /// Redis: `host:port`, comma-separated seeds; `cluster` or `single`.
 pub const REDIS_ADDRESSES: &str = "SHOP_REDIS_ADDRESSES";
 pub const REDIS_MODE: &str = "SHOP_REDIS_MODE";
@@ -151,3 +153,8 @@ pub fn external(datastore: &str) -> String {
 
 /// See [`external`].
 pub const PLAINTEXT: &str = "plaintext";
+
+/// The process can reach the shards, and uses them for payments as soon as another process has started the transfer.
+pub const TRANSFER_PREPARE: &str = "prepare";
+/// Every process that uses payments has been prepared, so a worker may start the transfer.
+pub const TRANSFER_START: &str = "start";

@@ -17,6 +17,8 @@ pub enum Uses {
     Catalog,
     Orders,
     Payments,
+    /// The service follows the payments into the shards of `orders`.
+    PaymentTransfer,
     Redis,
     RabbitMq,
     TokenSeed,
@@ -133,6 +135,47 @@ pub const RECONCILIATION: BuiltIn = BuiltIn {
 };
 pub const ALL: &[BuiltIn] = &[USER, PRODUCT, ORDER, INVENTORY, PAYMENT, RECOMMENDATION, RECONCILIATION];
 
+const PAYMENT_IN_SHARDS: BuiltIn = BuiltIn {
+    uses: &[
+        Uses::Payments,
+        Uses::Orders,
+        Uses::PaymentTransfer,
+        Uses::RabbitMq,
+        Uses::Stream,
+        Uses::TokenPublicKey,
+        Uses::WebhookSecret,
+        Uses::PaymentProvider,
+    ],
+    ..PAYMENT
+};
+const RECONCILIATION_OF_SHARDS: BuiltIn = BuiltIn {
+    uses: &[
+        Uses::Orders,
+        Uses::Catalog,
+        Uses::Payments,
+        Uses::PaymentTransfer,
+        Uses::TokenPublicKey,
+        Uses::Repairs,
+    ],
+    ..RECONCILIATION
+};
+
+/// The services of [`ALL`] as a shop runs them. Only a shop that stores payments in its shards admits `payment` there.
+pub fn all(has_payments_in_shards: bool) -> &'static [BuiltIn] {
+    match has_payments_in_shards {
+        false => ALL,
+        true => &[
+            USER,
+            PRODUCT,
+            ORDER,
+            INVENTORY,
+            PAYMENT_IN_SHARDS,
+            RECOMMENDATION,
+            RECONCILIATION_OF_SHARDS,
+        ],
+    }
+}
+
 /// The name of the service that answers at a path.
 pub fn of_path(path: &str) -> Option<&'static str> {
     if path.starts_with(crate::api::RESERVATIONS) {
@@ -143,4 +186,22 @@ pub fn of_path(path: &str) -> Option<&'static str> {
     }
     let answers = |service: &&BuiltIn| service.routes.iter().any(|route| path.starts_with(route));
     ALL.iter().find(answers).map(|service| service.name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn payments_in_shards_take_nothing_away_from_a_service() {
+        assert_eq!(all(true).len(), ALL.len());
+        for (usual, with_shards) in ALL.iter().zip(all(true)) {
+            assert_eq!(usual.name, with_shards.name);
+            assert!(usual.uses.iter().all(|used| with_shards.uses.contains(used)));
+            assert_eq!(
+                usual.uses.contains(&Uses::Payments),
+                with_shards.uses.contains(&Uses::PaymentTransfer)
+            );
+        }
+    }
 }

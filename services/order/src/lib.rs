@@ -11,7 +11,6 @@ pub mod http;
 pub mod job;
 pub mod lines;
 pub mod metrics;
-pub mod month;
 pub mod outbox_limit;
 pub mod payment_token;
 pub mod period;

@@ -4,7 +4,7 @@ use crate::provider::{StripeSettings, TestSettings};
 use shop_contract::env;
 use shop_kit_config::{Env, Secret};
 use shop_kit_events::Broker;
-use shop_kit_postgres::DatabaseSettings;
+use shop_kit_postgres::{DatabaseSettings, OrdersSettings};
 use shop_kit_token::Verifier;
 use std::num::NonZeroU32;
 use std::time::Duration;
@@ -16,12 +16,22 @@ pub const TEST_TIMEOUT_PERCENT: &str = "PAYMENT_TEST_TIMEOUT_PERCENT";
 pub const TEST_DECLINE_PERCENT: &str = "PAYMENT_TEST_DECLINE_PERCENT";
 /// Milliseconds the test provider takes for each call. For measurements; default 0.
 pub const TEST_DELAY_MS: &str = "PAYMENT_TEST_DELAY_MS";
+/// Full months whose payments stay attached in the shards, at least 1. Unset: all stay.
+const KEEP_MONTHS: &str = "PAYMENTS_KEEP_MONTHS";
 /// Stripe's default limit for an account in live mode, in calls per second.
 const DEFAULT_STRIPE_RATE: NonZeroU32 = NonZeroU32::new(100).expect("it is not zero");
 
 #[derive(Clone)]
+pub struct Storage {
+    pub central: DatabaseSettings,
+    /// Only in a shop that stores its payments in the shards.
+    pub orders: Option<OrdersSettings>,
+    pub may_begin_transfer: bool,
+}
+
+#[derive(Clone)]
 pub struct ApiConfig {
-    pub payments: DatabaseSettings,
+    pub storage: Storage,
     pub verifier: Verifier,
     pub webhook_secret: Secret,
     pub stripe_webhook_secret: Option<Secret>,
@@ -29,7 +39,8 @@ pub struct ApiConfig {
 
 #[derive(Clone)]
 pub struct WorkConfig {
-    pub payments: DatabaseSettings,
+    pub storage: Storage,
+    pub keep_months: Option<u32>,
     pub broker: Broker,
     pub webhook_secret: Secret,
     pub test_provider: TestSettings,
@@ -37,12 +48,32 @@ pub struct WorkConfig {
     pub is_rehearsal: bool,
 }
 
+impl Storage {
+    pub fn read(env: &Env) -> Option<Self> {
+        let (central, transfer) = (DatabaseSettings::payments(env), env.optional(env::PAYMENT_TRANSFER));
+        let orders = match transfer.as_deref() {
+            None => None,
+            Some(env::TRANSFER_PREPARE | env::TRANSFER_START) => Some(OrdersSettings::read(env)?),
+            Some(other) => {
+                let allowed = format!("{} or {}", env::TRANSFER_PREPARE, env::TRANSFER_START);
+                env.problem(env::PAYMENT_TRANSFER, format!("is `{other}`: must be {allowed}"));
+                return None;
+            }
+        };
+        Some(Self {
+            central: central?,
+            orders,
+            may_begin_transfer: transfer.as_deref() == Some(env::TRANSFER_START),
+        })
+    }
+}
+
 impl ApiConfig {
     pub fn read(env: &Env) -> Option<Self> {
-        let (payments, webhook_secret) = (DatabaseSettings::payments(env), env.secret(env::WEBHOOK_SECRET));
+        let (storage, webhook_secret) = (Storage::read(env), env.secret(env::WEBHOOK_SECRET));
         let verifier = Verifier::read(env);
         Some(Self {
-            payments: payments?,
+            storage: storage?,
             verifier: verifier?,
             stripe_webhook_secret: match env.optional(env::STRIPE_URL) {
                 Some(_) => Some(env.secret(env::STRIPE_WEBHOOK_SECRET)?),
@@ -55,10 +86,11 @@ impl ApiConfig {
 
 impl WorkConfig {
     pub fn read(env: &Env) -> Option<Self> {
-        let (payments, broker) = (DatabaseSettings::payments(env), Broker::read(env));
+        let (storage, broker, keep_months) = (Storage::read(env), Broker::read(env), keep_months(env));
         let (webhook_secret, test_provider) = (env.secret(env::WEBHOOK_SECRET), test_settings(env));
         Some(Self {
-            payments: payments?,
+            storage: storage?,
+            keep_months: keep_months?,
             broker: broker?,
             webhook_secret: webhook_secret?,
             test_provider: test_provider?,
@@ -74,6 +106,21 @@ impl WorkConfig {
             },
         })
     }
+}
+
+/// `None` is a problem, and `Some(None)` keeps all months.
+fn keep_months(env: &Env) -> Option<Option<u32>> {
+    if env.optional(KEEP_MONTHS).is_none() {
+        return Some(None);
+    }
+    if env.optional(env::PAYMENT_TRANSFER).is_none() {
+        env.problem(
+            KEEP_MONTHS,
+            "needs spec.postgres.paymentsDatabase: orders, because only the shards have partitions",
+        );
+        return None;
+    }
+    env.parsed(KEEP_MONTHS).map(|months: NonZeroU32| Some(months.get()))
 }
 
 fn test_settings(env: &Env) -> Option<TestSettings> {
@@ -98,6 +145,16 @@ fn percent(env: &Env, name: &'static str) -> Option<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn months_are_detached_only_in_shards() {
+        let read = |months: &str, transfer: &str| {
+            let variables = [(KEEP_MONTHS, months), (env::PAYMENT_TRANSFER, transfer)];
+            keep_months(&Env::of(variables.map(|(name, value)| (name, value.to_owned()))))
+        };
+        assert_eq!([read("", ""), read("24", "start")], [Some(None), Some(Some(24))]);
+        assert_eq!([read("24", ""), read("0", "start")], [None, None]);
+    }
 
     #[test]
     fn the_test_providers_settings_are_bounded() {

@@ -3,6 +3,7 @@
 //! it, and a call that was lost in between is made again under the same key.
 
 pub mod config;
+pub mod databases;
 pub mod effects;
 pub mod http;
 pub mod job;
@@ -30,4 +31,9 @@ pub const IDEMPOTENCY: &str = "payment_idempotency";
 
 pub fn migrator() -> Migrator {
     shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/migrations")
+}
+
+/// The tables in a shard of `orders`. Only a shop that stores its payments there has them.
+pub fn shard_migrator() -> Migrator {
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/shards/migrations")
 }

@@ -1,7 +1,8 @@
 //! What became of customers' payments. Counted after the commit of the one transaction that publishes the event, so never
 //! twice; a crash in between loses a count, and the books are the tables.
 
-use prometheus::{IntCounter, IntCounterVec, IntGauge, Registry};
+use crate::store::transfer::Progress;
+use prometheus::{IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry};
 use shop_contract::event::{PAYMENT_CAPTURED, PAYMENT_DISPUTED, PAYMENT_REFUNDED, PaymentEvent};
 use shop_kit_telemetry::counters;
 
@@ -29,6 +30,40 @@ pub struct PaymentMetrics {
 pub struct WorkerMetrics {
     pub shed: IntCounter,
     pub oldest_pending_refund: IntGauge,
+}
+
+/// The operator reports these in the status of the shop.
+pub struct TransferMetrics {
+    percent: IntGaugeVec,
+}
+
+impl TransferMetrics {
+    pub fn new(registry: &Registry) -> prometheus::Result<Self> {
+        let opts = Opts::new(
+            "shop_payment_transfer_percent",
+            "Progress of the transfer of payments into the shards. Only the current phase has a series.",
+        );
+        let percent = IntGaugeVec::new(opts, &["phase"])?;
+        registry.register(Box::new(percent.clone()))?;
+        Ok(Self { percent })
+    }
+
+    pub fn show(&self, progress: Option<&Progress>) {
+        // The total of the first pass is an estimate.
+        let share = |it: &Progress| (100 * it.checked / it.total.max(1)).min(99);
+        let (phase, percent) = match progress {
+            None => ("preparing", 0),
+            Some(it) if it.is_finished => ("completed", 100),
+            Some(it) if it.pass == 1 => ("copying", share(it)),
+            Some(it) => ("verifying", share(it)),
+        };
+        self.percent.with_label_values(&[phase]).set(percent);
+        for earlier in ["preparing", "copying", "verifying"] {
+            if earlier != phase {
+                let _ = self.percent.remove_label_values(&[earlier]);
+            }
+        }
+    }
 }
 
 impl WorkerMetrics {

@@ -1,5 +1,6 @@
 //! The routes of this service and what their handlers share.
 
+use crate::databases::Databases;
 use crate::http::{payment, refund, review, webhook};
 use crate::metrics::PaymentMetrics;
 use axum::Router;
@@ -7,15 +8,14 @@ use axum::extract::FromRef;
 use shop_contract::api::PAYMENTS;
 use shop_kit_config::Secret;
 use shop_kit_http::openapi::{Document, document};
-use shop_kit_postgres::Pool;
 use shop_kit_token::Verifier;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 #[derive(Clone, FromRef)]
 pub struct AppState {
-    /// The primary: money is never read from a replica.
-    pub payments: Pool,
+    /// The primaries: money is never read from a replica.
+    pub databases: Databases,
     pub verifier: Verifier,
     pub webhook_secret: Secret,
     pub stripe_webhook_secret: Option<Secret>,

@@ -1,5 +1,6 @@
 //! The worker's jobs that sleep until their work is due or announced. See docs/decisions/payment-calls.md.
 
+use shop_kit_postgres::Pool;
 use shop_kit_wake::{Alarm, Intervals, Job};
 use std::fmt::Display;
 use std::time::Duration;
@@ -11,6 +12,8 @@ pub const CALLS: Job = Job::new("payment.calls");
 pub const STATEMENTS: Job = Job::new("payment.statements");
 /// Deliveries of the test provider's webhooks.
 pub const TEST_WEBHOOKS: Job = Job::new("payment.test-webhooks");
+/// The transfer of payments into the shards.
+pub const TRANSFER: Job = Job::new("payment.transfer");
 
 #[derive(Clone, Copy, Debug)]
 pub struct Schedule {
@@ -21,6 +24,14 @@ pub struct Schedule {
 }
 
 impl Schedule {
+    /// The same job for the payments of one database.
+    pub fn in_database(self, pool: &Pool) -> Self {
+        Self {
+            job: self.job.in_shard(pool.shard()),
+            ..self
+        }
+    }
+
     /// Runs `round` until `stop` is cancelled. Each round returns the time until more work is due, if it knows of any. A
     /// round that fails is repeated after the poll interval.
     pub async fn run<F, E>(self, stop: &CancellationToken, mut round: impl FnMut() -> F)

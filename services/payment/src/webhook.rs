@@ -2,16 +2,16 @@
 //! transaction; one that came before changes nothing. Their order does not matter either, because a payment takes an answer
 //! only to the call it is waiting for.
 
+use crate::databases::Databases;
 use crate::job::answers::{Answer, RetrySettings, apply_in};
 use crate::metrics::PaymentMetrics;
-use crate::provider::Outcome;
+use crate::provider::{Key, Outcome};
 use crate::signature;
 use axum::http::StatusCode;
 use serde_json::error::Category;
 use shop_contract::api::payment::{PaymentWebhook, WebhookOutcome};
 use shop_kit_config::Secret;
 use shop_kit_http::ApiError;
-use shop_kit_postgres::Pool;
 use std::time::Duration;
 
 /// Characters of a key and of a reason.
@@ -23,7 +23,7 @@ const DUE_NOW: RetrySettings = RetrySettings {
 };
 
 pub async fn receive(
-    pool: &Pool,
+    databases: &Databases,
     secret: &Secret,
     metrics: &PaymentMetrics,
     signature: Option<&str>,
@@ -32,9 +32,23 @@ pub async fn receive(
 ) -> Result<(), ApiError> {
     signature::check(secret.expose(), signature.unwrap_or_default(), now, body)
         .map_err(|error| ApiError::new(StatusCode::UNAUTHORIZED, "signature", error.to_string()))?;
-    let (webhook, answer) = read(body)?;
-    let insert = "insert into payment_webhooks (event_id, key, outcome) values ($1, $2, $3) on conflict do nothing";
-    let insert = sqlx::query(insert).bind(webhook.event_id).bind(&webhook.key);
+    let (webhook, key, outcome) = read(body)?;
+    let Some((pool, subject)) = databases.current_route().await?.locate(key.payment()).await? else {
+        tracing::warn!(%key, "a webhook about a payment that does not exist");
+        return Ok(());
+    };
+    let answer = Answer {
+        key,
+        subject,
+        outcome,
+        payment: None,
+    };
+    let insert =
+        "insert into payment_webhooks (event_id, key, user_id, outcome) values ($1, $2, $3, $4) on conflict do nothing";
+    let insert = sqlx::query(insert)
+        .bind(webhook.event_id)
+        .bind(&webhook.key)
+        .bind(subject.user_id);
     let mut transaction = pool.begin().await?;
     if transaction.execute(insert.bind(webhook.outcome.to_string())).await? == 0 {
         return Ok(());
@@ -49,7 +63,7 @@ pub async fn receive(
     Ok(())
 }
 
-fn read(body: &[u8]) -> Result<(PaymentWebhook, Answer), ApiError> {
+fn read(body: &[u8]) -> Result<(PaymentWebhook, Key, Outcome), ApiError> {
     let webhook: PaymentWebhook = serde_json::from_slice(body).map_err(|error| match error.classify() {
         Category::Data => ApiError::invalid_field("", error.to_string()),
         Category::Io | Category::Syntax | Category::Eof => ApiError::new(
@@ -69,12 +83,5 @@ fn read(body: &[u8]) -> Result<(PaymentWebhook, Answer), ApiError> {
         WebhookOutcome::Done => Outcome::Done,
         WebhookOutcome::Declined => Outcome::Declined(webhook.reason.clone().unwrap_or_default()),
     };
-    Ok((
-        webhook,
-        Answer {
-            key,
-            outcome,
-            payment: None,
-        },
-    ))
+    Ok((webhook, key, outcome))
 }

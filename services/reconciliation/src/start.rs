@@ -3,7 +3,7 @@
 use crate::config::{ApiConfig, WorkConfig};
 use crate::job::work::work as run_worker;
 use crate::metrics::ReconciliationMetrics;
-use crate::read::{Sources, Standby};
+use crate::read::{PaymentLocation, Sources, Standby};
 use crate::router::{AppState, router};
 use crate::{MIGRATIONS_TABLE, migrator};
 use axum::Router;
@@ -44,5 +44,6 @@ pub fn sources(config: &WorkConfig, stop: CancellationToken) -> anyhow::Result<S
         catalog: config.catalog.pool(),
         catalog_standby: Standby::of_catalog(&config.catalog),
         payments: config.payments.pool(),
+        payment_location: PaymentLocation::default(),
     })
 }

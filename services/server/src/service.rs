@@ -62,7 +62,7 @@ pub static ALL: [Service; 7] = [
     service!("product", shop_product, DatabaseSettings::catalog),
     service!("order", shop_order, OrdersSettings::read),
     service!("inventory", shop_inventory, DatabaseSettings::catalog),
-    service!("payment", shop_payment, DatabaseSettings::payments),
+    service!("payment", shop_payment, shop_payment::config::Storage::read),
     service!("recommendation", shop_recommendation, DatabaseSettings::catalog),
     service!("reconciliation", shop_reconciliation, DatabaseSettings::payments),
 ];

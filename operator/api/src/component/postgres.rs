@@ -30,8 +30,13 @@ pub struct Postgres {
     pub catalog: Database,
     /// Configures the `orders` database, which stores customers and their orders and is sharded by customer ID.
     pub orders: ShardedDatabase,
-    /// Configures the `payments` database, which stores payments.
+    /// Configures the `payments` database, which stores the records of reconciliation and, by default, the payments.
     pub payments: Database,
+    /// The database that stores payments: `payments`, which is the default and has one primary, or `orders`, where each
+    /// payment is in its customer's shard. Changing it to `orders` transfers the existing payments while the shop stays
+    /// available. That change cannot be reverted after the transfer has begun.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub payments_database: Option<PaymentsDatabase>,
     /// Configures moves. A move is an online migration of a database to new servers. It starts when the database's
     /// `shards`, `version`, `revision` or `storage.className` changes, or when its `storage.size` is reduced. Reverting
     /// that change, or removing the changed field, undoes a move that has not completed. Changing these settings does
@@ -39,9 +44,22 @@ pub struct Postgres {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub moves: Option<Moves>,
     /// Uses existing PostgreSQL servers for all three databases. Their provider is responsible for failover and backups.
-    /// It must be chosen when the shop is created, and excludes the other fields of this section.
+    /// It must be chosen when the shop is created, and excludes the other fields of this section except `paymentsDatabase`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub external: Option<ExternalPostgres>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum PaymentsDatabase {
+    Payments,
+    Orders,
+}
+
+impl Postgres {
+    pub fn has_payments_in_shards(&self) -> bool {
+        self.payments_database == Some(PaymentsDatabase::Orders)
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

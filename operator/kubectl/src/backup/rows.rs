@@ -9,7 +9,7 @@ use shop_contract::database;
 
 /// By the ends of their names: rows that are deleted on purpose, and balances that would be out of date.
 const HARMFUL: &str = "outbox inbox idempotency migrations sessions _links _erasures _mails _deliveries _to_release _uploads _pictures _picture_uses _imports _import_entries \
-    .payments .stock_slots _reservations _movements _balances _balances_cursor _best_sellers .recommendation_sales \
+    .payments .payment_transfer _restored_orders .stock_slots _reservations _movements _balances _balances_cursor _best_sellers .recommendation_sales \
     _offsets _viewed _training _neighbours _search_index _cohorts .analytics_customers .analytics_refunds";
 
 pub fn table(text: &str) -> Result<(String, String), String> {

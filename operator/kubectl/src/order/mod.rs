@@ -18,6 +18,11 @@ use shop_plan::component::postgres::{CONTAINER, READ_ONLY};
 use uuid::Uuid;
 
 const CLOCK_SKEW_MILLISECONDS: u128 = 10_000;
+/// The part of `payments.sql` that only the database `payments` can answer.
+const FINDINGS: &str = "union all select first_seen, 'violation', concat(invariant, ': ', detail) \
+    from reconciliation_findings where object = 'order/' || :id and resolved_at is null";
+/// Precedes the name of a shard that was asked for the payment.
+const PAYMENTS_IN: &str = "payments in ";
 const UNSEEN_ORDERS: &str = "synthetic orders, including those of drills, are removed after ten minutes; \
     detached monthly partitions and the shop_former_… schemas left by a restore are not searched";
 
@@ -55,15 +60,27 @@ struct Step {
 
 pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<Answer> {
     let (id, shards) = (arguments.id, shards::serving(shop).await?);
-    let ask = async |shard: &Shard| (shard.name.clone(), query(shop, shard, id).await);
-    let order = gather(
-        id,
-        futures::stream::iter(&shards)
-            .map(ask)
-            .buffered(AT_ONCE)
-            .collect()
-            .await,
-    )?;
+    let mut questions = Vec::new();
+    for shard in &shards {
+        let sql = match shard.database.as_str() {
+            CATALOG => include_str!("catalog.sql").to_owned(),
+            PAYMENTS => include_str!("payments.sql").replace(":findings", FINDINGS),
+            _ => include_str!("orders.sql").to_owned(),
+        };
+        questions.push((shard.name.clone(), shard, sql));
+        if shard.database == ORDERS && shop.status.payment_transfer.as_ref().is_some_and(|it| it.has_begun()) {
+            let sql = include_str!("payments.sql").replace(":findings", "");
+            questions.push((format!("{PAYMENTS_IN}{}", shard.name), shard, sql));
+        }
+    }
+    let ask = async |(name, shard, sql): (String, &Shard, String)| (name, query(shop, shard, &sql, id).await);
+    let mut answers: Vec<_> = futures::stream::iter(questions)
+        .map(ask)
+        .buffered(AT_ONCE)
+        .collect()
+        .await;
+    prefer_payment_in_shard(&mut answers);
+    let order = gather(id, answers)?;
     let mut text = arguments.format.print(&order, |screen| print(screen, &order));
     if arguments.format.output == Output::Text && !arguments.no_trace && shop.store(LOGS).is_some() {
         match logs::trace(shop, Id::Order(id)).await {
@@ -78,12 +95,7 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<Answer> {
 }
 
 /// Null when it knows nothing. A synchronous standby has all that was acknowledged.
-async fn query(shop: &Shop, shard: &Shard, id: Uuid) -> Result<Value> {
-    let sql = match shard.database.as_str() {
-        CATALOG => include_str!("catalog.sql"),
-        PAYMENTS => include_str!("payments.sql"),
-        _ => include_str!("orders.sql"),
-    };
+async fn query(shop: &Shop, shard: &Shard, sql: &str, id: Uuid) -> Result<Value> {
     let synchronous = || shard.standbys().find(|member| member.role == shards::Role::Synchronous);
     let member = shard.primary().filter(|primary| primary.ready).or_else(synchronous);
     let pod = &member.context("it has no ready primary")?.pod;
@@ -103,6 +115,25 @@ async fn query(shop: &Shop, shard: &Shard, id: Uuid) -> Result<Value> {
     } else {
         serde_json::from_str(&row)?
     })
+}
+
+/// The database `payments` keeps outdated copies until a day after the transfer. Its findings and events still count.
+fn prefer_payment_in_shard(answers: &mut Vec<(String, Result<Value>)>) {
+    let has_payment = |(name, answer): &(String, Result<Value>)| {
+        name.starts_with(PAYMENTS_IN) && answer.as_ref().is_ok_and(|found| !found["state"].is_null())
+    };
+    if !answers.iter().any(has_payment) {
+        return;
+    }
+    answers.retain(|(name, answer)| answer.is_ok() || !name.starts_with(PAYMENTS_IN));
+    for (name, answer) in answers {
+        if let (true, Ok(found)) = (name.starts_with(PAYMENTS) && !name.starts_with(PAYMENTS_IN), answer) {
+            found["state"] = Value::Null;
+            if let Some(history) = found["history"].as_array_mut() {
+                history.retain(|step| step["of"] == "violation" || step["of"] == "event");
+            }
+        }
+    }
 }
 
 fn gather(id: Uuid, answers: Vec<(String, Result<Value>)>) -> Result<Order> {
@@ -211,6 +242,23 @@ mod tests {
     use crate::cluster::Refusal;
     use anyhow::anyhow;
     use serde_json::json;
+
+    #[test]
+    fn the_payment_in_a_shard_replaces_its_old_copy() {
+        let step = |of| json!({"time": "2027-01-01T00:00:00Z", "of": of, "what": ""});
+        let in_shard = json!({"state": "refunded", "history": [step("provider")]});
+        let old = json!({"state": "captured", "history": [step("provider"), step("violation")]});
+        let mut answers = vec![
+            ("orders-0".into(), Ok(json!({"status": "cancelled", "history": []}))),
+            ("payments in orders-0".into(), Ok(in_shard)),
+            ("payments in orders-1".into(), Err(anyhow!("down"))),
+            ("payments-0".into(), Ok(old)),
+        ];
+        prefer_payment_in_shard(&mut answers);
+        let found = gather(Uuid::nil(), answers).unwrap();
+        assert_eq!(found.payment["state"], "refunded");
+        assert_eq!((found.history.len(), found.not_asked.len()), (2, 0));
+    }
 
     #[test]
     fn an_order_is_absent_only_when_every_shard_says_so() {

@@ -7,9 +7,7 @@ select json_build_object(
         union all
         select created_at, 'refund', concat(amount_minor, ' minor units ', state)
         from payment_refunds where payment_id = p.id
-        union all
-        select first_seen, 'violation', concat(invariant, ': ', detail)
-        from reconciliation_findings where object = 'order/' || :id and resolved_at is null
+        :findings
         union all
         select created_at, 'event', kind || case when published_at is null then ' waits in the outbox' else '' end
         from (select * from payment_outbox where id > :since order by id limit 50000) as events where strpos(payload, :id) > 0

@@ -9,7 +9,7 @@ use crate::names::ALL_IN_ONE;
 use crate::object::{Body, Object, Wave};
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
-use shop_contract::service::{ALL, BuiltIn};
+use shop_contract::service::BuiltIn;
 
 /// Kubernetes puts it on every namespace.
 const NAMESPACE_LABEL: &str = "kubernetes.io/metadata.name";
@@ -92,8 +92,8 @@ fn peers(shop: &ValidatedShop, own: &str, caller: &Caller) -> Vec<Value> {
             let theirs = theirs.map(|name| namespace(name));
             theirs.chain([pods(observability::NAME, METRICS)]).collect()
         }
-        Caller::UsersOf(used) => vec![services("In", programs(|service| service.uses.contains(used)))],
-        Caller::CustomServices => vec![services("NotIn", programs(|_| true))],
+        Caller::UsersOf(used) => vec![services("In", programs(shop, |service| service.uses.contains(used)))],
+        Caller::CustomServices => vec![services("NotIn", programs(shop, |_| true))],
         Caller::AllServices => vec![json!({"podSelector": {"matchLabels": all_services}})],
         Caller::Own(name) => vec![pods(own, name)],
     }
@@ -101,9 +101,10 @@ fn peers(shop: &ValidatedShop, own: &str, caller: &Caller) -> Vec<Value> {
 
 /// The labels `name` of these built-in services and their workers, in any size: while a shop changes its size, the single
 /// process runs beside the separate ones.
-fn programs(is_wanted: impl Fn(&BuiltIn) -> bool) -> Vec<String> {
+fn programs(shop: &ValidatedShop, is_wanted: impl Fn(&BuiltIn) -> bool) -> Vec<String> {
     let mut programs = vec![ALL_IN_ONE.to_owned()];
-    for BuiltIn { name, workers, .. } in ALL.iter().filter(|service| is_wanted(service)) {
+    let all = shop_contract::service::all(shop.spec.postgres.has_payments_in_shards());
+    for BuiltIn { name, workers, .. } in all.iter().filter(|service| is_wanted(service)) {
         programs.push((*name).to_owned());
         programs.extend(workers.iter().map(|worker| format!("{name}-{worker}")));
     }
@@ -167,6 +168,12 @@ mod tests {
             admitted.contains(r#"["all-in-one","payment","payment-work","reconciliation","reconciliation-work"]"#),
             "{admitted}"
         );
+    }
+
+    #[test]
+    fn the_shards_admit_the_payment_service_only_if_they_store_payments() {
+        let admits = |spec| callers(spec, "demo-orders-0-pooler", 6433).contains("payment-work");
+        assert_eq!(["", "postgres: {paymentsDatabase: orders}"].map(admits), [false, true]);
     }
 
     #[test]

@@ -126,7 +126,7 @@ pub fn targets(shop: &str, seen: &Observed) -> BTreeMap<String, Target> {
         .into_iter()
         .filter_map(target)
         .chain(gateway::target(shop, seen))
-        .chain(service::payment_keys::target(shop, seen))
+        .chain(service::payment_reports::target(shop, seen))
         .collect()
 }
 

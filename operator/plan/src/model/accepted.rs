@@ -18,7 +18,7 @@ pub const FLOORS: &str = "kept.json";
 /// That of the format of all records of the shop. A release writes it when an earlier one would misread them.
 const FORMAT: &str = "format";
 /// The newest format that this release understands. Records without the key have format 2.
-const KNOWN_FORMAT: u32 = 3;
+const KNOWN_FORMAT: u32 = 4;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AcceptedSpec {
@@ -36,8 +36,11 @@ pub fn text(spec: &ShopDeploymentSpec) -> String {
 }
 
 /// An operator of format 2 would restart the databases with a user who does not own their files, or create empty
-/// datastores in place of the external ones.
+/// datastores in place of the external ones. One of format 3 would start services that cannot find payments in the shards.
 pub fn format(spec: &ShopDeploymentSpec) -> Option<(&'static str, String)> {
+    if spec.postgres.has_payments_in_shards() {
+        return Some((FORMAT, "4".into()));
+    }
     let has_other_ids = spec.pod_security.as_ref().is_some_and(|it| *it != Default::default());
     let has_external_data = spec.postgres.external.is_some() || spec.rabbitmq.external.is_some();
     (has_other_ids || has_external_data).then(|| (FORMAT, "3".into()))
@@ -117,7 +120,8 @@ mod tests {
         for (key, value, expected) in [
             (FORMAT, "2", None),
             (FORMAT, "3", None),
-            (FORMAT, "4", Some("format 4")),
+            (FORMAT, "4", None),
+            (FORMAT, "5", Some("format 5")),
             (FORMAT, "3-beta", Some("install 0.1.0+1a2b3c4d")),
             (FLOORS, r#"{"orders": {"standbys": 1, "later": true}}"#, None),
             (FLOORS, r#"{"orders": {"standbys": "#, Some("kept.json")),

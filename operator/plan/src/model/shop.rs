@@ -55,6 +55,9 @@ pub struct ValidatedShop {
     pub restore: Option<shop_api::backup::RestoreStatus>,
     #[serde(skip)]
     pub restored_at: Option<jiff::Timestamp>,
+    /// As the status last told it.
+    #[serde(skip)]
+    pub payment_transfer: Option<shop_api::transfer::TransferStatus>,
     /// See [`crate::passwords::Step`].
     pub password_step: Step,
     /// Deployments that stay at an earlier step for now.

@@ -13,6 +13,7 @@ pub mod maintenance;
 pub(crate) mod migrate_from_single_process;
 pub mod moves;
 pub mod password_rotation;
+pub(crate) mod payment_transfer;
 mod planned_set;
 mod preflight;
 pub(crate) mod restore;
@@ -33,7 +34,7 @@ use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 
 /// The operations that act on the whole plan, in the order in which they see it.
-const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 7] = [
+const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 8] = [
     migrate_from_single_process::migrate_services,
     password_rotation::plan,
     |shop, seen, plan| {
@@ -45,6 +46,7 @@ const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 7] = [
     |shop, seen, plan| plan.tasks.extend(backup::restore_point(shop, seen)),
     restore::plan,
     moves::plan,
+    payment_transfer::plan,
     deletion::gate,
 ];
 

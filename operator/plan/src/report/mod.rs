@@ -93,6 +93,7 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
             components::fill(&mut status, running, seen);
             capacity::fill(&mut status, running);
             backup::fill(&mut status, &mut conditions, shop, running, seen);
+            status.payment_transfer = crate::operation::payment_transfer::status(running.shop, seen);
             status.operations = operations::of(&status, running, &conditions);
             status.degradations = gateway::degradations(running.shop, seen);
         }

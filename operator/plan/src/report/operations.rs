@@ -7,6 +7,7 @@ use crate::datastore::postgres::Database;
 use crate::operation::rollout;
 use shop_api::condition::RESTORED;
 use shop_api::operation::{OperationState, OperationStatus};
+use shop_api::transfer::TransferPhase;
 use shop_api::{ShopDeploymentStatus, backup, moves};
 
 const SHOP: &str = "shop";
@@ -32,6 +33,7 @@ pub fn of(status: &ShopDeploymentStatus, running: Running, conditions: &Conditio
         }
     }));
     all.extend(plan.rotation.iter().map(|it| started("PasswordRotation", SHOP, it)));
+    all.extend(payment_transfer(status));
     all.extend(status.drills.iter().filter_map(|drill| {
         let message = format!("running since {}", drill.running_since.as_ref()?);
         Some(OperationStatus {
@@ -67,6 +69,16 @@ fn restore(status: &ShopDeploymentStatus, conditions: &Conditions) -> Option<Ope
         phase: Some(format!("{:?}", it.phase)),
         cancel: can_cancel.then(|| "remove spec.backup.restoreTo".into()),
         ..started("Restore", SHOP, conditions.message(RESTORED))
+    })
+}
+
+fn payment_transfer(status: &ShopDeploymentStatus) -> Option<OperationStatus> {
+    let it = status.payment_transfer.as_ref()?;
+    (it.phase != TransferPhase::Completed).then(|| OperationStatus {
+        state: waiting_if(!it.has_begun()),
+        phase: it.has_begun().then(|| format!("{:?}", it.phase)),
+        cancel: (!it.has_begun()).then(|| "remove spec.postgres.paymentsDatabase".into()),
+        ..started("PaymentTransfer", SHOP, &it.message)
     })
 }
 

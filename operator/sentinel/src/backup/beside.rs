@@ -67,6 +67,10 @@ pub fn load(
     }
     let loaded = watched.and(working.join().ok().context("a load panicked")?);
     restore::clean_up()?;
+    let loaded = loaded.and_then(|()| match selection {
+        ALL => sql(repository.database(), &[], include_str!("sql/transfer.sql")).map(drop),
+        _ => Ok(()),
+    });
     if let Err(error) = loaded {
         let end = "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'shop-load'";
         sql(repository.database(), &[], end)?;

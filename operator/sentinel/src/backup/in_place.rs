@@ -119,6 +119,7 @@ fn carry_out(step: Step, ordered: &str) -> Result<()> {
                 "begin;\n",
                 rows::BRING,
                 include_str!("sql/switch.sql"),
+                include_str!("sql/payments.sql"),
                 include_str!("sql/accounts.sql"),
                 restore::EVENTS,
                 "commit",

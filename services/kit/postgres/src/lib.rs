@@ -12,6 +12,7 @@ mod former;
 mod map_file;
 mod migrate;
 mod migration_session;
+pub mod month;
 mod permits;
 mod pool;
 mod purge;

@@ -98,7 +98,7 @@ impl ShardedPool {
         self.routes.generation()
     }
 
-    fn of_bucket(&self, bucket: Bucket) -> Result<Shard, StoreError> {
+    pub fn of_bucket(&self, bucket: Bucket) -> Result<Shard, StoreError> {
         self.routes.of_bucket(bucket).ok_or_else(|| StoreError::Unavailable {
             tier: "postgres/orders".into(),
             detail: format!("bucket {} is in no shard of the map", bucket.0),

@@ -1,6 +1,5 @@
 //! `/api/v1/orders/tax-report`: sales and credits by currency, country and tax rate. See docs/reports.md.
 
-use crate::month::Month;
 use crate::period::{Period, wrong_query};
 use crate::router::AppState;
 use crate::spreadsheet::{self, BYTE_ORDER_MARK};
@@ -16,6 +15,7 @@ use shop_contract::api::{ORDERS, Role};
 use shop_contract::currency;
 use shop_kit_http::{ApiError, Query};
 use shop_kit_postgres::StoreError;
+use shop_kit_postgres::month::Month;
 use shop_kit_token::Caller;
 use utoipa::{IntoParams, ToSchema};
 

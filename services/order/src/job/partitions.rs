@@ -1,8 +1,8 @@
 //! Maintains the monthly partitions of a shard: creates those of the coming months and detaches old ones.
 
-use crate::month::{Month, months_ahead, to_create, to_detach};
 use crate::store::partition;
 use jiff::Timestamp;
+use shop_kit_postgres::month::{Month, months_ahead, to_create, to_detach};
 use shop_kit_postgres::{Pool, StoreError};
 
 /// Detaches nothing without `keep`, the number of full months that stay. Returns how many of the coming months have

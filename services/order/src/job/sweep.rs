@@ -4,11 +4,11 @@
 use crate::config::Retention;
 use crate::job::partitions::maintain;
 use crate::metrics::OrderMetrics;
-use crate::month::{Month, months_ahead, to_create, to_detach};
 use crate::store::survey::survey;
 use crate::store::{IDEMPOTENCY, erasure, order};
 use futures::future::join_all;
 use jiff::Timestamp;
+use shop_kit_postgres::month::{Month, months_ahead, to_create, to_detach};
 use shop_kit_postgres::{Shard, ShardedPool, StoreError};
 use shop_kit_wake::{Alarm, Job, Workers};
 

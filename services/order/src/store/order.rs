@@ -1,10 +1,10 @@
 //! Reads orders and their history, and removes the operator's test orders.
 
 use crate::store::customer::IS_GUEST;
-use crate::store::partition::id_range;
 use crate::store::row::{COLUMNS, StoredOrder, read, with_lines_in};
 use serde::Serialize;
 use shop_contract::api::{OrderStatus, RESERVATION_TTL};
+use shop_kit_postgres::month::id_range;
 use shop_kit_postgres::{Pool, Shard, ShardedPool, StoreError, Time};
 use sqlx::{AssertSqlSafe, Row};
 use std::ops::RangeInclusive;

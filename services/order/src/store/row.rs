@@ -35,7 +35,7 @@ pub(super) const IS_TEST: &str = r#"(record @> '{"test_payment": true}')"#;
 /// An SQL expression for the country whose tax applies.
 pub(super) const COUNTRY: &str = "coalesce(charges ->> 'tax_country', ship_to ->> 'country')";
 
-/// A `with` clause that limits the lines in [`COLUMNS`] to the partitions of an [`id_range`](super::partition::id_range).
+/// A `with` clause that limits the lines in [`COLUMNS`] to the partitions of an [`id_range`](shop_kit_postgres::month::id_range).
 pub fn with_lines_in(range: &str) -> String {
     format!("with order_lines as not materialized (select * from order_lines where order_id {range})")
 }

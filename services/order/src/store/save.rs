@@ -5,7 +5,6 @@
 use crate::state::State;
 use crate::store::TABLES;
 use crate::store::change::Changes;
-use crate::store::partition::id_range;
 use crate::store::row::StaffRecord;
 use crate::store::snapshot::{Snapshot, VERSION};
 use shop_contract::api::CancelReason::{OutOfStock, PaymentDeclined};
@@ -13,6 +12,7 @@ use shop_contract::api::address::PostalAddress;
 use shop_contract::api::fulfillment::{OrderRecord, ReturnStatus};
 use shop_contract::event::ORDER_WORK;
 use shop_kit_events::wake_relay;
+use shop_kit_postgres::month::id_range;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
 use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::Query;

@@ -1,9 +1,9 @@
 //! Reads the orders and inbox entries on which a change is based. [`save`](super::save) writes the change only if they are
 //! still the same.
 
-use crate::store::partition::id_range;
 use crate::store::row::{self, COLUMNS, StoredOrder, with_lines_in};
 use shop_contract::event::ORDER_WORK;
+use shop_kit_postgres::month::id_range;
 use shop_kit_postgres::{Shard, StoreError, Transaction};
 use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::Query;

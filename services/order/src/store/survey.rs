@@ -1,9 +1,9 @@
 //! Finds out in one statement what the sweep has to do in a shard, and reads the values of its metrics.
 
-use crate::month::Month;
 use crate::store::order::OLD_SYNTHETIC;
 use crate::store::{IDEMPOTENCY, partition};
 use shop_kit_idempotency::EXPIRED;
+use shop_kit_postgres::month::Month;
 use shop_kit_postgres::{Pool, StoreError};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};

@@ -1,11 +1,11 @@
 //! Adds up the sales and credits of a period in one shard, from a single snapshot.
 
 use crate::credit;
-use crate::month::Month;
 use crate::period::{Period, first_id};
 use crate::store::partition;
 use crate::store::row::{COLUMNS, COUNTRY, IS_TEST, StoredOrder, WAS_PAID, read};
 use shop_contract::api::order::TaxShare;
+use shop_kit_postgres::month::Month;
 use shop_kit_postgres::{Shard, StoreError, Time, Transaction};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};

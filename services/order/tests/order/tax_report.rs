@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use shop_contract::api::Role;
 use shop_contract::event::{PAYMENT_CAPTURED, PAYMENT_DECLINED, PAYMENT_REFUNDED};
 use shop_kit_events::Handler;
-use shop_order::month::Month;
+use shop_kit_postgres::month::Month;
 use shop_order::store::partition;
 
 const MARCH: &str = "from=2020-03-01&to=2020-03-31";

@@ -59,7 +59,8 @@ pub async fn list(
         only_disputed: query.disputed.unwrap_or_default(),
         reader: caller.user,
     };
-    let found = view::list(&state.payments, filter, before, limit + 1).await?;
+    let route = state.databases.current_route().await?;
+    let found = view::list(route, filter, before, limit + 1).await?;
     page(found, limit, |last| last.id).map(Json)
 }
 
@@ -84,7 +85,8 @@ pub async fn show(
         reader: caller.user,
         ..Filter::default()
     };
-    let found = view::list(&state.payments, filter, None, 1).await?.pop();
+    let route = state.databases.current_route().await?;
+    let found = view::list(route, filter, None, 1).await?.pop();
     found.map(Json).ok_or_else(|| no_payment(id))
 }
 
@@ -104,11 +106,12 @@ pub async fn resume(
         id: Some(id),
         ..Filter::default()
     };
-    view::list(&state.payments, own, None, 1)
+    let route = state.databases.current_route().await?;
+    view::list(route, own, None, 1)
         .await?
         .pop()
         .ok_or_else(|| no_payment(id))?;
-    write::resume(&state.payments, id).await?;
+    write::resume(&route.of_user(caller.user)?, id).await?;
     Ok(StatusCode::ACCEPTED)
 }
 

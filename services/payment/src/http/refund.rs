@@ -2,6 +2,7 @@
 //! made by the worker. The payment's row is locked, so the sum of all refunds never exceeds what was captured.
 
 use super::no_payment;
+use crate::databases::Location;
 use crate::effects::event;
 use crate::machine::Phase;
 use crate::router::AppState;
@@ -57,22 +58,30 @@ pub async fn create(
     let key = key.required("a refund must not be made twice")?;
     ApiError::reject_if_any(problems(&body))?;
     let fingerprint = fingerprint(&format!("{PAYMENTS}/{id}/refunds"), &body)?;
-    let pool = state.payments.clone();
-    let work = move |ticket: Option<Arc<Ticket>>| async move {
-        insert(&pool, caller.user, id, &body, ticket.as_deref()).await
+    let route = state.databases.current_route().await?;
+    let (pool, subject) = route.locate(id).await?.ok_or_else(|| no_payment(id))?;
+    // The answer is committed with the refund, so in a shard it has to move with the customer.
+    let (owner, key) = match route.location() {
+        Location::Central => (caller.user, key),
+        Location::InTransit { .. } | Location::Shards => (subject.user_id, format!("{} {key}", caller.user)),
     };
-    once(&state.payments, IDEMPOTENCY, caller.user, Some(key), fingerprint, work).await
+    let database = pool.clone();
+    let work = move |ticket: Option<Arc<Ticket>>| async move {
+        insert(&database, caller.user, id, subject.order_id, &body, ticket.as_deref()).await
+    };
+    once(&pool, IDEMPOTENCY, owner, Some(key), fingerprint, work).await
 }
 
 async fn insert(
     pool: &Pool,
     requested_by: Uuid,
     payment_id: Uuid,
+    order_id: Uuid,
     body: &RequestRefund,
     ticket: Option<&Ticket>,
 ) -> Result<Response, ApiError> {
     let mut transaction = pool.begin().await?;
-    let (payment, refundable) = lock_refundable(&mut transaction, payment_id).await?;
+    let (payment, refundable) = lock_refundable(&mut transaction, payment_id, order_id).await?;
     if body.amount_minor > refundable {
         let detail = format!("is {}: only {refundable} can still be refunded", body.amount_minor);
         return Err(ApiError::invalid_field("/amount_minor", detail));
@@ -105,8 +114,8 @@ async fn insert(
 }
 
 /// Locks the payment, and returns it with the amount that was captured and is neither refunded nor being refunded.
-async fn lock_refundable(transaction: &mut Transaction, id: Uuid) -> Result<(Payment, i64), ApiError> {
-    let mut locked = payment::lock_by_id(transaction, &[id]).await?;
+async fn lock_refundable(transaction: &mut Transaction, id: Uuid, order: Uuid) -> Result<(Payment, i64), ApiError> {
+    let mut locked = payment::lock_by_order(transaction, &[order]).await?;
     if let Some(unknown) = locked.unknown.pop() {
         return Err(ApiError::conflict(unknown.to_string()));
     }

@@ -26,14 +26,16 @@ pub async fn dismiss_warning(
     Path(id): Path<Uuid>,
 ) -> Result<StatusCode, ApiError> {
     caller.require(&[Role::Support, Role::Admin])?;
-    if reference::dismiss_warning(&state.payments, id, caller.user).await? {
+    let route = state.databases.current_route().await?;
+    let (pool, _) = route.locate(id).await?.ok_or_else(|| no_payment(id))?;
+    if reference::dismiss_warning(&pool, id, caller.user).await? {
         return Ok(StatusCode::ACCEPTED);
     }
     let filter = Filter {
         id: Some(id),
         ..Filter::default()
     };
-    Err(match view::list(&state.payments, filter, None, 1).await?.pop() {
+    Err(match view::list(route, filter, None, 1).await?.pop() {
         Some(_) => ApiError::conflict("The payment is not in review, so there is no warning to dismiss."),
         None => no_payment(id),
     })

@@ -1,5 +1,7 @@
 //! `POST /api/v1/payments/webhooks`: for the provider, which signs its requests instead of sending a token.
 
+use crate::databases::Route;
+use crate::provider::BUCKET;
 use crate::router::AppState;
 use crate::store::reference::{self, News};
 use crate::{signature, webhook};
@@ -9,7 +11,9 @@ use axum::http::{HeaderMap, StatusCode};
 use serde_json::Value;
 use shop_contract::api::PAYMENTS;
 use shop_contract::api::payment::PaymentWebhook;
+use shop_contract::bucket::{BUCKETS, Bucket};
 use shop_kit_http::ApiError;
+use shop_kit_postgres::StoreError;
 use shop_kit_token::now;
 
 /// Reports the outcome of a call that was answered with "pending" or not at all.
@@ -27,8 +31,8 @@ use shop_kit_token::now;
 )]
 pub async fn receive(State(state): State<AppState>, headers: HeaderMap, body: Bytes) -> Result<StatusCode, ApiError> {
     let signature = headers.get(signature::HEADER).and_then(|value| value.to_str().ok());
-    let (pool, secret) = (&state.payments, &state.webhook_secret);
-    webhook::receive(pool, secret, &state.metrics, signature, now(), &body).await?;
+    let (databases, secret) = (&state.databases, &state.webhook_secret);
+    webhook::receive(databases, secret, &state.metrics, signature, now(), &body).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -57,13 +61,24 @@ pub async fn from_stripe(
     let kind = object["object"].as_str().unwrap_or_default();
     let changes_statement = ["refund", "dispute", "review", "radar.early_fraud_warning"].contains(&kind)
         || event["type"] == "charge.refunded";
+    let route = state.databases.current_route().await?;
     match object["payment_intent"].as_str().or(object["id"].as_str()) {
         Some(reference) if changes_statement => {
             let event = event["id"].as_str();
-            reference::request_statements(&state.payments, &[News { event, reference }]).await?;
+            reference::request_statements(route, &[News { event, reference }]).await?;
         }
-        Some(intent) => reference::wake_authorization(&state.payments, intent).await?,
+        Some(intent) => wake_authorization(route, intent, &object["metadata"][BUCKET]).await?,
         None => {}
     }
     Ok(StatusCode::NO_CONTENT)
+}
+
+/// Asks every shard about a PaymentIntent that has no bucket, because an earlier release or another system created it.
+async fn wake_authorization(route: Route<'_>, intent: &str, bucket: &Value) -> Result<(), StoreError> {
+    let bucket = bucket.as_str().and_then(|text| text.parse().ok());
+    if let Some(bucket) = bucket.filter(|bucket| *bucket < BUCKETS) {
+        return reference::wake_authorization(&route.of_bucket(Bucket(bucket))?, intent).await;
+    }
+    let woken = route.in_all(|pool| async move { reference::wake_authorization(&pool, intent).await });
+    woken.await.into_iter().collect()
 }

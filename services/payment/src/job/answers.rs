@@ -5,7 +5,7 @@ use crate::effects::{AfterCommit, Change};
 use crate::machine::{Input, Operation, Phase, Verdict};
 use crate::provider::{Key, Outcome};
 use crate::store::changes::{write_locked, write_unlocked};
-use crate::store::payment::{self, Locked, Payment, UnknownState};
+use crate::store::payment::{self, Locked, Payment, Subject, UnknownState};
 use crate::store::{refund, write};
 use shop_contract::event::{PAYMENT_AUTHENTICATION_REQUIRED, PAYMENT_DISPUTED, PAYMENT_REFUNDED};
 use shop_kit_backoff::Backoff;
@@ -25,6 +25,7 @@ const DECLINED_REFUND_DELAY: Duration = Duration::from_secs(3600);
 #[derive(Clone, Debug)]
 pub struct Answer {
     pub key: Key,
+    pub subject: Subject,
     pub outcome: Outcome,
     /// The payment as it was stored when the call began, if that is known.
     pub payment: Option<Payment>,
@@ -106,8 +107,8 @@ pub async fn apply_in(
     answers: &[Answer],
     retry: RetrySettings,
 ) -> Result<(AfterCommit, Vec<UnknownState>), StoreError> {
-    let ids: Vec<Uuid> = answers.iter().map(|answer| answer.key.payment()).collect();
-    let Locked { known, unknown } = payment::lock_by_id(transaction, &ids).await?;
+    let orders: Vec<Uuid> = answers.iter().map(|answer| answer.subject.order_id).collect();
+    let Locked { known, unknown } = payment::lock_by_order(transaction, &orders).await?;
     let mut changes: BTreeMap<Uuid, Change> = BTreeMap::new();
     for payment in known {
         changes.insert(payment.id, Change::of_stored(payment, retry.lease));

@@ -2,23 +2,19 @@
 //! batches as they come. A call whose answer is lost is made again under its key.
 //! See docs/decisions/payment-calls.md.
 
-use crate::effects::{AfterCommit, Call};
-use crate::job::answers::{Answer, RetrySettings, apply};
+use crate::effects::Call;
+use crate::job::answer_writer::AnswerWriter;
+use crate::job::answers::{Answer, RetrySettings};
 use crate::machine::Operation;
 use crate::metrics::{PaymentMetrics, WorkerMetrics};
-use crate::pace::{BATCH, Pace};
 use crate::provider::{Outcome, Provider};
 use prometheus::{IntCounterVec, Opts, Registry};
-use shop_kit_postgres::Pool;
 use shop_kit_telemetry::Scope;
 use shop_kit_telemetry::trace::{Span, SpanKind};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::task::TaskTracker;
-
-/// Of writing answers, for a database that changes its primary.
-const WRITE_RETRIES: usize = 2;
 
 #[derive(Clone, Copy, Debug)]
 pub struct CallSettings {
@@ -143,7 +139,12 @@ impl<P: Provider> Calls<P> {
         if !charge.synthetic {
             self.count.with_label_values(&[&*operation.to_string(), answer]).inc();
         }
-        Answer { key, outcome, payment }
+        Answer {
+            key,
+            subject: charge.subject(),
+            outcome,
+            payment,
+        }
     }
 }
 
@@ -162,41 +163,4 @@ fn call_counters(registry: &Registry) -> prometheus::Result<IntCounterVec> {
         }
     }
     Ok(count)
-}
-
-/// Writes the answers of [`Calls`].
-pub struct AnswerWriter(mpsc::UnboundedReceiver<Answer>);
-
-impl AnswerWriter {
-    /// Runs until `ended` resolves and every answer is written.
-    pub async fn run<P: Provider>(mut self, pool: Pool, calls: Calls<P>, ended: impl Future<Output = ()>) {
-        tokio::pin!(ended);
-        let (mut batch, mut pace) = (Vec::new(), Pace::default());
-        loop {
-            tokio::select! {
-                biased;
-                _ = self.0.recv_many(&mut batch, BATCH) => {}
-                () = &mut ended => return,
-            }
-            pace.fill(&mut batch, || self.0.try_recv().ok()).await;
-            let mut done = AfterCommit::default();
-            let mut written = apply(&pool, &batch, calls.settings.retry, &mut done).await;
-            for _ in 0..WRITE_RETRIES {
-                // The next primary takes what was lost with the last one; an answer that comes twice has one effect.
-                if written.is_err() {
-                    written = apply(&pool, &batch, calls.settings.retry, &mut done).await;
-                }
-            }
-            if let Err(error) = written {
-                tracing::warn!("answers not written, to be called again: {error}");
-            }
-            calls.metrics.count(&done.events);
-            if !done.calls.is_empty() {
-                // In a task, because permits become free only while answers are received.
-                let calls = calls.clone();
-                tokio::spawn(Scope::current().run(async move { calls.start(done.calls).await }));
-            }
-            batch.clear();
-        }
-    }
 }

@@ -2,6 +2,7 @@
 //! messages are acknowledged before the calls are answered: a call that is lost in a crash is still due in the payment's
 //! row, see `retry`.
 
+use crate::databases::{Databases, Route};
 use crate::effects::{AfterCommit, Change, PROVIDER_BUSY};
 use crate::job::calls::Calls;
 use crate::machine::{Input, Phase, State};
@@ -9,13 +10,14 @@ use crate::provider::{Admission, Provider};
 use crate::store::changes::{write_locked, write_unlocked};
 use crate::store::payment::{self, Locked, Payment};
 use crate::store::{account, inbox, refund};
+use futures::future::join_all;
 use shop_contract::card::looks_like_card;
 use shop_contract::event::{
     CreditEvent, ORDER_CANCELLED, ORDER_CREDITED, ORDER_PLACED, OrderEvent, STOCK_CLAIMED, StockEvent, USER_LOGGED_OUT,
     USER_MERGED,
 };
 use shop_kit_events::{HandleError, Handler, Message};
-use shop_kit_postgres::Pool;
+use shop_kit_postgres::{Pool, StoreError};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use uuid::Uuid;
@@ -24,11 +26,12 @@ use uuid::Uuid;
 const ATTEMPTS: usize = 5;
 
 pub struct PaymentHandler<P> {
-    pub pool: Pool,
+    pub databases: Databases,
     pub calls: Calls<P>,
 }
 
 /// An event about an order, as far as its payment is concerned.
+#[derive(Clone)]
 pub struct PaymentInput {
     event_id: Uuid,
     order_id: Uuid,
@@ -53,8 +56,37 @@ impl<P: Provider> Handler for PaymentHandler<P> {
         for input in &mut inputs {
             input.offer_to(&*self.calls.provider);
         }
+        match self.apply_all(&inputs, &rare).await {
+            Err(error) if self.databases.follow_after(&error).await => self.apply_all(&inputs, &rare).await,
+            applied => applied,
+        }
+    }
+}
+
+impl<P: Provider> PaymentHandler<P> {
+    async fn apply_all(&self, inputs: &[PaymentInput], rare: &[&Message]) -> Result<(), HandleError> {
+        let route = self.databases.route();
+        route
+            .bring_orders(inputs.iter().map(|input| input.order_id).collect())
+            .await?;
+        let groups = route.group(inputs.to_vec(), |input| input.user_id)?;
+        let mut applying = Vec::new();
+        for (pool, inputs) in &groups {
+            applying.push(self.apply_in(pool, inputs));
+        }
+        join_all(applying).await.into_iter().collect::<Result<(), _>>()?;
+        for message in rare {
+            match message.kind.as_str() {
+                ORDER_CREDITED => credit(route, &message.read()?).await?,
+                _ => account::apply(route, &message.read()?).await?,
+            }
+        }
+        Ok(())
+    }
+
+    async fn apply_in(&self, pool: &Pool, inputs: &[PaymentInput]) -> Result<(), HandleError> {
         let mut done = AfterCommit::default();
-        let applied = apply(&self.pool, &inputs, self.calls.settings.retry.lease, &mut done).await;
+        let applied = apply(pool, inputs, self.calls.settings.retry.lease, &mut done).await;
         // The other events are not counted, because the metrics count only the provider's answers.
         let shed = done
             .events
@@ -62,14 +94,7 @@ impl<P: Provider> Handler for PaymentHandler<P> {
             .filter(|(_, event)| event.reason.as_deref() == Some(PROVIDER_BUSY));
         self.calls.worker_metrics.shed.inc_by(shed.count() as u64);
         self.calls.start(done.calls).await;
-        applied?;
-        for message in rare {
-            match message.kind.as_str() {
-                ORDER_CREDITED => credit(&self.pool, &message.read()?).await?,
-                _ => account::apply(&self.pool, &message.read()?).await?,
-            }
-        }
-        Ok(())
+        applied
     }
 }
 
@@ -139,8 +164,10 @@ impl PaymentInput {
     }
 }
 
-async fn credit(pool: &Pool, event: &CreditEvent) -> Result<(), HandleError> {
-    let mut transaction = pool.begin().await?;
+async fn credit(route: Route<'_>, event: &CreditEvent) -> Result<(), HandleError> {
+    route.bring_orders(vec![event.order_id]).await?;
+    let pool = route.of_user(event.user_id)?;
+    let mut transaction = unless_away(&pool, pool.begin()).await?;
     payment::lock_by_order(&mut transaction, &[event.order_id]).await?;
     refund::insert_credit(&mut transaction, event).await?;
     Ok(transaction.commit().await?)
@@ -158,7 +185,7 @@ pub async fn apply(
     let mut remaining: Vec<&PaymentInput> = inputs.iter().filter(|input| seen.insert(input.event_id)).collect();
     for attempt in 0..=ATTEMPTS {
         let done = if attempt == 0 {
-            apply_unlocked(pool, &remaining, lease).await?
+            unless_away(pool, apply_unlocked(pool, &remaining, lease)).await?
         } else {
             let events: Vec<Uuid> = remaining.iter().map(|input| input.event_id).collect();
             let handled = inbox::handled(pool, &events).await?;
@@ -175,15 +202,23 @@ pub async fn apply(
     Err(HandleError::Unavailable(detail))
 }
 
+/// The events of a shard that is down fail at once, because those of the other shards wait behind them in the queue.
+async fn unless_away<T>(pool: &Pool, work: impl Future<Output = Result<T, StoreError>>) -> Result<T, StoreError> {
+    match pool.shard() {
+        Some(_) => pool.unless_away(work).await,
+        None => work.await,
+    }
+}
+
 /// Assumes that no event is a duplicate. A batch of nothing but `order.placed` also assumes that its orders are new.
-async fn apply_unlocked(pool: &Pool, inputs: &[&PaymentInput], lease: Duration) -> Result<AfterCommit, HandleError> {
+async fn apply_unlocked(pool: &Pool, inputs: &[&PaymentInput], lease: Duration) -> Result<AfterCommit, StoreError> {
     let are_all_placed = inputs.iter().all(|input| input.input == Input::Placed);
     let stored = if are_all_placed {
         Vec::new()
     } else {
         payment::find_by_order(pool, &orders(inputs)).await?
     };
-    Ok(write_unlocked(pool, decide(inputs, stored, lease)).await?)
+    write_unlocked(pool, decide(inputs, stored, lease)).await
 }
 
 async fn apply_locked(pool: &Pool, inputs: &[&PaymentInput], lease: Duration) -> Result<AfterCommit, HandleError> {

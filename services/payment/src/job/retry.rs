@@ -1,6 +1,7 @@
 //! Makes the calls that are due and that no worker is making: refunds, calls that had no answer, and calls whose worker
 //! crashed. A repeated call keeps its key.
 
+use crate::databases::Databases;
 use crate::effects::Call;
 use crate::job::calls::Calls;
 use crate::provider::{Key, Provider};
@@ -15,7 +16,7 @@ const BATCH: i64 = 64;
 const POLL: Duration = Duration::from_secs(1);
 const PAUSE: Duration = Duration::from_millis(50);
 
-pub async fn retry_due<P: Provider>(pool: Pool, calls: Calls<P>, stop: CancellationToken) {
+pub async fn retry_due<P: Provider>(databases: Databases, calls: Calls<P>, stop: CancellationToken) {
     let schedule = Schedule {
         job: wake::CALLS,
         // A lease that begins after one check cannot expire before the next. Every worker therefore learns of the calls
@@ -26,17 +27,29 @@ pub async fn retry_due<P: Provider>(pool: Pool, calls: Calls<P>, stop: Cancellat
         },
         pause: PAUSE,
     };
-    schedule.run(&stop, || start_due(&pool, &calls)).await;
+    let (databases, calls) = (&databases, &calls);
+    let retry = |pool: Pool, stop: CancellationToken| async move {
+        let round = || start_due(databases, &pool, calls);
+        schedule.in_database(&pool).run(&stop, round).await;
+    };
+    databases.in_each(&stop, retry).await;
 }
 
 /// Returns the time until the next round is needed.
-async fn start_due<P: Provider>(pool: &Pool, calls: &Calls<P>) -> Result<Option<Duration>, StoreError> {
+async fn start_due<P: Provider>(
+    databases: &Databases,
+    pool: &Pool,
+    calls: &Calls<P>,
+) -> Result<Option<Duration>, StoreError> {
     let (next, lease) = (due::calls(pool).await?, calls.settings.retry.lease);
     let earliest = next.payment.into_iter().chain(next.refund).min();
     if earliest != Some(Duration::ZERO) {
         return Ok(earliest);
     }
-    let (mut taken, room) = (0, BATCH.min(calls.provider.room_for_delayed().into()));
+    // All shards take their calls at the same time.
+    let shards = u32::try_from(databases.route().all().len()).unwrap_or(u32::MAX);
+    let share = calls.provider.room_for_delayed().div_ceil(shards.max(1));
+    let (mut taken, room) = (0, BATCH.min(share.into()));
     if next.payment == earliest {
         let payments = payment::take_due(pool, lease, BATCH, room).await?;
         let due: Vec<Call> = payments.into_iter().filter_map(call_of).collect();

@@ -4,6 +4,7 @@
 use super::answers::{Answer, apply_in};
 use super::calls::Calls;
 use crate::TABLES;
+use crate::databases::Databases;
 use crate::effects::event;
 use crate::machine::Phase;
 use crate::provider::{Key, Outcome, Provider};
@@ -32,9 +33,12 @@ const PERIOD: Duration = Duration::from_secs(1);
 /// A statement waits for all other calls. This is less than its lease.
 const TIMEOUT: Duration = Duration::from_secs(100);
 
-pub async fn run<P: Provider>(pool: &Pool, calls: &Calls<P>, stop: &CancellationToken) {
-    stop.run_until_cancelled(SCHEDULE.run(stop, || read_due(pool, calls)))
-        .await;
+pub async fn run<P: Provider>(databases: &Databases, calls: &Calls<P>, stop: &CancellationToken) {
+    let read = |pool: Pool, stop: CancellationToken| async move {
+        let rounds = SCHEDULE.in_database(&pool).run(&stop, || read_due(&pool, calls));
+        stop.run_until_cancelled(rounds).await;
+    };
+    databases.in_each(stop, read).await;
 }
 
 /// Reads one batch if any statement is due. Returns the time until the next round is needed.
@@ -86,6 +90,7 @@ async fn read<P: Provider>(pool: &Pool, calls: &Calls<P>, mut payment: Payment, 
             payment: charge.payment_id,
             refund,
         },
+        subject: charge.subject(),
         outcome,
         payment: None,
     };

@@ -2,21 +2,26 @@
 //! calls in progress are answered and written.
 
 use crate::TABLES;
-use crate::job::calls::{AnswerWriter, Calls};
+use crate::databases::Databases;
+use crate::job::answer_writer::AnswerWriter;
+use crate::job::calls::Calls;
 use crate::job::events::PaymentHandler;
 use crate::job::retry::retry_due;
 use crate::job::statements;
 use crate::job::sweep::{self, sweep};
+use crate::job::transfer::Transfer;
 use crate::provider::{Provider, deliver_webhooks};
 use shop_contract::event::PAYMENT_WORK;
 use shop_kit_config::Secret;
-use shop_kit_events::{Broker, Consumer, EventMetrics, relay_one};
-use shop_kit_postgres::Pool;
+use shop_kit_events::{Broker, Consumer, EventMetrics, relay_all_shards, relay_one};
 use shop_kit_process::run_periodically;
 use tokio_util::sync::CancellationToken;
 
 pub struct Worker<P> {
-    pub pool: Pool,
+    pub databases: Databases,
+    /// Only in a shop that stores its payments in the shards.
+    pub transfer: Option<Transfer>,
+    pub keep_months: Option<u32>,
     pub broker: Broker,
     pub metrics: EventMetrics,
     pub webhook_secret: Secret,
@@ -27,7 +32,9 @@ pub struct Worker<P> {
 impl<P: Provider> Worker<P> {
     pub async fn run(self, stop: CancellationToken) {
         let Self {
-            pool,
+            databases,
+            transfer,
+            keep_months,
             broker,
             metrics,
             webhook_secret,
@@ -35,12 +42,12 @@ impl<P: Provider> Worker<P> {
             answers,
         } = self;
         let handler = PaymentHandler {
-            pool: pool.clone(),
+            databases: databases.clone(),
             calls: calls.clone(),
         };
         let consumer = Consumer::new(PAYMENT_WORK, broker.clone(), handler, stop.clone()).metrics(metrics.clone());
         let (due, all_begun) = (
-            retry_due(pool.clone(), calls.clone(), stop.clone()),
+            retry_due(databases.clone(), calls.clone(), stop.clone()),
             CancellationToken::new(),
         );
         let begin = async {
@@ -52,14 +59,37 @@ impl<P: Provider> Worker<P> {
             all_begun.cancelled().await;
             calls.finish().await;
         };
+        let in_shards = async {
+            if let Some(shards) = stop.run_until_cancelled(databases.wait_for_shards()).await {
+                relay_all_shards(shards.clone(), TABLES, broker.clone(), metrics.clone(), stop.clone()).await;
+            }
+        };
+        let transfer = async {
+            if let Some(transfer) = &transfer {
+                transfer.run(&stop).await;
+            }
+        };
         tokio::join!(
-            relay_one(pool.clone(), TABLES, broker, metrics, stop.clone()),
+            // Reconciliation writes its repairs to this outbox in either layout.
+            relay_one(
+                databases.central.clone(),
+                TABLES,
+                broker.clone(),
+                metrics.clone(),
+                stop.clone()
+            ),
+            Box::pin(in_shards),
+            Box::pin(transfer),
             begin,
-            answers.run(pool.clone(), calls.clone(), ended),
-            deliver_webhooks(pool.clone(), webhook_secret, calls.metrics.clone(), stop.clone()),
-            statements::run(&pool, &calls, &stop),
+            answers.run(databases.clone(), calls.clone(), ended),
+            deliver_webhooks(databases.clone(), webhook_secret, calls.metrics.clone(), stop.clone()),
+            statements::run(&databases, &calls, &stop),
             calls.provider.run(&stop),
-            run_periodically("sweep", sweep::EVERY, &stop, || sweep(&pool, &calls.worker_metrics)),
+            run_periodically("sweep", sweep::EVERY, &stop, || sweep(
+                &databases,
+                &calls.worker_metrics,
+                keep_months
+            )),
         );
     }
 }

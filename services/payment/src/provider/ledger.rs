@@ -36,10 +36,10 @@ pub(crate) async fn record(pool: &Pool, entries: &[Entry]) -> Result<HashMap<Str
     }
     let upsert = sqlx::query(
         "insert into provider_ledger (key, operation, payment_id, order_id, amount_minor, currency, outcome, reason, \
-         needed_attempts, synthetic) \
+         needed_attempts, synthetic, user_id) \
          select * from unnest($1::text[], $2::text[], $3::uuid[], $4::uuid[], $5::bigint[], $6::text[], $7::text[], \
-         $8::text[], $9::integer[], $10::boolean[]) \
-         on conflict (key) do update set attempts = provider_ledger.attempts + 1 \
+         $8::text[], $9::integer[], $10::boolean[], $11::uuid[]) \
+         on conflict on constraint provider_ledger_pkey do update set attempts = provider_ledger.attempts + 1 \
          returning key, attempts, took_effect, case when outcome = 'declined' then coalesce(reason, '') end as declined",
     );
     let upsert = upsert
@@ -52,7 +52,8 @@ pub(crate) async fn record(pool: &Pool, entries: &[Entry]) -> Result<HashMap<Str
         .bind(column(entries, |entry| outcome(entry.declined).to_string()))
         .bind(column(entries, |entry| entry.declined))
         .bind(column(entries, |entry| entry.needed_attempts))
-        .bind(column(entries, |entry| entry.charge.synthetic));
+        .bind(column(entries, |entry| entry.charge.synthetic))
+        .bind(column(entries, |entry| entry.charge.user_id));
     let read = |row: &PgRow| {
         let recorded = CallRecord {
             attempts: row.try_get("attempts")?,
@@ -74,8 +75,9 @@ pub(crate) async fn copy(
     failure: Option<&str>,
 ) -> Result<(), StoreError> {
     let upsert = sqlx::query(
-        "insert into provider_ledger (key, operation, payment_id, order_id, amount_minor, currency, outcome, synthetic) \
-         values ($1, $2, $3, $4, $5, $6, $7, false) on conflict (key) do update set outcome = $7 where $7 = 'declined'",
+        "insert into provider_ledger (key, operation, payment_id, order_id, amount_minor, currency, outcome, synthetic, \
+         user_id) values ($1, $2, $3, $4, $5, $6, $7, false, $8) \
+         on conflict on constraint provider_ledger_pkey do update set outcome = $7 where $7 = 'declined'",
     );
     let upsert = upsert
         .bind(key)
@@ -86,7 +88,8 @@ pub(crate) async fn copy(
         upsert
             .bind(amount_minor)
             .bind(&charge.currency)
-            .bind(outcome(failure).to_string()),
+            .bind(outcome(failure).to_string())
+            .bind(charge.user_id),
     )
     .await
     .map(drop)
@@ -100,13 +103,19 @@ fn outcome(declined: Option<&str>) -> WebhookOutcome {
 }
 
 /// Schedules a webhook about a key, to be delivered so many times.
-pub(crate) async fn add_webhook(pool: &Pool, key: &str, declined: Option<&str>, times: i32) -> Result<(), StoreError> {
-    let insert =
-        "insert into provider_webhooks (event_id, key, outcome, reason, deliveries_left) values ($1, $2, $3, $4, $5)";
+pub(crate) async fn add_webhook(
+    pool: &Pool,
+    user: Uuid,
+    key: &str,
+    declined: Option<&str>,
+    times: i32,
+) -> Result<(), StoreError> {
+    let insert = "insert into provider_webhooks (event_id, key, outcome, reason, deliveries_left, user_id) \
+         values ($1, $2, $3, $4, $5, $6)";
     let insert = sqlx::query(insert).bind(Uuid::now_v7()).bind(key);
     let insert = insert.bind(outcome(declined).to_string()).bind(declined).bind(times);
-    pool.execute(insert).await?;
-    shop_kit_wake::announce(wake::TEST_WEBHOOKS);
+    pool.execute(insert.bind(user)).await?;
+    shop_kit_wake::announce(wake::TEST_WEBHOOKS.in_shard(pool.current_shard()));
     Ok(())
 }
 

@@ -11,11 +11,12 @@ mod writer;
 
 pub use key::Key;
 pub use ledger::remove_old;
-pub use stripe::{KeyStatus, Stripe, StripeSettings};
+pub use stripe::{BUCKET, KeyStatus, Stripe, StripeSettings};
 pub use test_provider::{TestProvider, TestSettings};
 pub use webhooks::deliver_webhooks;
 
 use crate::machine::Operation;
+use crate::store::payment::Subject;
 use shop_contract::api::payment::Dispute;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
@@ -26,6 +27,8 @@ pub struct Charge {
     pub payment_id: Uuid,
     /// The merchant's reference.
     pub order_id: Uuid,
+    /// The customer, whose shard has the payment.
+    pub user_id: Uuid,
     pub token: String,
     /// Of this call: a refund may be a part.
     pub amount_minor: i64,
@@ -172,6 +175,13 @@ impl Provider for Providers {
 }
 
 impl Charge {
+    pub fn subject(&self) -> Subject {
+        Subject {
+            order_id: self.order_id,
+            user_id: self.user_id,
+        }
+    }
+
     /// Whether the token is one of Stripe's payment methods.
     pub fn is_stripes(&self) -> bool {
         self.token.starts_with("pm_")

@@ -1,13 +1,13 @@
 //! The provider of a shop that has no real one: the token decides what each call leads to. It behaves like a system outside
 //! the shop: slow, silent or down at times, and with a ledger of its own.
 
+use crate::databases::Databases;
 use crate::machine::Operation;
 use crate::provider::ledger::{self, CallRecord, Entry};
 use crate::provider::token::{Behaviour, behaviour};
 use crate::provider::writer::LedgerWriter;
 use crate::provider::{Charge, Outcome, Provider};
 use rand::RngExt;
-use shop_kit_postgres::Pool;
 use std::time::Duration;
 
 /// For fault runs and measurements.
@@ -23,28 +23,31 @@ pub struct TestSettings {
 
 #[derive(Clone)]
 pub struct TestProvider {
-    pool: Pool,
+    databases: Databases,
     ledger: LedgerWriter,
     settings: TestSettings,
 }
 
 impl TestProvider {
-    /// Must be called inside a runtime.
-    pub fn new(pool: Pool, settings: TestSettings) -> Self {
+    pub fn new(databases: Databases, settings: TestSettings) -> Self {
         Self {
-            ledger: LedgerWriter::start(pool.clone()),
-            pool,
+            ledger: LedgerWriter::new(databases.clone()),
+            databases,
             settings,
         }
     }
 
-    async fn answer(&self, key: &str, behaviour: Behaviour, recorded: CallRecord) -> Outcome {
+    async fn answer(&self, key: &str, charge: &Charge, behaviour: Behaviour, recorded: CallRecord) -> Outcome {
         if !recorded.took_effect {
             return Outcome::Unknown("the provider is down for a moment".to_owned());
         }
         if behaviour.webhooks > 0 && recorded.attempts == 1 {
             let declined = recorded.declined.as_deref();
-            return match ledger::add_webhook(&self.pool, key, declined, behaviour.webhooks).await {
+            let added = async {
+                let pool = self.databases.route().of_user(charge.user_id)?;
+                ledger::add_webhook(&pool, charge.user_id, key, declined, behaviour.webhooks).await
+            };
+            return match added.await {
                 Ok(()) => Outcome::Pending,
                 Err(error) => Outcome::Unknown(error.to_string()),
             };
@@ -77,7 +80,7 @@ impl Provider for TestProvider {
         };
         match self.ledger.record(entry).await {
             Ok(recorded) if silent || recorded.attempts < behaviour.answered_attempt => std::future::pending().await,
-            Ok(recorded) => self.answer(key, behaviour, recorded).await,
+            Ok(recorded) => self.answer(key, charge, behaviour, recorded).await,
             Err(error) => Outcome::Unknown(error),
         }
     }

@@ -1,6 +1,7 @@
 //! Delivers the test provider's webhooks: signed, and received by the same code as those that come over HTTP. One that was
 //! refused is delivered again; one that was received is repeated as often as its token asks for.
 
+use crate::databases::Databases;
 use crate::metrics::PaymentMetrics;
 use crate::provider::ledger;
 use crate::wake::{self, Schedule};
@@ -25,19 +26,29 @@ const SCHEDULE: Schedule = Schedule {
 };
 
 /// Runs until `stop` is cancelled.
-pub async fn deliver_webhooks(pool: Pool, secret: Secret, metrics: PaymentMetrics, stop: CancellationToken) {
-    SCHEDULE.run(&stop, || deliver_due(&pool, &secret, &metrics)).await;
+pub async fn deliver_webhooks(databases: Databases, secret: Secret, metrics: PaymentMetrics, stop: CancellationToken) {
+    let (databases, secret, metrics) = (&databases, &secret, &metrics);
+    let deliver = |pool: Pool, stop: CancellationToken| async move {
+        let round = || deliver_due(databases, &pool, secret, metrics);
+        SCHEDULE.in_database(&pool).run(&stop, round).await;
+    };
+    databases.in_each(&stop, deliver).await;
 }
 
 /// Returns the time until the next round, if any webhook may have deliveries left.
-async fn deliver_due(pool: &Pool, secret: &Secret, metrics: &PaymentMetrics) -> Result<Option<Duration>, StoreError> {
+async fn deliver_due(
+    databases: &Databases,
+    pool: &Pool,
+    secret: &Secret,
+    metrics: &PaymentMetrics,
+) -> Result<Option<Duration>, StoreError> {
     let due = ledger::due_webhooks(pool, BATCH).await?;
     let next = (!due.is_empty()).then_some(REPEAT_AFTER);
     for event in due {
         let Ok(body) = serde_json::to_vec(&event) else { continue };
         let (event_id, now) = (event.event_id, now());
         let signature = signature::sign(secret.expose(), now, &body);
-        match webhook::receive(pool, secret, metrics, Some(&signature), now, &body).await {
+        match webhook::receive(databases, secret, metrics, Some(&signature), now, &body).await {
             Ok(()) => ledger::count_delivery(pool, event_id).await?,
             Err(error) => tracing::warn!(%event_id, "webhook refused: {}", error.detail),
         }

@@ -10,16 +10,18 @@ use crate::{TABLES, wake};
 use serde_json::{Value, json};
 use shop_contract::event::PAYMENT_WORK;
 use shop_kit_events::wake_relay;
+use shop_kit_postgres::month::id_range;
 use shop_kit_postgres::{Pool, StoreError, Transaction};
 use sqlx::postgres::PgArguments;
 use sqlx::query::Query;
-use sqlx::{Postgres, Row};
+use sqlx::{AssertSqlSafe, Postgres, Row};
 use uuid::Uuid;
 
 /// Returns the IDs of the payments whose changes were written. The statement waits for no row lock and inserts in the
 /// order of `order_id`, so two batches cannot deadlock. Every table is accessed through an array of keys whose length
-/// the planner cannot see, so one generic plan with index scans serves all batches.
-const WRITE: &str = "\
+/// the planner cannot see, so one generic plan with index scans serves all batches. `range` limits the partitions.
+fn text(range: &str) -> String {
+    format!("\
 /* write payments */
 with change as (
     select * from jsonb_to_recordset($1) as change (id uuid, order_id uuid, user_id uuid, state text, claimed boolean,
@@ -32,7 +34,8 @@ with change as (
 ), stored as (
     select id, jsonb_build_array(state, claimed, cancelled, user_id, amount_minor, refunded_minor, attempts, reason,
         dispute ->> 'status', test_payment, in_review) as expected
-    from payments where id = any(array(select id from fresh where expected is not null)) for update skip locked
+    from payments where order_id = any(array(select order_id from fresh where expected is not null)) and order_id {range}
+    for update skip locked
 ), matched as (
     select fresh.* from fresh join stored using (id, expected)
 ), inserted as (
@@ -52,10 +55,11 @@ with change as (
         test_payment = matched.test_payment, in_review = matched.in_review,
         client_secret = case when matched.state = 'authorizing' and not matched.cancelled then client_secret end
     from matched
-    where payments.id = matched.id and payments.id = any(array(select id from matched where due_in is not null))
+    where payments.order_id = matched.order_id and payments.order_id {range}
+        and payments.order_id = any(array(select order_id from matched where due_in is not null))
 ), addresses as (
-    insert into payment_addresses (payment_id, ship_to)
-    select id, ship_to from fresh where ship_to is not null and id = any(array(table written)) on conflict do nothing
+    insert into payment_addresses (payment_id, user_id, ship_to)
+    select id, user_id, ship_to from fresh where ship_to is not null and id = any(array(table written)) on conflict do nothing
 ), inbox as (
     insert into payment_inbox (consumer, event_id)
     select $3, unnest(handled) from fresh where id = any(array(table written)) on conflict do nothing
@@ -64,7 +68,8 @@ with change as (
     select id, kind, payload from jsonb_to_recordset($2) as event (payment_id uuid, id uuid, kind text, payload text)
     where payment_id = any(array(table written))
 )
-select id from written";
+select id from written")
+}
 
 /// Writes without a transaction, in one round trip. After an error, the changes may have been committed all the same.
 ///
@@ -77,7 +82,7 @@ pub async fn write_unlocked(pool: &Pool, mut changes: Vec<Change>) -> Result<Aft
         return Ok(done);
     }
     let written: Result<Vec<Uuid>, StoreError> = pool.fetch_all(statement(&changes), |row| row.try_get(0)).await;
-    WakeUps::of(&changes).send(pool.shard());
+    WakeUps::of(&changes).send(pool.current_shard());
     let written = written?;
     for change in changes {
         if written.contains(&change.payment.id) {
@@ -128,7 +133,7 @@ impl WakeUps {
             wake_relay(&TABLES, shard);
         }
         if self.calls {
-            shop_kit_wake::announce(wake::CALLS);
+            shop_kit_wake::announce(wake::CALLS.in_shard(shard));
         }
     }
 }
@@ -142,7 +147,8 @@ fn statement(changes: &[Change]) -> Query<'static, Postgres, PgArguments> {
                 .push(json!({"payment_id": payment_id, "id": event.id, "kind": event.kind, "payload": event.payload}));
         }
     }
-    sqlx::query(WRITE)
+    let orders = Vec::from_iter(changes.iter().map(|change| change.payment.order_id));
+    sqlx::query(AssertSqlSafe(text(&id_range(&orders))))
         .bind(Value::Array(changes.iter().map(record).collect()))
         .bind(Value::Array(events))
         .bind(PAYMENT_WORK.name)
@@ -179,7 +185,7 @@ fn record(change: &Change) -> Value {
     })
 }
 
-/// The values that can change and on which a decision or an event depends, in the order of `stored` in [`WRITE`]. The
+/// The values that can change and on which a decision or an event depends, in the order of `stored` in [`text`]. The
 /// currency, the token and the lines change only together with the state.
 fn expected(payment: &Payment) -> Value {
     json!([

@@ -2,12 +2,15 @@
 
 pub mod account;
 pub mod changes;
+pub mod copy;
 pub mod cursor;
 pub mod due;
 pub mod inbox;
+pub mod partition;
 pub mod payment;
 pub mod reference;
 pub mod refund;
+pub mod transfer;
 pub mod view;
 pub mod worker;
 pub mod write;

@@ -5,6 +5,7 @@ use crate::machine::State;
 use crate::provider::Charge;
 use shop_contract::api::payment::DisputeStatus;
 use shop_contract::api::{PricedLine, RESERVATION_TTL};
+use shop_kit_postgres::month::id_range;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction, parsed_optional, purge, traceparent};
 use shop_kit_telemetry::trace::SpanContext;
 use sqlx::postgres::PgRow;
@@ -37,6 +38,13 @@ pub struct Payment {
     pub attempts: i32,
     /// The span that made the last call due.
     pub cause: Option<SpanContext>,
+}
+
+/// The order and the customer of a payment, which determine its partition and its shard.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Subject {
+    pub order_id: Uuid,
+    pub user_id: Uuid,
 }
 
 /// A payment in a state that only a later version of this service knows. Nobody here may change it.
@@ -81,6 +89,7 @@ impl Payment {
         Charge {
             payment_id: self.id,
             order_id: self.order_id,
+            user_id: self.user_id,
             token: self.token.clone(),
             amount_minor: self.amount_minor,
             currency: self.currency.clone(),
@@ -92,24 +101,23 @@ impl Payment {
 /// Reads without a lock, and leaves out payments in an unknown state.
 pub async fn find_by_order(pool: &Pool, orders: &[Uuid]) -> Result<Vec<Payment>, StoreError> {
     // The subquery hides the length of the array. PostgreSQL would otherwise plan the statement again for each small batch.
-    let select = format!("select {COLUMNS} from payments where order_id = any((select $1)::uuid[])");
+    let range = id_range(orders);
+    let select =
+        format!("select {COLUMNS} from payments where order_id = any((select $1)::uuid[]) and order_id {range}");
     let payments = pool
         .fetch_all(sqlx::query(AssertSqlSafe(select)).bind(orders), read)
         .await?;
     Ok(payments.into_iter().flatten().collect())
 }
 
+pub async fn subject(pool: &Pool, id: Uuid) -> Result<Option<Subject>, StoreError> {
+    let select = sqlx::query("select order_id, user_id from payments where id = $1");
+    pool.fetch_optional(select.bind(id), read_subject).await
+}
+
 pub async fn lock_by_order(transaction: &mut Transaction, orders: &[Uuid]) -> Result<Locked, StoreError> {
-    lock(transaction, "order_id", orders).await
-}
-
-pub async fn lock_by_id(transaction: &mut Transaction, ids: &[Uuid]) -> Result<Locked, StoreError> {
-    lock(transaction, "id", ids).await
-}
-
-async fn lock(transaction: &mut Transaction, column: &'static str, ids: &[Uuid]) -> Result<Locked, StoreError> {
-    let select = format!("select {COLUMNS} from payments where {column} = any($1) order by order_id for update");
-    let select = sqlx::query(AssertSqlSafe(select)).bind(ids);
+    let select = format!("select {COLUMNS} from payments where order_id = any($1) order by order_id for update");
+    let select = sqlx::query(AssertSqlSafe(select)).bind(orders);
     let mut locked = Locked::default();
     for row in transaction.fetch_all(select, read).await? {
         match row {
@@ -137,14 +145,25 @@ pub async fn take_due(pool: &Pool, lease: Duration, limit: i64, new_limit: i64) 
     Ok(payments.into_iter().flatten().collect())
 }
 
-/// Removes the operator's synthetic payments after ten minutes, and what only guards against late events after a month.
+/// Removes the operator's synthetic payments after ten minutes, and the notes of webhooks after a month.
 pub async fn remove_old(pool: &Pool) -> Result<(), StoreError> {
     let synthetic = "synthetic and created_at < now() - interval '10 minutes'";
-    let tombstones = "state = 'tombstone' and created_at < now() - interval '30 days'";
     purge(pool, "payments", synthetic).await?;
-    purge(pool, "payments", tombstones).await?;
     purge(pool, "payment_webhooks", "received_at < now() - interval '30 days'").await?;
     Ok(())
+}
+
+/// Removes the payments that only guard against late events, after a month.
+pub async fn remove_old_tombstones(pool: &Pool) -> Result<(), StoreError> {
+    let tombstones = "state = 'tombstone' and created_at < now() - interval '30 days'";
+    purge(pool, "payments", tombstones).await.map(drop)
+}
+
+pub(super) fn read_subject(row: &PgRow) -> sqlx::Result<Subject> {
+    Ok(Subject {
+        order_id: row.try_get("order_id")?,
+        user_id: row.try_get("user_id")?,
+    })
 }
 
 pub(super) fn read(row: &PgRow) -> sqlx::Result<Result<Payment, UnknownState>> {

@@ -1,10 +1,13 @@
 //! A payment's ID at a real provider, what is sent with it, and when the provider is asked for its statement.
 
+use super::copy::Selection;
 use super::payment::{COLUMNS, Payment, read};
-use crate::provider::Statement;
+use crate::databases::Route;
+use crate::provider::{Charge, Statement};
 use crate::wake::{CALLS, STATEMENTS};
 use sha2::{Digest, Sha256};
 use shop_contract::api::address::PostalAddress;
+use shop_kit_postgres::month::id_range;
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction, purge};
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
@@ -29,11 +32,13 @@ pub struct News<'a> {
     pub reference: &'a str,
 }
 
-pub async fn find(pool: &Pool, payment: Uuid) -> Result<Stored, StoreError> {
-    let select = sqlx::query(
-        "select reference, test_payment is true, (select ship_to from payment_addresses where payment_id = $1), \
-         client_secret is not null or cancelled, reason, warning_dismissed_by is not null from payments where id = $1",
-    );
+pub async fn find(pool: &Pool, order: Uuid) -> Result<Stored, StoreError> {
+    let select = sqlx::query(AssertSqlSafe(format!(
+        "select reference, test_payment is true, (select ship_to from payment_addresses where payment_id = payments.id), \
+         client_secret is not null or cancelled, reason, warning_dismissed_by is not null from payments \
+         where order_id = $1 and order_id {}",
+        id_range(&[order])
+    )));
     let read = |row: &PgRow| {
         let ship_to: Option<Json<PostalAddress>> = row.try_get(2)?;
         Ok(Stored {
@@ -45,17 +50,19 @@ pub async fn find(pool: &Pool, payment: Uuid) -> Result<Stored, StoreError> {
             is_warning_dismissed: row.try_get(5)?,
         })
     };
-    pool.fetch_one(select.bind(payment), read).await
+    pool.fetch_one(select.bind(order), read).await
 }
 
 /// Stores the reference and erases the address. Returns false if the payment has a reference or has been given up.
-pub async fn attach(pool: &Pool, payment: Uuid, reference: &str, is_test: Option<bool>) -> Result<bool, StoreError> {
-    let update = sqlx::query(
+pub async fn attach(pool: &Pool, charge: &Charge, reference: &str, is_test: Option<bool>) -> Result<bool, StoreError> {
+    let update = sqlx::query(AssertSqlSafe(format!(
         "with erased as (delete from payment_addresses where payment_id = $1) \
          update payments set reference = $2, test_payment = coalesce($3, test_payment) \
-         where id = $1 and reference is null and state = 'authorizing'",
-    );
-    Ok(pool.execute(update.bind(payment).bind(reference).bind(is_test)).await? == 1)
+         where order_id = $4 and order_id {} and id = $1 and reference is null and state = 'authorizing'",
+        id_range(&[charge.order_id])
+    )));
+    let update = update.bind(charge.payment_id).bind(reference).bind(is_test);
+    Ok(pool.execute(update.bind(charge.order_id)).await? == 1)
 }
 
 /// Erases the addresses of payments that ended before the provider received them.
@@ -69,24 +76,36 @@ pub async fn remove_unused_addresses(pool: &Pool) -> Result<(), StoreError> {
 pub async fn wake_authorization(pool: &Pool, reference: &str) -> Result<(), StoreError> {
     let update = "update payments set due_at = now() where reference = $1 and state = 'authorizing' and attempts > 0";
     if pool.execute(sqlx::query(update).bind(reference)).await? > 0 {
-        shop_kit_wake::announce(CALLS);
+        shop_kit_wake::announce(CALLS.in_shard(pool.current_shard()));
     }
     Ok(())
 }
 
 /// Makes the statements due, ahead of routine ones. An event counts once, whether it comes from a webhook or from a list.
-pub async fn request_statements(pool: &Pool, news: &[News<'_>]) -> Result<(), StoreError> {
+/// Most of the provider's events do not reveal the customer, so every shard is asked.
+pub async fn request_statements(route: Route<'_>, news: &[News<'_>]) -> Result<(), StoreError> {
+    if news.is_empty() {
+        return Ok(());
+    }
+    let references = Vec::from_iter(news.iter().map(|it| it.reference));
+    route.bring(Selection::References(&references)).await?;
+    let requested = route.in_all(|pool| async move { request_statements_in(&pool, news).await });
+    requested.await.into_iter().collect()
+}
+
+async fn request_statements_in(pool: &Pool, news: &[News<'_>]) -> Result<(), StoreError> {
     let id = |event: &str| Uuid::from_slice(&Sha256::digest(event)[..16]).expect("16 bytes");
     let events = Vec::from_iter(news.iter().map(|it| it.event.map_or_else(Uuid::now_v7, id)));
     let references = Vec::from_iter(news.iter().map(|it| it.reference));
     let update = sqlx::query(
-        "with unseen as (insert into payment_webhooks (event_id, key, outcome) \
-             select event, reference, 'statement' from unnest($1::uuid[], $2::text[]) as news (event, reference) \
+        "with unseen as (insert into payment_webhooks (event_id, key, outcome, user_id) \
+             select event, reference, 'statement', user_id from unnest($1::uuid[], $2::text[]) as news (event, reference) \
+             join payments using (reference) \
              on conflict do nothing returning key) \
          update payments set statement_due_at = 'epoch' where reference = any(array(table unseen))",
     );
-    if !news.is_empty() && pool.execute(update.bind(events).bind(references)).await? > 0 {
-        shop_kit_wake::announce(STATEMENTS);
+    if pool.execute(update.bind(events).bind(references)).await? > 0 {
+        shop_kit_wake::announce(STATEMENTS.in_shard(pool.current_shard()));
     }
     Ok(())
 }
@@ -97,7 +116,7 @@ pub async fn dismiss_warning(pool: &Pool, payment: Uuid, by: Uuid) -> Result<boo
         "update payments set warning_dismissed_by = $2, statement_due_at = 'epoch' where id = $1 and in_review";
     let is_in_review = pool.execute(sqlx::query(update).bind(payment).bind(by)).await? > 0;
     if is_in_review {
-        shop_kit_wake::announce(STATEMENTS);
+        shop_kit_wake::announce(STATEMENTS.in_shard(pool.current_shard()));
     }
     Ok(is_in_review)
 }

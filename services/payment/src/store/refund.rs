@@ -25,7 +25,8 @@ pub struct NewRefund<'a> {
 
 /// Wakes the job that calls the provider for refunds, after the commit.
 pub fn announce(transaction: &mut Transaction) {
-    transaction.after_commit(|| shop_kit_wake::announce(wake::CALLS));
+    let job = wake::CALLS.in_shard(transaction.shard());
+    transaction.after_commit(move || shop_kit_wake::announce(job));
 }
 
 /// The sum of the refunds the provider has not answered.
@@ -46,8 +47,8 @@ pub async fn requested_minor(transaction: &mut Transaction, payment: Uuid) -> Re
 
 /// Returns when it was created.
 pub async fn insert(transaction: &mut Transaction, refund: &NewRefund<'_>) -> Result<Time, StoreError> {
-    let insert = "insert into payment_refunds (id, payment_id, amount_minor, reason, requested_by) \
-         values ($1, $2, $3, $4, $5) returning created_at";
+    let insert = "insert into payment_refunds (id, payment_id, order_id, user_id, amount_minor, reason, requested_by) \
+         select $1, id, order_id, user_id, $3, $4, $5 from payments where id = $2 returning created_at";
     let insert = sqlx::query(insert).bind(refund.id).bind(refund.payment_id);
     let insert = insert
         .bind(refund.amount_minor)
@@ -60,9 +61,9 @@ pub async fn insert(transaction: &mut Transaction, refund: &NewRefund<'_>) -> Re
 /// Adds a refund of what is neither refunded nor being refunded; the provider is called after `delay`.
 pub async fn insert_remaining(transaction: &mut Transaction, payment: Uuid, delay: Duration) -> Result<(), StoreError> {
     let insert = sqlx::query(
-        "insert into payment_refunds (id, payment_id, amount_minor, reason, due_at) \
-         select $1, id, rest, 'the order was cancelled', now() + $3 * interval '1 second' \
-         from (select id, amount_minor - refunded_minor - (select coalesce(sum(amount_minor), 0) from payment_refunds \
+        "insert into payment_refunds (id, payment_id, order_id, user_id, amount_minor, reason, due_at) \
+         select $1, id, order_id, user_id, rest, 'the order was cancelled', now() + $3 * interval '1 second' \
+         from (select id, order_id, user_id, amount_minor - refunded_minor - (select coalesce(sum(amount_minor), 0) from payment_refunds \
          where payment_id = payments.id and state = 'pending') as rest from payments where id = $2) as remaining \
          where rest > 0",
     );
@@ -75,12 +76,12 @@ pub async fn insert_remaining(transaction: &mut Transaction, payment: Uuid, dela
 /// credit, so that a restored shop finds the refund that the original has made.
 pub async fn insert_credit(transaction: &mut Transaction, credit: &CreditEvent) -> Result<(), StoreError> {
     let insert = sqlx::query(
-        "with owed as (select id, least($3 - credited_minor, amount_minor - refunded_minor - (select coalesce(sum(amount_minor), 0) \
+        "with owed as (select id, user_id, least($3 - credited_minor, amount_minor - refunded_minor - (select coalesce(sum(amount_minor), 0) \
                  from payment_refunds where payment_id = payments.id and state = 'pending')) as amount \
              from payments where order_id = $2 and credited_minor < $3 and state in ('captured', 'refunding', 'refunded')), \
-         heard as (update payments set credited_minor = $3 where id = (select id from owed)) \
-         insert into payment_refunds (id, payment_id, amount_minor, reason) \
-         select md5($1)::uuid, id, amount, 'goods were returned or cancelled' from owed where amount > 0 on conflict do nothing",
+         heard as (update payments set credited_minor = $3 where order_id = $2 and exists (table owed)) \
+         insert into payment_refunds (id, payment_id, order_id, user_id, amount_minor, reason) \
+         select md5($1)::uuid, id, $2, user_id, amount, 'goods were returned or cancelled' from owed where amount > 0 on conflict do nothing",
     );
     announce(transaction);
     transaction
@@ -121,7 +122,8 @@ pub async fn insert_reported(
     reversal: &Reversal,
 ) -> Result<(), StoreError> {
     let insert = sqlx::query(
-        "insert into payment_refunds (id, payment_id, amount_minor, reason) values ($1, $2, $3, $4) on conflict do nothing",
+        "insert into payment_refunds (id, payment_id, order_id, user_id, amount_minor, reason) \
+         select $1, id, order_id, user_id, $3, $4 from payments where id = $2 on conflict do nothing",
     );
     transaction
         .execute(
@@ -188,13 +190,14 @@ pub async fn take_due(pool: &Pool, lease: Duration, limit: i64) -> Result<Vec<Ca
          where payment.id = refund.payment_id and refund.id = any(array(select id from payment_refunds \
          where state = 'pending' and due_at <= now() \
          and not exists (select from payments where id = payment_id and dispute ->> 'status' = 'open') order by due_at limit $2 for update skip locked)) \
-         returning refund.id, refund.payment_id, refund.amount_minor, payment.order_id, payment.token, \
+         returning refund.id, refund.payment_id, refund.amount_minor, payment.order_id, payment.user_id, payment.token, \
          payment.currency, payment.synthetic, payment.traceparent",
     );
     let read = |row: &PgRow| {
         let charge = Charge {
             payment_id: row.try_get("payment_id")?,
             order_id: row.try_get("order_id")?,
+            user_id: row.try_get("user_id")?,
             token: row.try_get("token")?,
             amount_minor: row.try_get("amount_minor")?,
             currency: row.try_get("currency")?,

@@ -1,6 +1,8 @@
 //! Payments as the API shows them, in the form of the contract's `Payment`. States are shown as they are stored: during an
 //! update, the earlier version also shows the states of the later one.
 
+use super::copy::Selection;
+use crate::databases::Route;
 use serde::{Deserialize, Deserializer, Serialize};
 use shop_contract::api::payment::Authentication;
 use shop_kit_postgres::{Pool, StoreError, Time};
@@ -69,21 +71,61 @@ pub struct Refund {
     pub created_at: String,
 }
 
-/// Newest first, older than `before`. Leaves out payments whose order was never placed.
-pub async fn list(pool: &Pool, filter: Filter, before: Option<Uuid>, limit: i64) -> Result<Vec<Payment>, StoreError> {
-    let disputed = if filter.only_disputed {
-        "and dispute is not null"
-    } else {
-        ""
-    };
+impl Filter {
+    /// The condition, the order and the limit of a page. Its parameters are `user`, `order`, `id`, the ID before which the
+    /// page starts, and the limit.
+    pub(super) fn page(&self) -> String {
+        let disputed = if self.only_disputed {
+            "and dispute is not null"
+        } else {
+            ""
+        };
+        format!(
+            "($1::uuid is null or user_id = $1) and ($2::uuid is null or order_id = $2) and ($3::uuid is null or id = $3) \
+             and id < $4 and state not in ('new', 'tombstone') {disputed} order by id desc limit $5"
+        )
+    }
+}
+
+/// Newest first, older than `before`. Leaves out payments whose order was never placed. Without a customer, every shard is
+/// asked. All of them must answer, unless the one payment that was asked for is found.
+pub async fn list(
+    route: Route<'_>,
+    filter: Filter,
+    before: Option<Uuid>,
+    limit: i64,
+) -> Result<Vec<Payment>, StoreError> {
+    match filter.order {
+        Some(order) => route.bring_orders(vec![order]).await?,
+        None => route.bring(Selection::Page { filter, before, limit }).await?,
+    }
+    if let Some(user) = filter.user {
+        return list_in(route.of_user(user)?, filter, before, limit).await;
+    }
+    let (mut found, mut failure) = (Vec::new(), None);
+    for answer in route.in_all(|pool| list_in(pool, filter, before, limit)).await {
+        match answer {
+            Ok(payments) => found.extend(payments),
+            Err(error) => failure = Some(error),
+        }
+    }
+    let is_complete = filter.order.or(filter.id).is_some() && !found.is_empty();
+    if let Some(error) = failure.filter(|_| !is_complete) {
+        return Err(error);
+    }
+    found.sort_unstable_by_key(|payment| std::cmp::Reverse(payment.id));
+    found.truncate(usize::try_from(limit).unwrap_or_default());
+    Ok(found)
+}
+
+async fn list_in(pool: Pool, filter: Filter, before: Option<Uuid>, limit: i64) -> Result<Vec<Payment>, StoreError> {
+    let page = filter.page();
     // What support has noted, and a suspicion of fraud, are not meant for the customer.
     let is_for_support = filter.user != Some(filter.reader);
     let select = format!(
         "select id, order_id, user_id, state, amount_minor, refunded_minor, currency, reason, created_at, reference, dispute, \
          {IS_TEST} as test_payment, in_review and $7 as in_review, {REFUNDS} as refunds, \
-         case when user_id = $6 then client_secret end as client_secret from payments \
-         where ($1::uuid is null or user_id = $1) and ($2::uuid is null or order_id = $2) \
-         and ($3::uuid is null or id = $3) and id < $4 and state not in ('new', 'tombstone') {disputed} order by id desc limit $5",
+         case when user_id = $6 then client_secret end as client_secret from payments where {page}",
     );
     let select = sqlx::query(AssertSqlSafe(select))
         .bind(filter.user)

@@ -47,7 +47,7 @@ pub async fn mark_as_test(pool: &Pool, payment: Uuid) -> Result<(), StoreError> 
 pub async fn resume(pool: &Pool, payment: Uuid) -> Result<(), StoreError> {
     let update = "update payments set due_at = now() where id = $1 and client_secret is not null and attempts < 40";
     if pool.execute(sqlx::query(update).bind(payment)).await? > 0 {
-        shop_kit_wake::announce(wake::CALLS);
+        shop_kit_wake::announce(wake::CALLS.in_shard(pool.current_shard()));
     }
     Ok(())
 }

@@ -26,6 +26,7 @@ async fn counted() -> (Shop, Shop) {
 async fn succeed(shop: &Shop, calls: &[Call]) -> AfterCommit {
     let answer = |call: &Call| Answer {
         key: call.key,
+        subject: call.charge.subject(),
         outcome: Outcome::Done,
         payment: call.payment.clone(),
     };

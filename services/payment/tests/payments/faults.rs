@@ -69,7 +69,7 @@ async fn with_a_third_of_the_calls_unanswered_each_confirmed_order_is_captured_o
         decline_percent: 0,
         delay: Duration::from_millis(2),
     };
-    let provider = TestProvider::new(shop.pool.clone(), settings);
+    let provider = TestProvider::new(shop.databases.clone(), settings);
     let worker = shop.worker_with(provider, fast());
     let orders: Vec<Order> = (0..200)
         .map(|number| match number % 10 {

@@ -12,6 +12,7 @@ use shop_payment::effects::AfterCommit;
 use shop_payment::job::answers::{Answer, apply};
 use shop_payment::provider::{Key, Outcome};
 use shop_payment::signature;
+use shop_payment::store::payment::Subject;
 use uuid::Uuid;
 
 /// An order whose payment a pod of a later version has moved on from `authorized`.
@@ -73,12 +74,16 @@ async fn its_answers_are_left_to_the_later_version() {
     let (order, payment) = held(&shop).await;
     let other = Order::new("tok_ok");
     shop.apply(&other.placed(), TIMEOUT).await;
-    let done = |payment| Answer {
+    let done = |order: Order, payment| Answer {
         key: Key::Authorize(payment),
+        subject: Subject {
+            order_id: order.id,
+            user_id: order.user,
+        },
         outcome: Outcome::Done,
         payment: None,
     };
-    let answers = [done(payment), done(shop.payment_of(other.id).await)];
+    let answers = [done(order, payment), done(other, shop.payment_of(other.id).await)];
     apply(
         &shop.pool,
         &answers,

@@ -13,6 +13,7 @@ mod providers;
 mod queue;
 mod refunds;
 mod roles;
+mod shards;
 mod shop;
 mod stripe;
 mod tokens;

@@ -25,7 +25,9 @@ async fn an_order_is_paid_through_the_queues_and_once() {
     let (calls, answers) = Calls::new(shop.provider(), fast(), &Registry::new()).unwrap();
     let stop = CancellationToken::new();
     let worker = Worker {
-        pool: shop.pool.clone(),
+        databases: shop.databases.clone(),
+        transfer: None,
+        keep_months: None,
         broker: broker.broker.clone(),
         metrics: EventMetrics::new(&Registry::new()).unwrap(),
         webhook_secret: Secret::new(WEBHOOK_SECRET),

@@ -15,6 +15,7 @@ use shop_kit_postgres::Pool;
 use shop_kit_telemetry::Metrics;
 use shop_kit_testshards::{OneDatabase, TIMEOUT};
 use shop_kit_token::{Claims, Signer, now};
+use shop_payment::databases::Databases;
 use shop_payment::effects::{AfterCommit, Call};
 use shop_payment::job::answers::RetrySettings;
 use shop_payment::job::calls::{CallSettings, Calls};
@@ -36,7 +37,9 @@ pub const WEBHOOK_SECRET: &str = "webhook-secret";
 const SEED: &str = "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=";
 
 pub struct Shop {
+    /// The database `payments`.
     pub pool: Pool,
+    pub databases: Databases,
     pub app: Router,
 }
 
@@ -82,8 +85,12 @@ impl Shop {
     }
 
     pub fn with(pool: Pool) -> Self {
+        Self::on(Databases::new(pool, None))
+    }
+
+    pub fn on(databases: Databases) -> Self {
         let state = AppState {
-            payments: pool.clone(),
+            databases: databases.clone(),
             verifier: Signer::from_seed(SEED).unwrap().verifier(),
             webhook_secret: Secret::new(WEBHOOK_SECRET),
             stripe_webhook_secret: None,
@@ -92,13 +99,14 @@ impl Shop {
         let mut layer = HttpLayer::new("payment", Metrics::new("payment").unwrap());
         layer.deadline = TIMEOUT;
         Self {
-            pool,
+            pool: databases.central.clone(),
+            databases,
             app: layer.wrap(router(state)),
         }
     }
 
     pub fn provider(&self) -> TestProvider {
-        TestProvider::new(self.pool.clone(), TestSettings::default())
+        TestProvider::new(self.databases.clone(), TestSettings::default())
     }
 
     pub fn worker(&self) -> Worker<TestProvider> {
@@ -107,19 +115,19 @@ impl Shop {
 
     pub fn worker_with<P: Provider>(&self, provider: P, settings: CallSettings) -> Worker<P> {
         let (calls, answers) = Calls::new(provider, settings, &Registry::new()).unwrap();
-        let (stop, pool) = (CancellationToken::new(), self.pool.clone());
+        let (stop, databases) = (CancellationToken::new(), self.databases.clone());
         let mut tasks = JoinSet::new();
         let (finishing, ended) = (calls.clone(), stop.clone());
         let ended = async move {
             ended.cancelled().await;
             finishing.finish().await;
         };
-        tasks.spawn(answers.run(pool.clone(), calls.clone(), ended));
-        tasks.spawn(retry_due(pool.clone(), calls.clone(), stop.clone()));
+        tasks.spawn(answers.run(databases.clone(), calls.clone(), ended));
+        tasks.spawn(retry_due(databases.clone(), calls.clone(), stop.clone()));
         let (secret, metrics) = (Secret::new(WEBHOOK_SECRET), calls.metrics.clone());
-        tasks.spawn(deliver_webhooks(pool.clone(), secret, metrics, stop.clone()));
+        tasks.spawn(deliver_webhooks(databases.clone(), secret, metrics, stop.clone()));
         Worker {
-            handler: PaymentHandler { pool, calls },
+            handler: PaymentHandler { databases, calls },
             stop,
             tasks,
         }
@@ -141,7 +149,7 @@ impl Shop {
     /// Returns the metrics that the sweep has measured.
     pub async fn sweep(&self) -> WorkerMetrics {
         let metrics = WorkerMetrics::new(&Registry::new()).unwrap();
-        sweep::sweep(&self.pool, &metrics).await.unwrap();
+        sweep::sweep(&self.databases, &metrics, None).await.unwrap();
         metrics
     }
 
@@ -248,9 +256,10 @@ impl Shop {
 impl<P: Provider> Worker<P> {
     /// Adds the jobs that only a real provider needs.
     pub fn with_provider_jobs(mut self) -> Self {
-        let (calls, pool, stop) = (self.handler.calls.clone(), self.handler.pool.clone(), self.stop.clone());
+        let (calls, databases) = (self.handler.calls.clone(), self.handler.databases.clone());
+        let stop = self.stop.clone();
         self.tasks.spawn(async move {
-            tokio::join!(calls.provider.run(&stop), statements::run(&pool, &calls, &stop));
+            tokio::join!(calls.provider.run(&stop), statements::run(&databases, &calls, &stop));
         });
         self
     }

@@ -13,7 +13,7 @@ pub struct Sums(pub BTreeMap<String, MoneyTotal>);
 
 impl Sums {
     /// Leaves out orders in progress, whose money and status do not change at the same moment, and those of detached
-    /// months, whose payments stay.
+    /// months, whose payments may stay.
     pub fn add(&mut self, facts: &OrderFacts, limits: &Limits) {
         if facts.synthetic() || facts.in_progress(limits) {
             return;

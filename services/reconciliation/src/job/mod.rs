@@ -7,5 +7,6 @@ pub mod recheck;
 pub mod reconcile;
 pub mod report;
 pub mod rest;
+mod restored;
 pub mod scan;
 pub mod work;

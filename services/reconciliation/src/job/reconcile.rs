@@ -125,7 +125,7 @@ async fn record_and_repair(
             audit::complete(&sources.payments, &object, &json(facts)).await?;
         }
     }
-    let waiting = record_lost(&sources.payments, checked, limits).await?;
+    let waiting = record_lost(sources, checked, limits).await?;
     // One event per order and check, however many findings it has.
     let mut repaired = HashSet::new();
     let mut recent = HashSet::new();
@@ -155,14 +155,15 @@ async fn record_and_repair(
 }
 
 /// Returns the lost orders that wait for a person.
-async fn record_lost(pool: &Pool, checked: &CheckedOrders, limits: &Limits) -> Result<Vec<Uuid>, StoreError> {
+async fn record_lost(sources: &Sources, checked: &CheckedOrders, limits: &Limits) -> Result<Vec<Uuid>, StoreError> {
+    let (pool, may_be_restored) = (&sources.payments, sources.payment_location.may_have_restored_orders());
     let found = HashSet::<&String>::from_iter(checked.findings.iter().map(|it| &it.object));
     let lost = checked
         .facts
         .iter()
         .filter(|(object, it)| it.order == Seen::Absent && found.contains(object));
     let first = |it: &OrderFacts| {
-        if it.age_seconds > limits.absent_seconds {
+        if it.age_seconds > limits.absent_seconds || may_be_restored {
             Decision::Waiting
         } else {
             Decision::Few

@@ -55,6 +55,7 @@ impl Report {
     }
 
     async fn once(sources: &Sources, limits: &Limits) -> Result<Self, StoreError> {
+        sources.locate_payments().await?;
         let mut report = Self::default();
         report.check_orders(sources, limits).await?;
         report.check_products(sources).await?;

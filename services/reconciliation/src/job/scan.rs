@@ -6,6 +6,7 @@ use super::changes::changed_orders;
 use super::days::scan_days;
 use super::recheck::reopen_if_needed;
 use super::reconcile::{reconcile_orders, reconcile_outboxes, reconcile_products, reconcile_products_in_bulk};
+use super::restored::note_restored_orders;
 use crate::check::Limits;
 use crate::day::first_id_at;
 use crate::invariant::Invariant;
@@ -67,11 +68,14 @@ pub async fn run_round(
         now_seconds,
         settled: settled_before(now_seconds, limits),
     };
+    sources.locate_payments().await?;
+    let restored = note_restored_orders(sources).await;
     let outboxes = reconcile_outboxes(sources, limits).await.map(|()| true);
     let late = late_and_open(sources, limits, metrics).await;
     let cursors = Cursors::read(&sources.payments).await?;
     let old = "resolved_at < now() - interval '7 days'";
     let results = [
+        restored,
         outboxes,
         late,
         Box::pin(scan_orders(round, &cursors)).await,

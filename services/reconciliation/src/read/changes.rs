@@ -38,7 +38,11 @@ impl Sources {
     pub async fn changes(&self, after: Uuid, before: Uuid) -> Result<Window, StoreError> {
         let shards = self.shards.all();
         let share = (LIMIT / shards.len().max(1)).max(SMALLEST_SHARE);
-        let from_shards = shards.iter().map(|it| events(&it.pool, "outbox", after, before, share));
+        let with_payments = self.shards_with_payments();
+        let mut from_shards = Vec::new();
+        for (shards, outbox) in [(&shards, "outbox"), (&with_payments, "payment_outbox")] {
+            from_shards.extend(shards.iter().map(|it| events(&it.pool, outbox, after, before, share)));
+        }
         let (from_shards, from_payments) = tokio::try_join!(
             try_join_all(from_shards),
             events(&self.payments, "payment_outbox", after, before, LIMIT)

@@ -3,6 +3,7 @@
 
 mod changes;
 mod identity;
+mod location;
 mod orders;
 mod outbox;
 mod payments;
@@ -13,10 +14,11 @@ mod stock;
 mod window;
 
 pub use identity::Identified;
+pub use location::PaymentLocation;
 pub use standby::Standby;
 pub use window::Window;
 
-use crate::facts::{OrderFacts, OutboxFacts, StockFacts};
+use crate::facts::{OrderFacts, OutboxFacts, Seen, StockFacts};
 use futures::future::join_all;
 use shards::ShardedOrders;
 use shop_kit_postgres::{Pool, ShardedPool, StoreError, Time};
@@ -30,12 +32,14 @@ pub struct Sources {
     pub shards: ShardedPool,
     pub catalog: Pool,
     pub catalog_standby: Option<Standby>,
+    /// The database `payments`, which has the tables of this service wherever the payments are.
     pub payments: Pool,
+    pub payment_location: PaymentLocation,
 }
 
 impl Sources {
-    /// All that is known of these orders. Fails when the catalogue or the payments do not answer; an order of a shard
-    /// that does not answer is unknown.
+    /// All that is known of these orders. Fails when the catalogue or the database `payments` does not answer. An
+    /// order is unknown if a shard that does not answer may have the order or its payment.
     pub async fn facts(&self, ids: &[Uuid]) -> Result<Vec<OrderFacts>, StoreError> {
         if ids.is_empty() {
             return Ok(Vec::new());
@@ -53,13 +57,13 @@ impl Sources {
     }
 
     async fn complete_facts(&self, ids: &[Uuid], mut stock: Reservations) -> Result<Vec<OrderFacts>, StoreError> {
-        let mut payments = payments::read(&self.payments, ids).await?;
+        let mut payments = payments::read(self, ids).await?;
         let customers = Vec::from_iter(payments.rows.iter().map(|(order, payment)| (*order, payment.user)));
         let mut orders = ShardedOrders::read(&self.shards, ids, customers).await?;
         let facts = ids.iter().map(|id| OrderFacts {
             id: *id,
             age_seconds: payments.now_seconds - Time::of_id(*id).unwrap_or_default().0.as_second(),
-            order: orders.take(*id),
+            order: payments.unknown_in(*id).map_or_else(|| orders.take(*id), Seen::Unknown),
             payment: payments.rows.remove(id),
             ledger: payments.ledgers.remove(id).unwrap_or_default(),
             reservation: stock.rows.remove(id),
@@ -98,7 +102,7 @@ impl Sources {
     /// Every outbox whose database answers.
     pub async fn outboxes(&self) -> Vec<OutboxFacts> {
         let mut reads = Vec::new();
-        for (pool, tables) in outbox::all(self.shards.all(), &self.catalog, &self.payments) {
+        for (pool, tables) in outbox::all(self) {
             reads.push(outbox::read(pool, tables));
         }
         available(join_all(reads).await)

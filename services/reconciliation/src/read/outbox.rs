@@ -1,19 +1,28 @@
 //! Outboxes, and how long their oldest event has been waiting.
 
+use super::Sources;
 use super::snapshot::fetch_all;
 use crate::facts::OutboxFacts;
-use shop_kit_postgres::{Pool, Shard, StoreError};
+use shop_kit_postgres::{Pool, StoreError};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
 
 const IN_SHARDS: &[&str] = &["outbox", "user_outbox"];
+const IN_SHARDS_WITH_PAYMENTS: &[&str] = &["outbox", "user_outbox", "payment_outbox"];
 const IN_CATALOG: &[&str] = &["inventory_outbox", "product_outbox"];
 const IN_PAYMENTS: &[&str] = &["payment_outbox"];
 
 /// Every database with its outboxes.
-pub(super) fn all(shards: Vec<Shard>, catalog: &Pool, payments: &Pool) -> Vec<(Pool, &'static [&'static str])> {
-    let in_shards = shards.into_iter().map(|shard| (shard.pool, IN_SHARDS));
-    let others = [(catalog.clone(), IN_CATALOG), (payments.clone(), IN_PAYMENTS)];
+pub(super) fn all(sources: &Sources) -> Vec<(Pool, &'static [&'static str])> {
+    let tables = match sources.payment_location.includes_shards() {
+        true => IN_SHARDS_WITH_PAYMENTS,
+        false => IN_SHARDS,
+    };
+    let in_shards = sources.shards.all().into_iter().map(|shard| (shard.pool, tables));
+    let others = [
+        (sources.catalog.clone(), IN_CATALOG),
+        (sources.payments.clone(), IN_PAYMENTS),
+    ];
     in_shards.chain(others).collect()
 }
 

@@ -1,24 +1,96 @@
 //! Payments and the provider's ledger.
 
+use super::Sources;
+use super::location::IS_TRANSFERRED;
 use super::snapshot::{fetch_ids, select_ids, snapshot};
 use crate::facts::{Ledger, PaymentRow};
 use shop_contract::api::payment::DisputeStatus;
-use shop_kit_postgres::{Pool, StoreError, parsed, parsed_optional};
-use sqlx::Row;
+use shop_kit_postgres::{Pool, StoreError, Time, parsed, parsed_optional};
 use sqlx::postgres::PgRow;
-use std::collections::HashMap;
+use sqlx::{AssertSqlSafe, Row};
+use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 
 /// By order.
+#[derive(Default)]
 pub(super) struct Payments {
-    /// The database's clock, in seconds since 1970.
+    /// A database's clock, in seconds since 1970.
     pub now_seconds: i64,
     pub rows: HashMap<Uuid, PaymentRow>,
     pub ledgers: HashMap<Uuid, Ledger>,
+    /// The tiers of the shards that did not answer, and the orders whose payments the other shards have.
+    silent: Vec<String>,
+    in_shards: HashSet<Uuid>,
 }
 
-pub(super) async fn read(pool: &Pool, orders: &[Uuid]) -> Result<Payments, StoreError> {
-    let now = sqlx::query("select extract(epoch from clock_timestamp())::bigint");
+impl Payments {
+    /// The shards that did not answer and may have the payment of this order.
+    pub fn unknown_in(&self, order: Uuid) -> Option<String> {
+        (!self.silent.is_empty() && !self.in_shards.contains(&order)).then(|| self.silent.join(", "))
+    }
+
+    /// An order has one payment. If damage has left a second one in another shard, the first is the one that took money.
+    fn add_shard(&mut self, shard: Self) {
+        self.now_seconds = shard.now_seconds;
+        for (order, payment) in shard.rows {
+            if self.rows.get(&order).is_none_or(|known| payment.id < known.id) {
+                self.rows.insert(order, payment);
+            }
+            self.in_shards.insert(order);
+        }
+        for (order, ledger) in shard.ledgers {
+            let sum = self.ledgers.entry(order).or_default();
+            sum.authorizations += ledger.authorizations;
+            sum.voids += ledger.voids;
+            sum.captures += ledger.captures;
+            sum.captured_minor += ledger.captured_minor;
+            sum.refunded_minor += ledger.refunded_minor;
+        }
+    }
+
+    /// Adds what the transfer has not copied yet.
+    fn add_central(&mut self, mut central: Self) {
+        central.rows.retain(|order, _| !self.in_shards.contains(order));
+        central.ledgers.retain(|order, _| !self.in_shards.contains(order));
+        self.rows.extend(central.rows);
+        self.ledgers.extend(central.ledgers);
+    }
+}
+
+/// Reads the database `payments` before the shards, so that a payment which is copied meanwhile is not missed.
+pub(super) async fn read(sources: &Sources, orders: &[Uuid]) -> Result<Payments, StoreError> {
+    let (location, mut central) = (&sources.payment_location, Payments::default());
+    if location.includes_central() {
+        let (found, is_transferred) = read_in(sources.payments.clone(), orders, IS_TRANSFERRED).await?;
+        location.learn(is_transferred);
+        if is_transferred.is_none() && !location.includes_shards() {
+            return Ok(found);
+        }
+        central = found;
+    }
+    let mut all = Payments {
+        now_seconds: Time::now().0.as_second(),
+        ..Payments::default()
+    };
+    for answer in sources
+        .shards
+        .read_all(|shard| read_in(shard.pool, orders, "true"))
+        .await
+    {
+        match answer {
+            Ok((shard, _)) => all.add_shard(shard),
+            Err(error) => all.silent.push(error.tier().to_string()),
+        }
+    }
+    all.add_central(central);
+    Ok(all)
+}
+
+/// Also returns the value of the SQL expression `flag` in the same snapshot.
+async fn read_in(pool: Pool, orders: &[Uuid], flag: &str) -> Result<(Payments, Option<bool>), StoreError> {
+    let now = sqlx::query(AssertSqlSafe(format!(
+        "select extract(epoch from clock_timestamp())::bigint, {flag}"
+    )));
     let rows = sqlx::query(
         "select id, order_id, user_id, state, amount_minor, currency, refunded_minor, reason, lines, synthetic, cancelled, \
          credited_minor, dispute ->> 'status' as dispute, in_review, \
@@ -37,8 +109,10 @@ pub(super) async fn read(pool: &Pool, orders: &[Uuid]) -> Result<Payments, Store
          from provider_ledger where order_id = any($1) and outcome = 'done' and took_effect and not synthetic \
          group by order_id",
     );
-    let mut snapshot = snapshot(pool).await?;
-    let now_seconds = snapshot.fetch_one(now, |row| row.try_get(0)).await?;
+    let mut snapshot = snapshot(&pool).await?;
+    let (now_seconds, flag) = snapshot
+        .fetch_one(now, |row| Ok((row.try_get(0)?, row.try_get(1)?)))
+        .await?;
     let rows = snapshot.fetch_all(rows.bind(orders), payment).await?;
     let ledgers = snapshot.fetch_all(ledgers.bind(orders), ledger).await?;
     snapshot.commit().await?;
@@ -49,11 +123,13 @@ pub(super) async fn read(pool: &Pool, orders: &[Uuid]) -> Result<Payments, Store
             .entry(*order)
             .and_modify(|it: &mut Ledger| it.refunded_minor = it.refunded_minor.min(it.captured_minor));
     }
-    Ok(Payments {
+    let payments = Payments {
         now_seconds,
         rows: rows.into_iter().collect(),
         ledgers,
-    })
+        ..Payments::default()
+    };
+    Ok((payments, flag))
 }
 
 fn payment(row: &PgRow) -> sqlx::Result<(Uuid, PaymentRow)> {

@@ -39,13 +39,25 @@ impl Sources {
     /// are about as many in all as one source returns.
     async fn complete_window(&self, after: Uuid, before: Uuid, reserved: Vec<Uuid>) -> Result<Window, StoreError> {
         let (shards, limit) = (self.shards.all(), LIMIT as i64);
-        let paid = payments::between(&self.payments, after, before, limit).await?;
+        let paid = match self.payment_location.includes_central() {
+            true => payments::between(&self.payments, after, before, limit).await?,
+            false => Vec::new(),
+        };
         let last = [&paid, &reserved]
             .into_iter()
             .filter_map(|ids| ids.get(LIMIT - 1))
             .min();
         let end = last.map_or(before, |id| Uuid::from_u128(id.as_u128() + 1));
         let mut lists = try_join_all(shards.iter().map(|shard| orders::between(shard, after, end, limit))).await?;
+        let shards = self.shards_with_payments();
+        lists.extend(
+            try_join_all(
+                shards
+                    .iter()
+                    .map(|shard| payments::between(&shard.pool, after, end, limit)),
+            )
+            .await?,
+        );
         lists.extend([paid, reserved]);
         Ok(unite(lists, LIMIT, before))
     }

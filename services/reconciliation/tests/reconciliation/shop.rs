@@ -93,6 +93,7 @@ impl Shop {
             shards: two.open(),
             catalog: catalog.clone(),
             catalog_standby: None,
+            payment_location: Default::default(),
             payments: payments.clone(),
         };
         let shop = Self {

@@ -58,6 +58,7 @@ async fn fill(rows: u32) -> Result<Sources> {
         shards: shards.open(),
         catalog: catalog.pool("postgres/catalog"),
         catalog_standby: None,
+        payment_location: Default::default(),
         payments: payments.pool("postgres/payments"),
     };
     shop_product::job::seed::seed(&sources.catalog, 10_000).await?;

@@ -23,8 +23,18 @@ pub async fn found(sources: &Sources, promises: &Promises) -> anyhow::Result<Fou
     let mut ids: BTreeSet<Uuid> = found.orders.iter().map(|order| order.id).collect();
     ids.extend(promises.acknowledged().map(|(_, _, promised)| promised.order));
     let ids: Vec<Uuid> = ids.into_iter().collect();
+    sources.locate_payments().await?;
+    let location = &sources.payment_location;
+    anyhow::ensure!(
+        location.includes_central() != location.includes_shards(),
+        "payments are being transferred into the shards: audit the shop when that has finished"
+    );
+    let mut ledgers = Vec::from_iter(sources.shards_with_payments().into_iter().map(|shard| shard.pool));
+    ledgers.extend(location.includes_central().then(|| sources.payments.clone()));
     for chunk in ids.chunks(CHUNK) {
-        found.ledger.extend(ledger(&sources.payments, chunk).await?);
+        for pool in &ledgers {
+            found.ledger.extend(ledger(pool, chunk).await?);
+        }
         found.claimed.extend(claimed(&sources.catalog, chunk).await?);
     }
     let products: BTreeSet<Uuid> = found

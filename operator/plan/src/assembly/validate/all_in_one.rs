@@ -8,14 +8,17 @@ use crate::validation::Context;
 use crate::validation::Problems;
 use shop_api::spec;
 use shop_contract::port;
-use shop_contract::service::{ALL, BuiltIn, Uses};
+use shop_contract::service::{self, ALL, BuiltIn, Uses};
 use std::sync::LazyLock;
 
+static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| unite(service::all(false)));
+static WITH_PAYMENTS_IN_SHARDS: LazyLock<BuiltIn> = LazyLock::new(|| unite(service::all(true)));
+
 /// Its workers run inside it.
-static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| {
-    let routes: Vec<&'static str> = ALL.iter().flat_map(|known| known.routes).copied().collect();
+fn unite(services: &[BuiltIn]) -> BuiltIn {
+    let routes: Vec<&'static str> = services.iter().flat_map(|known| known.routes).copied().collect();
     let mut uses: Vec<Uses> = Vec::new();
-    for used in ALL.iter().flat_map(|known| known.uses) {
+    for used in services.iter().flat_map(|known| known.uses) {
         if !uses.contains(used) {
             uses.push(*used);
         }
@@ -27,7 +30,7 @@ static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| {
         uses: uses.leak(),
         workers: &[],
     }
-});
+}
 
 /// Naming a built-in service in the spec asks for services of their own.
 pub fn wanted(context: &Context) -> bool {
@@ -35,7 +38,10 @@ pub fn wanted(context: &Context) -> bool {
 }
 
 pub fn service(context: &Context, problems: &mut Problems) -> Service {
-    let known: &'static BuiltIn = &BUILT_IN;
+    let known: &'static BuiltIn = match context.spec.postgres.has_payments_in_shards() {
+        true => &WITH_PAYMENTS_IN_SHARDS,
+        false => &BUILT_IN,
+    };
     let routes = known.routes.iter().map(|route| (*route).to_owned()).collect();
     Service {
         built_in: Some(known),

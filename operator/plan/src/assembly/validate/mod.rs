@@ -19,7 +19,7 @@ use crate::datastore::Datastores;
 use crate::inputs::Inputs;
 use crate::names;
 use crate::operation::{autoscale, maintenance};
-use crate::operation::{backup, moves};
+use crate::operation::{backup, moves, payment_transfer};
 use crate::shop::{Release, ValidatedShop};
 use crate::template;
 use crate::topology::connections;
@@ -82,6 +82,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
             .status
             .as_ref()
             .and_then(|status| status.restored_at.as_ref()?.parse().ok()),
+        payment_transfer: shop.status.as_ref().and_then(|status| status.payment_transfer.clone()),
         password_step: Default::default(),
         awaiting_their_turn: Default::default(),
         now: inputs.now,
@@ -97,6 +98,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     validated
         .operations
         .extend(moves::in_progress(&validated.datastores.databases));
+    payment_transfer::check(&validated, &mut problems);
     if shop.spec.postgres.external.is_none() {
         backup::validation::check(&validated, &mut problems);
     }

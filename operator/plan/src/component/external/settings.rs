@@ -151,7 +151,7 @@ fn check_alone<T: Serialize + Default>(name: &str, section: &T, problems: &mut P
     for (field, _) in fields
         .into_iter()
         .flatten()
-        .filter(|(field, value)| *field != "external" && **value != unset[field])
+        .filter(|(field, value)| !["external", "paymentsDatabase"].contains(&field.as_str()) && **value != unset[field])
     {
         let rule = format!("has no effect with spec.{name}.external: remove it");
         problems.add(format!("spec.{name}.{field}"), "set", rule);

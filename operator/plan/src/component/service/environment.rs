@@ -90,6 +90,10 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
             vec![plain(env::REHEARSAL, "true")]
         }
         Uses::PaymentProvider => shop.spec.payment.iter().flat_map(stripe).collect(),
+        Uses::PaymentTransfer => match shop.payment_transfer.as_ref().is_some_and(|it| it.has_begun()) {
+            true => vec![plain(env::PAYMENT_TRANSFER, env::TRANSFER_START)],
+            false => vec![plain(env::PAYMENT_TRANSFER, env::TRANSFER_PREPARE)],
+        },
         Uses::PaymentProviderName => Vec::from_iter(shop.spec.stripe().map(|_| plain(env::PAYMENT_PROVIDER, "stripe"))),
         Uses::Erasure => {
             let days = shop.spec.erasure.as_ref().and_then(|it| it.evidence_days);

@@ -3,7 +3,7 @@
 
 mod environment;
 mod objects;
-pub(crate) mod payment_keys;
+pub(crate) mod payment_reports;
 mod pod;
 #[cfg(test)]
 mod tests;
@@ -80,7 +80,9 @@ impl Component for Service {
             callers.into_iter().chain([Caller::Gateway]).chain(operator),
         );
         let admin = |program: Program<'_>| {
-            let callers = [Caller::Monitoring].into_iter().chain(payment_keys::caller(&program));
+            let callers = [Caller::Monitoring]
+                .into_iter()
+                .chain(payment_reports::caller(&program));
             Listener::new(&program.label(), SERVICE_ADMIN, callers)
         };
         let scraped = programs(shop, service).into_iter().filter(|_| self.built_in.is_some());

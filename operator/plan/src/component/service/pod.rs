@@ -42,6 +42,10 @@ pub fn pod(program: &Program<'_>, owner: &Owner<'_>, stamps: Option<&str>) -> Po
         .with_certificate(shop, if service.has_tls { &service.name } else { CLIENT });
     pod.annotations
         .extend(stamps.map(|it| (names::EXTERNAL_ANNOTATION.into(), it.into())));
+    if uses(program, Uses::PaymentTransfer) {
+        pod.annotations
+            .insert(names::PAYMENT_TRANSFER_ANNOTATION.into(), "true".into());
+    }
     match service.built_in {
         Some(_) => pod.replaced_with_passwords(shop, &program.object()),
         None => pod,

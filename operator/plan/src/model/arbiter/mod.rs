@@ -27,6 +27,8 @@ pub enum Stage {
     /// A rolling restart of a datastore.
     Restart,
     PasswordRotation,
+    /// The transfer of payments into the shards.
+    PaymentTransfer,
     Drill,
 }
 
@@ -77,7 +79,7 @@ impl Operation {
     }
 }
 
-/// The moves, the restore and the upgrade that a status reports as in progress.
+/// The moves, the restore, the upgrade and the transfer of payments that a status reports as in progress.
 pub fn in_status(status: &ShopDeploymentStatus) -> Vec<Operation> {
     let is_restoring = status
         .restore
@@ -90,7 +92,13 @@ pub fn in_status(status: &ShopDeploymentStatus) -> Vec<Operation> {
     moves
         .chain(is_restoring.then(|| Operation::of_shop(Stage::Restore)))
         .chain(status.upgrading_to.iter().map(|_| Operation::of_shop(Stage::Upgrade)))
+        .chain(payment_transfer(status))
         .collect()
+}
+
+pub fn payment_transfer(status: &ShopDeploymentStatus) -> Option<Operation> {
+    let running = status.payment_transfer.as_ref().filter(|it| it.is_running());
+    running.map(|_| Operation::of_shop(Stage::PaymentTransfer))
 }
 
 impl fmt::Display for Operation {
@@ -102,6 +110,7 @@ impl fmt::Display for Operation {
             Stage::PendingUpgrade | Stage::Upgrade => "the shop's upgrade",
             Stage::Restart => "the rolling restart",
             Stage::PasswordRotation => "the password rotation",
+            Stage::PaymentTransfer => "the transfer of payments",
             Stage::Drill => "the drill",
         })?;
         self.database.iter().try_for_each(|name| write!(f, " of {name}"))

@@ -1,7 +1,9 @@
-use super::Stage::{Copy, Cutover, Drill, PasswordRotation, PendingUpgrade, Restart, Restore, UndoWindow, Upgrade};
+use super::Stage::{
+    Copy, Cutover, Drill, PasswordRotation, PaymentTransfer, PendingUpgrade, Restart, Restore, UndoWindow, Upgrade,
+};
 use super::*;
 
-const STAGES: [Stage; 9] = [
+const STAGES: [Stage; 10] = [
     Copy,
     Cutover,
     UndoWindow,
@@ -10,6 +12,7 @@ const STAGES: [Stage; 9] = [
     Upgrade,
     Restart,
     PasswordRotation,
+    PaymentTransfer,
     Drill,
 ];
 
@@ -18,6 +21,8 @@ fn waits_to_end(stage: Stage, other: Stage) -> bool {
     let next = match stage {
         Copy => Cutover,
         PendingUpgrade => Upgrade,
+        // It waits only before it is in progress.
+        PaymentTransfer => return false,
         stage => stage,
     };
     verdict(next, other) == Verdict::Wait

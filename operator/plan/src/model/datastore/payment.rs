@@ -1,4 +1,4 @@
-//! What the payment workers report about the keys of the payment provider.
+//! What the payment workers report about the keys of the payment provider and the transfer into the shards.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -11,5 +11,20 @@ pub struct Keys {
     pub is_mismatched: bool,
 }
 
+/// The phase and the percentage of it that is done. A later state compares greater.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Transfer {
+    Preparing,
+    Copying(u8),
+    Verifying(u8),
+    Completed,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Report {
+    pub keys: Option<Keys>,
+    pub transfer: Option<Transfer>,
+}
+
 /// The reports by pod. A pod that has not answered is left out.
-pub type View = BTreeMap<String, Keys>;
+pub type View = BTreeMap<String, Report>;

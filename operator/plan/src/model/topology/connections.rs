@@ -5,7 +5,7 @@ use crate::datastore::postgres::Database;
 use crate::names::ALL_IN_ONE;
 use crate::shop::{Service, ValidatedShop};
 use shop_contract::database;
-use shop_contract::service::{ALL, Uses};
+use shop_contract::service::{self, Uses};
 
 /// Connections Postgres keeps for the superuser (`superuser_reserved_connections`), Patroni, migrations, the driver,
 /// the collector and the sentinels.
@@ -109,7 +109,7 @@ pub fn clients(service: &Service, database: &str) -> u32 {
     let workers = known.workers.iter().map(|_| most_pods(service.worker_replicas.max()));
     let pods = most_pods(service.replicas.max()) + workers.sum::<u32>();
     let pools = if known.name == ALL_IN_ONE {
-        pools_of_all(wanted)
+        pools_of_all(wanted, known.uses.contains(&Uses::PaymentTransfer))
     } else {
         1
     };
@@ -117,8 +117,10 @@ pub fn clients(service: &Service, database: &str) -> u32 {
 }
 
 /// In one process every service and every worker still has a pool of its own.
-fn pools_of_all(wanted: Uses) -> u32 {
-    let using = ALL.iter().filter(|known| known.uses.contains(&wanted));
+fn pools_of_all(wanted: Uses, has_payments_in_shards: bool) -> u32 {
+    let using = service::all(has_payments_in_shards)
+        .iter()
+        .filter(|known| known.uses.contains(&wanted));
     let pools = using.map(|known| 1 + known.workers.len()).sum::<usize>();
     u32::try_from(pools).unwrap_or(u32::MAX)
 }

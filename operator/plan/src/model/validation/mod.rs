@@ -38,7 +38,7 @@ impl Context<'_> {
         self.shape.is_encrypted.unwrap_or(self.spec.tls.enabled)
     }
 
-    /// The upgrade, the restore and the known restarts that are in progress or requested.
+    /// The upgrade, the restore, the transfer of payments and the known restarts that are in progress or requested.
     pub fn operations(&self) -> Vec<Operation> {
         let Some(status) = self.status else { return Vec::new() };
         let point = self.spec.backup.as_ref().and_then(|it| it.restore_to.as_ref());
@@ -52,6 +52,7 @@ impl Context<'_> {
             .filter(|(is_so, _)| *is_so)
             .map(|(_, stage)| Operation::of_shop(stage))
             .chain(restarts.map(|database| Operation::of_database(Stage::Restart, database)))
+            .chain(crate::arbiter::payment_transfer(status))
             .collect()
     }
 

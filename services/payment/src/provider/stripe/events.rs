@@ -27,8 +27,8 @@ const TYPES: [&str; 13] = [
 impl Stripe {
     /// Finishes a pass through the events, unless none is due or another worker is making it.
     pub async fn read_events(&self) -> anyhow::Result<()> {
-        let livemode = self.is_live.unwrap_or(true);
-        while let Some(position) = cursor::take_due(&self.pool, livemode).await? {
+        let (central, livemode) = (&self.databases.central, self.is_live.unwrap_or(true));
+        while let Some(position) = cursor::take_due(central, livemode).await? {
             let since = position.since.to_string();
             let mut query = vec![("created[gte]", since.as_str()), ("limit", "100")];
             query.extend(TYPES.map(|kind| ("types[]", kind)));
@@ -36,15 +36,19 @@ impl Stripe {
             let page: Page<Event> = match self.api.get(Purpose::Statement, "events", &query).await {
                 // The event has expired, or it is another account's.
                 Err(Error::NotFound) if position.last_event.is_some() => {
-                    cursor::continue_after(&self.pool, livemode, None).await?;
+                    cursor::continue_after(central, livemode, None).await?;
                     continue;
                 }
                 page => page?,
             };
-            reference::request_statements(&self.pool, &Vec::from_iter(page.data.iter().filter_map(news))).await?;
+            reference::request_statements(
+                self.databases.route(),
+                &Vec::from_iter(page.data.iter().filter_map(news)),
+            )
+            .await?;
             match page.data.last().filter(|_| page.has_more) {
-                Some(last) => cursor::continue_after(&self.pool, livemode, Some(&last.id)).await?,
-                None => cursor::finish_pass(&self.pool, livemode).await?,
+                Some(last) => cursor::continue_after(central, livemode, Some(&last.id)).await?,
+                None => cursor::finish_pass(central, livemode).await?,
             }
         }
         Ok(())

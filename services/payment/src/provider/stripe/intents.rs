@@ -11,8 +11,12 @@ use crate::store::reference::{self, Stored};
 use crate::store::write;
 use shop_contract::api::RESERVATION_TTL;
 use shop_contract::api::address::PostalAddress;
+use shop_contract::bucket::bucket_of;
 use shop_contract::charge::{from_stripe, to_stripe};
 use shop_contract::order_number;
+
+/// The key in a PaymentIntent's metadata that leads a webhook to the customer's shard.
+pub const BUCKET: &str = "bucket";
 
 impl Stripe {
     pub(super) async fn authorize(&self, charge: &Charge, stored: &Stored) -> Result<Outcome, Error> {
@@ -32,7 +36,7 @@ impl Stripe {
         };
         if stored.is_secret_out && intent.status != "canceled" {
             // Whoever has the secret could confirm it with another card. Cancelling makes Stripe forget the decline.
-            write::set_decline_reason(&self.pool, charge.payment_id, reason).await?;
+            write::set_decline_reason(&self.pool(charge)?, charge.payment_id, reason).await?;
             let cancelled = self.advance(Purpose::Continue, charge, &intent.id, "cancel").await?;
             if cancelled.status != "canceled" {
                 return Ok(Outcome::Unknown(format!("the PaymentIntent is {}", cancelled.status)));
@@ -63,6 +67,7 @@ impl Stripe {
     async fn create(&self, charge: &Charge, ship_to: Option<&PostalAddress>) -> Result<Object, Error> {
         let (amount, currency) = (amount(charge)?, charge.currency.to_lowercase());
         let (order, number) = (charge.order_id.to_string(), order_number::of(charge.order_id));
+        let (bucket_key, bucket) = (format!("metadata[{BUCKET}]"), bucket_of(charge.user_id).0.to_string());
         let required = [
             ("amount", &*amount),
             ("currency", &currency),
@@ -71,6 +76,7 @@ impl Stripe {
             ("capture_method", "manual"),
             ("metadata[order_id]", &order),
             ("metadata[order_number]", &number),
+            (&bucket_key, &bucket),
         ];
         let form = [required.as_slice(), &ship_to.map(shipping).unwrap_or_default()].concat();
         let is_about_shipping = |problem: &Problem| problem.param.as_ref().is_some_and(|it| it.starts_with("shipping"));
@@ -84,7 +90,7 @@ impl Stripe {
             created => created?,
         };
         let is_test = intent.livemode.map(|is_live| !is_live);
-        match reference::attach(&self.pool, charge.payment_id, &intent.id, is_test).await? {
+        match reference::attach(&self.pool(charge)?, charge, &intent.id, is_test).await? {
             true => Ok(intent),
             false => Err(Error::Unknown("another call was first".to_owned())),
         }
@@ -118,7 +124,15 @@ impl Stripe {
             _ => return Ok(intent),
         };
         let amount = from_stripe(amount, &charge.currency);
-        ledger::copy(&self.pool, charge, &key.to_string(), key.operation(), amount, None).await?;
+        ledger::copy(
+            &self.pool(charge)?,
+            charge,
+            &key.to_string(),
+            key.operation(),
+            amount,
+            None,
+        )
+        .await?;
         Ok(intent)
     }
 }

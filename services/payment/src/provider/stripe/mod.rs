@@ -10,9 +10,11 @@ mod refunds;
 mod statement;
 
 pub use api::StripeSettings;
+pub use intents::BUCKET;
 pub use key::KeyStatus;
 
 use super::{Admission, Charge, Key, Outcome, Provider, Statement, ledger};
+use crate::databases::Databases;
 use crate::job::answers::RetrySettings;
 use crate::job::calls::CallSettings;
 use crate::machine::Operation;
@@ -22,7 +24,7 @@ use api::{Api, Error};
 use objects::GENERIC_DECLINE;
 use pacing::{LONGEST_BACKLOG, Pacer, Purpose};
 use serde::de::IgnoredAny;
-use shop_kit_postgres::Pool;
+use shop_kit_postgres::{Pool, StoreError};
 use shop_kit_process::run_periodically;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -32,7 +34,7 @@ const EVENT_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 
 pub struct Stripe {
     api: Api,
-    pool: Pool,
+    databases: Databases,
     /// By the form of the key.
     is_live: Option<bool>,
 }
@@ -84,7 +86,7 @@ impl Provider for Stripe {
     async fn run(&self, stop: &CancellationToken) {
         let jobs = async {
             tokio::join!(
-                self.api.pacer.share(&self.pool),
+                self.api.pacer.share(&self.databases.central),
                 run_periodically("checking the Stripe key", KEY_CHECK_INTERVAL, stop, || self.check_key()),
                 run_periodically("reading Stripe's events", EVENT_CHECK_INTERVAL, stop, || self
                     .read_events()),
@@ -95,7 +97,7 @@ impl Provider for Stripe {
 }
 
 impl Stripe {
-    pub fn new(settings: StripeSettings, pool: Pool, key_status: KeyStatus) -> std::io::Result<Self> {
+    pub fn new(settings: StripeSettings, databases: Databases, key_status: KeyStatus) -> std::io::Result<Self> {
         key_status.compare(settings.key.expose(), settings.publishable_key.as_deref());
         Ok(Self {
             is_live: key::is_live(settings.key.expose()),
@@ -105,8 +107,12 @@ impl Stripe {
                 settings,
                 key_status,
             },
-            pool,
+            databases,
         })
+    }
+
+    fn pool(&self, charge: &Charge) -> Result<Pool, StoreError> {
+        self.databases.route().of_user(charge.user_id)
     }
 
     /// A call waits for its turn and then for a bank. Waiting calls must not keep captures out of the queue.
@@ -149,7 +155,7 @@ impl Stripe {
 
     /// Fails for a test payment that a live key cannot reach, so that Stripe is not even asked.
     async fn stored(&self, charge: &Charge) -> Result<reference::Stored, Error> {
-        let stored = reference::find(&self.pool, charge.payment_id).await?;
+        let stored = reference::find(&self.pool(charge)?, charge.order_id).await?;
         if stored.is_test && stored.reference.is_some() && self.is_live == Some(true) {
             return Err(Error::InTestMode);
         }
@@ -158,12 +164,12 @@ impl Stripe {
 
     /// No money has moved, so a refund is only recorded, and a payment that has not been captured is given up.
     async fn end_test_payment(&self, operation: Operation, key: &str, charge: &Charge) -> Result<Outcome, Error> {
-        write::mark_as_test(&self.pool, charge.payment_id).await?;
+        write::mark_as_test(&self.pool(charge)?, charge.payment_id).await?;
         let (key, recorded) = match operation {
             Operation::Refund => (key.to_owned(), Operation::Refund),
             _ => (Key::Void(charge.payment_id).to_string(), Operation::Void),
         };
-        ledger::copy(&self.pool, charge, &key, recorded, charge.amount_minor, None).await?;
+        ledger::copy(&self.pool(charge)?, charge, &key, recorded, charge.amount_minor, None).await?;
         Ok(match operation {
             Operation::Authorize | Operation::Capture => Outcome::Declined(GENERIC_DECLINE.to_owned()),
             Operation::Void | Operation::Refund => Outcome::Done,

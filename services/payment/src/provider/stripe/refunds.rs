@@ -34,13 +34,21 @@ impl Stripe {
             "failed" | "canceled" => Some(refund::NOT_TAKEN),
             _ => {
                 if let Some((id, reason)) = own_id(refund).zip(refund.pending_reason.as_deref()) {
-                    refund::set_pending_reason(&self.pool, id, reason).await?;
+                    refund::set_pending_reason(&self.pool(charge)?, id, reason).await?;
                 }
                 return Ok(Outcome::Pending);
             }
         };
         let amount = from_stripe(refund.amount, &charge.currency);
-        ledger::copy(&self.pool, charge, &refund.id, Operation::Refund, amount, failure).await?;
+        ledger::copy(
+            &self.pool(charge)?,
+            charge,
+            &refund.id,
+            Operation::Refund,
+            amount,
+            failure,
+        )
+        .await?;
         Ok(failure.map_or(Outcome::Done, |it| Outcome::Declined(it.to_owned())))
     }
 }

@@ -34,7 +34,7 @@ impl Stripe {
             if found.status == "lost" {
                 let lost = reversal(&found, charge, "chargeback");
                 ledger::copy(
-                    &self.pool,
+                    &self.pool(charge)?,
                     charge,
                     &found.id,
                     Operation::Refund,

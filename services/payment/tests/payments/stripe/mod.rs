@@ -44,7 +44,7 @@ impl Scene {
             publishable_key: Some("pk_test_stories".to_owned()),
             calls_per_second: rate.try_into().unwrap(),
         };
-        let stripe = Stripe::new(settings, self.shop.pool.clone(), KeyStatus::new(registry).unwrap()).unwrap();
+        let stripe = Stripe::new(settings, self.shop.databases.clone(), KeyStatus::new(registry).unwrap()).unwrap();
         let call_settings = stripe.call_settings();
         let providers = Providers {
             test: self.shop.provider(),

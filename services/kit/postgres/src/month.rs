@@ -24,9 +24,15 @@ impl Month {
         Self(i32::from(date.year()) * 12 + i32::from(date.month()) - 1)
     }
 
-    /// From the name of a partition, such as `orders_2026_11`.
-    pub fn of_partition(name: &str) -> Option<Self> {
-        let (year, month) = name.strip_prefix("orders_")?.split_once('_')?;
+    /// The month whose partition has this ID. Returns `None` for an ID beyond the year 9999.
+    pub fn of_id(id: Uuid) -> Option<Self> {
+        let milliseconds = i64::try_from(id.as_u128() >> 80).ok()?;
+        jiff::Timestamp::from_millisecond(milliseconds).ok().map(Self::of)
+    }
+
+    /// From the name of a partition of `table`, such as `orders_2026_11`.
+    pub fn of_partition(table: &str, name: &str) -> Option<Self> {
+        let (year, month) = name.strip_prefix(table)?.strip_prefix('_')?.split_once('_')?;
         Self::new(year.parse().ok()?, month.parse().ok()?)
     }
 
@@ -52,6 +58,18 @@ impl fmt::Display for Month {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{:04}-{:02}-01", self.0.div_euclid(12), self.0.rem_euclid(12) + 1)
     }
+}
+
+/// An SQL condition without its left side, `between '…' and '…'`, that holds for all `ids`. It limits a statement to the
+/// current month's partition if that has all of them.
+///
+/// The bounds are literals, because PostgreSQL locks all partitions of a generic plan before it looks at parameters. A
+/// statement therefore has two texts in each month, whatever the IDs are. See docs/decisions/checkout.md.
+pub fn id_range(ids: &[Uuid]) -> String {
+    let current = Month::of(jiff::Timestamp::now()).ids();
+    let range = current.filter(|range| ids.iter().all(|id| range.contains(id)));
+    let range = range.unwrap_or(Uuid::nil()..=Uuid::max());
+    format!("between '{}' and '{}'", range.start(), range.end())
 }
 
 /// Months from `current` on that have no partitions yet.
@@ -84,7 +102,7 @@ mod tests {
     #[test]
     fn months_know_their_names_and_their_time() {
         assert_eq!(month(2026, 12).plus(1).to_string(), "2027-01-01");
-        assert_eq!(Month::of_partition("orders_2026_11"), Some(month(2026, 11)));
+        assert_eq!(Month::of_partition("orders", "orders_2026_11"), Some(month(2026, 11)));
         for name in [
             "orders",
             "orders_pkey",
@@ -92,7 +110,7 @@ mod tests {
             "orders_2026",
             "order_lines_2026_11",
         ] {
-            assert_eq!(Month::of_partition(name), None, "{name}");
+            assert_eq!(Month::of_partition("orders", name), None, "{name}");
         }
         let at = |text: &str| Month::of(text.parse().unwrap());
         assert_eq!(at("2026-11-30T23:59:59.999Z"), month(2026, 11));
@@ -106,6 +124,8 @@ mod tests {
         assert_eq!(ids.start().to_string(), "01a22ee6-b000-0000-0000-000000000000");
         assert_eq!(ids.end().to_string(), "01a2ce8b-d3ff-ffff-ffff-ffffffffffff");
         assert_eq!(month(1969, 12).ids(), None);
+        assert_eq!([*ids.start(), *ids.end()].map(Month::of_id), [Some(month(2026, 12)); 2]);
+        assert_eq!(Month::of_id(Uuid::max()), None);
     }
 
     #[test]

@@ -1,36 +1,40 @@
-//! Whether Stripe accepts the shop's keys. The operator reads neither the key nor Stripe's API. It reads two gauges
-//! directly from the payment workers, so that it needs no metrics store.
+//! What the payment workers report: whether Stripe accepts the shop's keys, and how far the transfer of payments has come.
+//! The operator reads gauges directly from the workers, so that it needs neither the key nor a metrics store.
 
 use super::{NAME, Program};
 use crate::contract::Caller;
-use crate::datastore::payment::Keys;
+use crate::datastore::payment::{Keys, Report, Transfer};
 use crate::datastore::{Target, View};
 use crate::names::{self, ALL_IN_ONE};
 use crate::observed::Observed;
 use crate::pod;
+use shop_api::ShopDeploymentSpec;
 use shop_contract::port::SERVICE_ADMIN;
 use shop_contract::probe::METRICS;
 use std::collections::BTreeMap;
 
 /// The label `name` of the pods that call the provider.
 const WORKERS: [&str; 2] = ["payment-work", ALL_IN_ONE];
-/// The workers have the same keys, so a few of them are enough.
+/// The workers have the same keys and databases, so a few of them are enough.
 const MAX_POLLED: usize = 3;
 
 fn view_name(shop: &str) -> String {
-    format!("{shop}-payment-keys")
+    format!("{shop}-payment-reports")
+}
+
+fn is_polled(spec: &ShopDeploymentSpec) -> bool {
+    spec.stripe().is_some() || spec.postgres.has_payments_in_shards()
 }
 
 /// The operator, if it must be admitted to the metrics port of this program.
 pub(super) fn caller(program: &Program<'_>) -> Option<Caller> {
-    let is_polled = program.shop.spec.stripe().is_some() && WORKERS.contains(&program.label().as_str());
-    is_polled.then_some(Caller::Operator)
+    (is_polled(&program.shop.spec) && WORKERS.contains(&program.label().as_str())).then_some(Caller::Operator)
 }
 
 /// The name under which the reports are kept, and the pods to poll. A pod reads its key when it starts, so the newest
 /// pods are polled.
 pub fn target(shop: &str, seen: &Observed) -> Option<(String, Target)> {
-    seen.accepted_spec.known()?.spec.stripe()?;
+    seen.accepted_spec.known().filter(|it| is_polled(&it.spec))?;
     let workers = WORKERS.map(|name| pod::pods_of(seen, NAME, name));
     let workers = workers.iter().filter_map(|pods| pods.known()).flatten();
     let mut ready = Vec::from_iter(workers.filter(|pod| pod::is_ready(pod) && !pod::is_terminating(pod)));
@@ -43,10 +47,20 @@ pub fn target(shop: &str, seen: &Observed) -> Option<(String, Target)> {
     (!urls.is_empty()).then(|| (view_name(shop), Target::Payment(urls)))
 }
 
+fn reports<'a>(shop: &str, seen: &'a Observed) -> Vec<&'a Report> {
+    let view = seen.datastore(&view_name(shop), View::payment).known().copied();
+    view.into_iter().flat_map(|view| view.values()).collect()
+}
+
+/// The furthest progress that a polled worker reports, or `None` if no worker has reported.
+pub fn transfer(shop: &str, seen: &Observed) -> Option<Transfer> {
+    reports(shop, seen).into_iter().filter_map(|it| it.transfer).max()
+}
+
 /// The problems that any polled worker reports, or `None` if no worker has reported.
-pub fn reported(shop: &str, seen: &Observed) -> Option<Keys> {
-    let view = *seen.datastore(&view_name(shop), View::payment).known()?;
-    view.values().copied().reduce(|one, other| Keys {
+pub fn keys(shop: &str, seen: &Observed) -> Option<Keys> {
+    let keys = reports(shop, seen).into_iter().filter_map(|it| it.keys);
+    keys.reduce(|one, other| Keys {
         is_refused: one.is_refused || other.is_refused,
         is_mismatched: one.is_mismatched || other.is_mismatched,
     })
@@ -108,6 +122,7 @@ mod tests {
             admitting(&format!("{STRIPE}\naudience: {{dailyActiveUsers: 1k}}")),
             [ALL_IN_ONE]
         );
+        assert_eq!(admitting("postgres: {paymentsDatabase: orders}"), ["payment-work"]);
         assert_eq!(admitting("{}"), [""; 0]);
     }
 }
