@@ -5,7 +5,7 @@ use anyhow::{Result, ensure};
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use sqlx::postgres::PgRow;
 use sqlx::{Connection, FromRow, Row};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 use crate::Shop;
@@ -80,9 +80,21 @@ pub async fn stock(shop: &Shop, product: Uuid) -> Result<Stock> {
 }
 
 async fn charges(shop: &Shop, orders: &[Uuid]) -> Result<BTreeMap<Uuid, Charges>> {
-    let mut connection = connect_to(shop, PAYMENTS).await?;
-    let charges: Vec<Charges> = sqlx::query_as(CHARGES).bind(orders).fetch_all(&mut connection).await?;
-    connection.close().await?;
+    let mut connections = Vec::new();
+    if shop.get().await?.spec.postgres.has_payments_in_shards() {
+        for shard in shard_map(shop).await?.shards {
+            connections.push(connect(shop, ORDERS, shard.index).await?);
+        }
+    } else {
+        connections.push(connect_to(shop, PAYMENTS).await?);
+    }
+    let mut charges: Vec<Charges> = Vec::new();
+    for mut connection in connections {
+        charges.extend(sqlx::query_as(CHARGES).bind(orders).fetch_all(&mut connection).await?);
+        connection.close().await?;
+    }
+    let charged = BTreeSet::from_iter(charges.iter().map(|charges| charges.order_id));
+    ensure!(charged.len() == charges.len(), "an order was charged in two shards");
     Ok(charges.into_iter().map(|charges| (charges.order_id, charges)).collect())
 }
 

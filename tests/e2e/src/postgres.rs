@@ -10,6 +10,7 @@ use sqlx::{ConnectOptions, Connection};
 use uuid::Uuid;
 
 use crate::Shop;
+use shop_api::transfer::TransferPhase;
 
 /// A connection to the primary of one shard, with the services' own role.
 pub async fn connect(shop: &Shop, database: &str, shard: u16) -> Result<PgConnection> {
@@ -132,4 +133,18 @@ async fn primary_address(shop: &Shop, database: &str, shard: u16) -> Result<(Str
         Some((subset.addresses?.into_iter().next()?.ip, u16::try_from(port).ok()?))
     });
     address.with_context(|| format!("Endpoints {name} name no primary"))
+}
+
+/// Asks for payments in the shards, and waits until the transfer has completed.
+pub async fn transfer_payments(shop: &Shop) {
+    shop.edit(serde_json::json!({"postgres": {"paymentsDatabase": "orders"}}))
+        .await;
+    crate::eventually(2 * crate::TIMEOUT, "the shards have all payments", || async {
+        let transfer = shop.get().await?.status.and_then(|status| status.payment_transfer);
+        let is_completed = transfer.as_ref().is_some_and(|it| it.phase == TransferPhase::Completed);
+        anyhow::ensure!(is_completed, "{transfer:?}");
+        Ok(())
+    })
+    .await;
+    shop.settles().await;
 }

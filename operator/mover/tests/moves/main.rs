@@ -10,6 +10,7 @@ use shop_api::moves::{Layout, MoveStatus, Order, Phase, Report};
 use shop_contract::bucket::bucket_of_key;
 use shop_contract::shard_map::{Address, ShardMap};
 use shop_kit_config::Secret;
+use shop_kit_postgres::month::Month;
 use shop_kit_postgres::{Credentials, DatabaseSettings, OrdersSettings, Pool, ShardedPool, Timeouts};
 use shop_kit_testbed::Postgres;
 use shop_mover::{Login, Mover};
@@ -73,7 +74,7 @@ impl Servers {
             let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../services/{service}/migrations"));
             let (migrator, table) = (
                 sqlx::migrate::Migrator::new(folder).await.unwrap(),
-                format!("{service}_migrations"),
+                format!("{}_migrations", service.trim_end_matches("/shards")),
             );
             this.settings()
                 .migrate(migrator, table.leak(), (Instant::now() + PATIENCE).into())
@@ -245,7 +246,12 @@ async fn buy(shards: &ShardedPool) -> Uuid {
     let place = format!(
         "insert into users values ('{user}', '', '', '');
          insert into orders (id, user_id, total_minor, currency, payment_token) values ('{order}', '{user}', 1, '', '');
-         insert into order_lines values ('{order}', 1, '{order}', 1, 1); insert into outbox values ('{order}', '', '')"
+         insert into order_lines values ('{order}', 1, '{order}', 1, 1); insert into outbox values ('{order}', '', '');
+         insert into payments values ('{order}', '{order}', '{user}', 'captured', true, false, 1, '', '', '', 0, null, false);
+         insert into payment_refunds (id, payment_id, order_id, user_id, amount_minor) values ('{order}', '{order}', '{order}', '{user}', 1);
+         insert into provider_ledger (key, operation, payment_id, order_id, user_id, amount_minor, currency, outcome, synthetic)
+         values ('{order}', 'capture', '{order}', '{order}', '{user}', 1, '', 'done', false);
+         insert into payment_outbox (id, kind, payload) values ('{order}', '', '')"
     );
     pool.execute(AssertSqlSafe(place)).await.unwrap();
     let mut transaction = pool.begin().await.unwrap();
@@ -266,7 +272,13 @@ async fn buy(shards: &ShardedPool) -> Uuid {
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn customers_are_split_and_merged_while_they_buy() {
-    let servers = Servers::start("orders", 6, &["user", "order"]).await;
+    let servers = Servers::start("orders", 6, &["user", "order", "payment/shards"]).await;
+    let month = Month::of_id(Uuid::now_v7()).unwrap();
+    for month in [month, month.plus(1)] {
+        let [first, next] = [month, month.plus(1)].map(|it| *it.ids().unwrap().start());
+        let create = format!("select create_payment_partitions('{month}', '{first}', '{next}')");
+        servers.settings().pool().execute(AssertSqlSafe(create)).await.unwrap();
+    }
     // This file never changes.
     let shard_map = servers.folder.path().join("map");
     std::fs::write(
@@ -343,7 +355,16 @@ async fn customers_are_split_and_merged_while_they_buy() {
     let users = under_load(async || buy(&shards).await, work).await;
 
     assert_eq!(Vec::from_iter(shards.all().iter().map(|it| it.index)), [4, 5]);
-    for table in ["users", "user_emails", "orders", "order_lines", "outbox"] {
+    for table in [
+        "users",
+        "user_emails",
+        "orders",
+        "order_lines",
+        "outbox",
+        "payments",
+        "provider_ledger",
+        "payment_outbox",
+    ] {
         let counts =
             join_all([4, 5].map(async |it| servers.sql(it, &format!("select count(*) from {table}")).await)).await;
         assert_eq!(
@@ -355,7 +376,8 @@ async fn customers_are_split_and_merged_while_they_buy() {
     for shard in shards.all() {
         let whole = sqlx::query(
             "select from users join orders on user_id = users.id join order_lines on order_id = orders.id join inbox on event_id = order_id
-             where users.id = any($1) and orders.total_minor = 2 union all select from user_emails where user_id = any($2)",
+             join payments using (order_id) join payment_refunds using (order_id) join provider_ledger using (order_id)
+             where took_effect and users.id = any($1) and orders.total_minor = 2 union all select from user_emails where user_id = any($2)",
         );
         let own = Vec::from_iter(
             users

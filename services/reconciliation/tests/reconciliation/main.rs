@@ -10,5 +10,6 @@ mod invariants;
 mod limit;
 mod repairs;
 mod rest;
+mod shards;
 mod shop;
 mod standby;

@@ -266,9 +266,11 @@ async fn a_shop_sells_on_external_datastores_through_a_failover_and_a_new_passwo
         let incidents = async {
             Box::pin(follows_a_failover(shop, &provider, &servers)).await;
             Box::pin(takes_a_new_password_once_it_is_valid(shop, &provider, &servers)).await;
+            Box::pin(shop_e2e::postgres::transfer_payments(shop)).await;
+            sells_in_second_shard(shop).await;
         };
         Box::pin(under_load(shop, 4, incidents)).await;
         Box::pin(uses_the_cache_and_names_the_providers_duties(shop, &servers)).await;
     };
-    minutes(12).with_tiny_shop("external", json!({}), test).await;
+    minutes(18).with_tiny_shop("external", json!({}), test).await;
 }

@@ -1,5 +1,6 @@
-//! One shop goes through a node drain, the loss of a node, a password rotation, scaling and online resharding while a
-//! customer keeps ordering. It confirms a new order after each step, and an audit of all orders follows.
+//! One shop goes through a node drain, the loss of a node, the transfer of its payments into the shard, a password
+//! rotation, scaling and online resharding while a customer keeps ordering.
+//! It confirms a new order after each step, and an audit of all orders follows.
 //!
 //! Most of its components are single instances, so checkouts may fail during a step. The soak tests check that a
 //! redundant shop fails none.
@@ -32,6 +33,7 @@ async fn no_order_is_lost_from_drain_to_resharding() {
             step(&shop, "drain", drain_the_primary(&shop)).await;
             step(&shop, "lost node", lose_the_primary(&shop)).await;
             let _shared = exclusive.share();
+            step(&shop, "payment transfer", postgres::transfer_payments(&shop)).await;
             step(&shop, "password rotation", rotate_passwords(&shop)).await;
             step(&shop, "scaling", remove_the_standby(&shop)).await;
             step(&shop, "resharding", split_the_shard(&shop)).await;

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use serde_json::json;
 use shop_e2e::backup::{self, KEY, next_point, put_secret};
 use shop_e2e::fixture::minutes;
-use shop_e2e::{Customer, SOON, Shop, eventually, pod};
+use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, pod};
 use uuid::Uuid;
 
 async fn buy(customer: &Customer) -> Uuid {
@@ -47,6 +47,36 @@ async fn a_failed_expiry_is_reported(shop: &Shop) {
         .unwrap();
     shop.plugin(&["backup", "now"]).await.unwrap();
     shop.until_condition("Recoverable", "False", &["ExpiryFailed"]).await;
+}
+
+/// `earlier` is a restore point from before the transfer.
+async fn payments_in_the_shard_are_kept(shop: &Shop, earlier: &str) {
+    shop_e2e::postgres::transfer_payments(shop).await;
+    let transferred = Timestamp::now();
+    shop.edit(json!({"backup": {"restoreTo": earlier}})).await;
+    shop.until_condition("Restored", "False", &["payments were transferred"])
+        .await;
+    shop.plugin(&["restore", "--cancel"]).await.unwrap();
+
+    let (point, _) = next_point(shop, transferred).await;
+    let register = || async { anyhow::Ok(shop.gateway().await?.register().await?) };
+    let after = buy(&eventually(SOON, "a customer registers", register).await).await;
+    shop.plugin(&["restore", &point, "--yes"]).await.unwrap();
+    let shown = shop
+        .plugin(&["order", &after.to_string(), "--no-trace", "-o", "json"])
+        .await;
+    let shown = shown.unwrap_or_else(|answer| format!("{answer:#}"));
+    assert!(
+        shown.contains("\"captured\"") && shown.contains("\"order\": null"),
+        "{shown}"
+    );
+    let noted = format!("select count(*) from reconciliation_lost_orders where order_id = '{after}'");
+    eventually(TIMEOUT, "reconciliation knows that the order was discarded", || async {
+        anyhow::ensure!(shop.sql("payments", &noted).await == "1", "it has no note");
+        Ok(())
+    })
+    .await;
+    buy(&eventually(SOON, "a customer registers", register).await).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -114,7 +144,8 @@ async fn a_mistake_is_taken_back() {
             buy(&customer).await
         );
         assert_eq!(shop.sql("orders", &total).await, "1250");
+        Box::pin(payments_in_the_shard_are_kept(&shop, &point)).await;
         a_failed_expiry_is_reported(&shop).await;
     };
-    minutes(20).with_tiny_shop("goes-back", backup::spec(), test).await;
+    minutes(30).with_tiny_shop("goes-back", backup::spec(), test).await;
 }

@@ -22,10 +22,21 @@ const ORDER_WORKER: &str = "work order";
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_lone_checkout_stays_within_its_round_trips_and_commits() -> Result<()> {
+    Box::pin(check_budget(1, false)).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn with_payments_in_the_shards_it_uses_only_one_shard_and_the_catalogue() -> Result<()> {
+    Box::pin(check_budget(4, true)).await
+}
+
+async fn check_budget(shards: u16, has_payments_in_shards: bool) -> Result<()> {
     // All databases of a server share the transaction IDs, so no other test may use this server.
     let server = Postgres::start().await?;
     let layout = Layout {
-        shards: 1,
+        shards,
+        has_payments_in_shards,
         apis: APIS,
         workers: &[("order", 1), ("inventory", 1), ("payment", 1)],
     };
@@ -65,6 +76,12 @@ async fn a_lone_checkout_stays_within_its_round_trips_and_commits() -> Result<()
     ensure!(
         round_trips <= MAX_ROUND_TRIPS && commits <= MAX_COMMITS && marks <= MAX_MARKS,
         "a budget is exceeded. {figures}"
+    );
+    let databases = tally.databases();
+    ensure!(
+        databases.contains("payments") != has_payments_in_shards
+            && databases.len() == if has_payments_in_shards { 2 } else { 3 },
+        "it uses {databases:?}. {figures}"
     );
     Ok(())
 }

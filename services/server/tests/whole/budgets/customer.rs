@@ -52,10 +52,14 @@ impl<'a> Customer<'a> {
         let order = self.orders.place_order(&request, Uuid::now_v7()).await?.id;
         let confirmed = format!("exists (select from orders where id = '{order}' and status = 'confirmed')");
         wait_for(self.shard, &confirmed).await?;
+        let payments = match self.shop.has_payments_in_shards {
+            true => self.shard,
+            false => &self.shop.payments,
+        };
         let outboxes = [
             (self.shard, "outbox"),
             (&self.shop.catalog, "inventory_outbox"),
-            (&self.shop.payments, "payment_outbox"),
+            (payments, "payment_outbox"),
         ];
         for (pool, outbox) in outboxes {
             let published = format!("not exists (select from {outbox} where published_at is null)");

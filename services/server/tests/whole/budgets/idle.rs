@@ -23,6 +23,7 @@ async fn an_idle_shop_stays_within_its_round_trips_and_connections() -> Result<(
     let workers = Vec::from_iter(services.iter().map(|service| (*service, 1)));
     let layout = Layout {
         shards: 2,
+        has_payments_in_shards: false,
         apis: &services,
         workers: &workers,
     };

@@ -39,6 +39,7 @@ async fn more_shards_and_workers_add_few_statements_to_an_order() -> Result<()> 
 async fn statements_per_order(shards: u16, workers: usize) -> Result<Tally> {
     let layout = Layout {
         shards,
+        has_payments_in_shards: false,
         apis: APIS,
         workers: &[
             ("order", workers),

@@ -1,6 +1,7 @@
 //! A shop with separate `serve` and `work` processes, which are configured as the operator configures them and reach
 //! PostgreSQL through the counting proxy.
 
+use super::customer::wait_for;
 use super::proxy::Proxy;
 use super::tally::Tally;
 use crate::environment::{Servers, environment, mail_settings};
@@ -45,6 +46,7 @@ type Apis = BTreeMap<&'static str, String>;
 
 pub struct Layout<'a> {
     pub shards: u16,
+    pub has_payments_in_shards: bool,
     /// The services that get a `serve` process.
     pub apis: &'a [&'static str],
     /// The services that get `work` processes, and how many.
@@ -59,6 +61,7 @@ pub struct SplitShop {
     /// The pools bypass the proxy, so a test's own queries are not counted.
     pub catalog: Pool,
     pub payments: Pool,
+    pub has_payments_in_shards: bool,
     shards: Vec<Pool>,
     map: ShardMap,
     apis: Apis,
@@ -104,6 +107,11 @@ impl SplitShop {
             (env::POOL_SIZE, POOL_SIZE.to_owned()),
             (env::LOG, "warn".to_owned()),
         ]);
+        common.extend(
+            layout
+                .has_payments_in_shards
+                .then(|| (env::PAYMENT_TRANSFER, env::TRANSFER_START.to_owned())),
+        );
         let launches = launches(layout, &apis, &common)?;
         let this = Self {
             _processes: Process::start_each(launches, folder.path()).await?,
@@ -112,11 +120,16 @@ impl SplitShop {
             catalog: catalog.direct,
             payments: payments.direct,
             shards: shards.into_iter().map(|shard| shard.direct).collect(),
+            has_payments_in_shards: layout.has_payments_in_shards,
             map,
             apis,
             _mail: mail,
             _folder: folder,
         };
+        if layout.has_payments_in_shards {
+            let has_finished = "exists (select from payment_transfer where finished_at is not null)";
+            wait_for(&this.payments, has_finished).await?;
+        }
         this.settle().await?;
         Ok(this)
     }

@@ -1,7 +1,7 @@
 //! A table of round trips, counted by process, database and statement.
 
 use super::proxy::RoundTrip;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// How many characters of a statement the table shows.
@@ -35,6 +35,10 @@ impl Tally {
 
     pub fn total(&self) -> usize {
         self.0.values().sum()
+    }
+
+    pub fn databases(&self) -> BTreeSet<&str> {
+        self.0.keys().map(|[_, database, _]| database.as_str()).collect()
     }
 
     /// The number of rows in the table.

@@ -40,17 +40,30 @@ async fn visit(provider: &StandIn, nobody: &Person, groups: &[&str]) -> Result<V
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs datastore servers; ./shop test runs it"]
-#[rustfmt::skip]
 async fn a_shop_that_is_open() -> Result<()> {
+    Box::pin(play_all_stories("")).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_shop_with_payments_in_its_shard() -> Result<()> {
+    Box::pin(play_all_stories(env::TRANSFER_START)).await
+}
+
+#[rustfmt::skip]
+async fn play_all_stories(transfer: &str) -> Result<()> {
     let (stripe, provider) = tokio::join!(Stripe::start(Ipv4Addr::LOCALHOST.into()), StandIn::identity_provider());
     let login = json!({"issuer": provider.url, "clientId": "shop", "redirectUrl": "https://tea.example/back", "roles": [{"group": "owners", "role": "admin"}]});
     let webhooks = json!([{"name": "gone", "url": "http://127.0.0.1:9"}, {"name": "erp", "url": format!("{}/hook", stripe.url)}]);
     let shop = Shop::with(&[
         (env::STRIPE_URL, &stripe.url), (env::STRIPE_KEY, KEY), (env::STRIPE_WEBHOOK_SECRET, SECRET),
-        (env::OIDC, &login.to_string()), (env::OIDC_SECRET, "secret"),
+        (env::PAYMENT_TRANSFER, transfer), (env::OIDC, &login.to_string()), (env::OIDC_SECRET, "secret"),
         (env::WEBHOOKS, &webhooks.to_string()), ("SHOP_WEBHOOKS_0", "mistyped"), ("SHOP_WEBHOOKS_1", &format!("{SECRET}\n{SECRET}\n")),
     ]).await?;
     stripe.report_to(&shop.url).await;
+    if !transfer.is_empty() {
+        shop.counts("shop_payment_transfer_percent", "completed", 100).await?;
+    }
 
     let nobody = Person(shop.api.clone());
     let stolen = visit(&provider, &nobody, &["owners"]).await?;

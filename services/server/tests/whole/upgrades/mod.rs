@@ -5,6 +5,7 @@ mod content;
 mod legacy;
 mod recorder;
 mod recording;
+mod transfer;
 
 use crate::datastores::{Datastores, run};
 use crate::process::SERVER;
