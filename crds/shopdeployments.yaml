@@ -83,13 +83,16 @@ spec:
 
                   `medium` (up to 1M) has 4 `orders` shards of 1+2, `catalog` of 1+3 and `payments` of 1+1.
 
-                  `large` (up to 10M) has 16 `orders` shards of 1+2, 6 Redis shards of 1+1 and 5 RabbitMQ nodes.
+                  `large` (up to 10M) has at least 4 `orders` shards of 1+2, 6 Redis shards of 1+1 and 5 RabbitMQ nodes.
 
-                  `huge` (above 10M) has 64 `orders` shards and 12 Redis shards of 1+2.
+                  `huge` (above 10M) has at least 4 `orders` shards of 1+2, and 12 Redis shards of 1+2.
+
+                  A new shop gets more `orders` shards if the expected orders need them, and more database memory if the working
+                  set of its data needs it.
 
                   Changing the audience triggers a rolling restart of the components whose size changes. The shards, volumes and
-                  RabbitMQ nodes of an existing shop change only when they are set explicitly. Standbys and memory do follow the
-                  audience: lowering it to `tiny` removes the database standbys unless `replicas` is set.
+                  RabbitMQ nodes of an existing shop change only when they are set explicitly. Lowering the audience leaves the
+                  databases their standbys and memory until `replicas` or `resources` is set.
                 properties:
                   dailyActiveUsers:
                     description: |-

@@ -1,4 +1,4 @@
-# Ten million daily customers, with the load of the reference design (docs/capacity.md): 16 shards of orders.
+# Ten million daily customers, with the load of the reference design (docs/capacity.md).
 # Sized by the capacity model; no shop of this size has been run. `kubectl shop plan --explain` says what it requests, and why.
 apiVersion: shop-operator.io/v1alpha1
 kind: ShopDeployment
@@ -10,7 +10,10 @@ spec:
     peakRequestsPerSecond: 7k
     ordersPerDay: 5M
     products: 500M
-  kafka: {}                                 # the event stream
+  kafka: {}                                 # the event stream; its volumes follow from ordersPerDay
+  opensearch:                               # its volumes follow from products
+    resources:
+      requests: {memory: 32Gi}              # what `plan` advises for this catalogue
   gateway:
     serviceType: LoadBalancer
     externalTrafficPolicy: Local

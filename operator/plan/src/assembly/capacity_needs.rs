@@ -1,24 +1,30 @@
 //! Compares what the planned workloads request with what the audience needs of each of them.
 
+use super::capacity_estimates::Estimates;
 use crate::capacity::print::{bytes, number};
-use crate::capacity::{BROKER_NODES, Capacity, Demand, MEASURED, Need, ONE_THREAD, Part, Resource, YEARS, figures};
+use crate::capacity::{BROKER_NODES, Capacity, Demand, Need, ONE_THREAD, Part, Resource, YEARS, figures};
 use crate::component::{gateway, postgres, rabbitmq, redis, service};
 use crate::datastore::View;
 use crate::datastore::postgres::Database;
 use crate::observed::Observed;
 use crate::shop::{Replicas, ValidatedShop};
+use crate::topology::sizing::Tier;
 use crate::topology::{connections, sizing};
 use crate::volume::size_field;
 use shop_api::spec::Payment;
 
-/// An order's PaymentIntent is created, confirmed and captured.
-const STRIPE_CALLS_PER_ORDER: f64 = 3.0;
+/// With so many products, the facets of a large category time out in PostgreSQL. See docs/benchmarks.md.
+const TOO_MANY_FOR_POSTGRES: f64 = 10e6;
 
 pub fn capacity(shop: &ValidatedShop, parts: Vec<Part>, seen: &Observed) -> Capacity {
+    let estimates = Estimates::of(shop);
     Capacity {
         size: sizing::tier(&shop.spec.audience).name(),
-        demand: figures(&shop.spec.audience),
+        demand: figures(&shop.spec.audience, &shop.demand),
         needs: needs(shop, &parts, seen),
+        missing_search_engine: missing_search_engine(shop),
+        estimates: estimates.figures,
+        advice: estimates.advice,
         connections: connections::budgets(shop),
         cost: shop.prices.as_ref().ok().map(|prices| prices.cost(shop, &parts)),
         cost_problem: shop.prices.clone().err(),
@@ -27,21 +33,47 @@ pub fn capacity(shop: &ValidatedShop, parts: Vec<Part>, seen: &Observed) -> Capa
 }
 
 fn needs(shop: &ValidatedShop, parts: &[Part], seen: &Observed) -> Vec<Need> {
-    let demand = &Demand::of(&shop.spec.audience);
+    let demand = &shop.demand;
     let reserved = parts.iter().filter(|_| sizing::reserves_cpu(&shop.spec));
     let cpu = reserved.filter_map(|part| cpu(shop, part, demand));
-    let volumes = shop
-        .datastores
-        .databases
-        .iter()
-        .map(|it| volume(shop, it, demand, seen));
+    let databases = shop.datastores.databases.iter();
+    let volumes = databases.clone().map(|it| volume(shop, it, demand, seen));
+    let memory = databases
+        .filter(|_| sizing::reserves_cpu(&shop.spec))
+        .map(|it| memory(it, demand));
     let others = [cache(shop, demand), queues(shop, demand)].into_iter();
     let others = others.filter(|it| shop.datastores.external(&it.part).is_none());
-    cpu.chain(volumes).chain(others).chain(stripe(shop, demand)).collect()
+    cpu.chain(volumes)
+        .chain(memory)
+        .chain(others)
+        .chain(stripe(shop, demand))
+        .collect()
+}
+
+fn missing_search_engine(shop: &ValidatedShop) -> Option<String> {
+    let (spec, products) = (&shop.spec, shop.demand.products);
+    if spec.opensearch.is_some() || spec.overcommit {
+        return None;
+    }
+    let why = if products >= TOO_MANY_FOR_POSTGRES {
+        format!("searches among {} products time out in PostgreSQL", number(products))
+    } else if sizing::tier(&spec.audience) >= Tier::Large {
+        "at this size, searches would compete with checkouts for the catalog database".into()
+    } else {
+        return None;
+    };
+    let (missing, sections) = match spec.kafka {
+        Some(_) => ("a search engine", "`opensearch: {}`"),
+        None => (
+            "a search engine and the event stream",
+            "`opensearch: {}` and `kafka: {}`",
+        ),
+    };
+    Some(format!("the shop needs {missing}: {why}; add {sections} to the spec"))
 }
 
 fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
-    let work = *MEASURED.cpu.get(&part.name)?;
+    let work = demand.cpu(&part.name)?;
     let section = part.component.0.replace("service/", "services.").replace('/', ".");
     let mut way_out = format!("raise spec.{section}.resources.requests.cpu");
     // When more CPU would be of no use.
@@ -94,6 +126,7 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
         needs: work.rest + share,
         has,
         days_left: demand.days_to_grow(share, has - work.rest),
+        full_at: (share > 0.0).then(|| (has - work.rest).max(0.0) / share),
         is_unseen: false,
         formula: format!("{}m at rest{}", number(work.rest), load.unwrap_or_default()),
         why: format!(
@@ -141,11 +174,34 @@ fn volume(shop: &ValidatedShop, database: &Database, demand: &Demand, seen: &Obs
         resource: Resource::Volume,
         needs: demand.stored(name, YEARS) / shards,
         has,
-        days_left: Some(demand.days_to_fill(name, least * shards)),
+        days_left: Some(demand.days_to_fill(name, least * shards)).filter(|it| it.is_finite()),
+        full_at: None,
         is_unseen: free.len() < database.shards.into(),
         formula: format!("{name} after {YEARS} years / {shards}"),
         why: format!("{why} a volume of {}", database.storage.size),
         way_out: format!("raise {}", size_field(&database.component())),
+    }
+}
+
+fn memory(database: &Database, demand: &Demand) -> Need {
+    let Database {
+        name, shards, memory, ..
+    } = database;
+    let (needs, has) = (demand.working_set(name) / f64::from(*shards), memory.0 as f64);
+    Need {
+        part: name.clone(),
+        resource: Resource::Memory,
+        needs,
+        has,
+        days_left: demand.days_to_grow(needs, has),
+        full_at: None,
+        is_unseen: false,
+        formula: format!("{name} working set / {shards}"),
+        why: format!(
+            "a server's working set is estimated at {}, and it has {memory} of memory",
+            bytes(needs)
+        ),
+        way_out: format!("raise the memory in spec.postgres.{name}.resources"),
     }
 }
 
@@ -158,6 +214,7 @@ fn cache(shop: &ValidatedShop, demand: &Demand) -> Need {
         needs,
         has,
         days_left: demand.days_to_grow(needs, has),
+        full_at: None,
         is_unseen: false,
         formula: format!("cached / {}", redis.shards),
         why: format!("a server would cache {} and may use {}", bytes(needs), bytes(has)),
@@ -173,6 +230,7 @@ fn queues(shop: &ValidatedShop, demand: &Demand) -> Need {
         needs,
         has: has.0 as f64,
         days_left: demand.days_to_grow(needs, has.0 as f64),
+        full_at: None,
         is_unseen: false,
         formula: "queued".into(),
         why: format!(
@@ -186,15 +244,16 @@ fn queues(shop: &ValidatedShop, demand: &Demand) -> Need {
 fn stripe(shop: &ValidatedShop, demand: &Demand) -> Option<Need> {
     let written = shop.spec.stripe()?.calls_per_second;
     let has = f64::from(written.unwrap_or(Payment::DEFAULT_CALLS_PER_SECOND));
-    let needs = demand.peak.checkouts * STRIPE_CALLS_PER_ORDER;
+    let needs = demand.payment_calls();
     Some(Need {
         part: "stripe".into(),
         resource: Resource::Calls,
         needs,
         has,
         days_left: demand.days_to_grow(needs, has),
+        full_at: Some(has / needs),
         is_unseen: false,
-        formula: format!("checkouts × {STRIPE_CALLS_PER_ORDER}, for all pods together"),
+        formula: "payment calls, for all pods together".into(),
         why: format!(
             "today's peak needs {} calls per second and {} are allowed",
             number(needs),

@@ -1,6 +1,7 @@
 //! Joins the plans of all components, lets the operations act on the result, and checks it. This layer adds what no
 //! component should have to think of: owners, annotations, digests and network isolation.
 
+mod capacity_estimates;
 mod capacity_needs;
 pub mod check;
 pub mod decide;

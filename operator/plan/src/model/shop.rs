@@ -2,7 +2,7 @@
 //! Builders of objects read nothing but this and what was seen.
 
 use crate::arbiter::{Operation, Stage};
-use crate::capacity::Prices;
+use crate::capacity::{Demand, Prices};
 use crate::datastore::postgres::Database;
 use crate::datastore::{Datastores, gateway};
 use crate::object::ComponentId;
@@ -37,6 +37,8 @@ pub struct ValidatedShop {
     pub is_drilled: bool,
     #[serde(skip)]
     pub prices: Result<Prices, String>,
+    #[serde(skip)]
+    pub demand: Demand,
     /// By which it is carried out.
     pub release: Release,
     /// The operations in progress, except for restarts and password rotation, which only a plan reveals.

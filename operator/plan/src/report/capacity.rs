@@ -41,7 +41,13 @@ pub fn set(Running { shop, plan, .. }: Running, conditions: &mut Conditions) {
         plan.autoscaling
             .iter()
             .filter_map(|it| it.problem.clone())
-            .chain(foreseen),
+            .chain(foreseen)
+            .chain(
+                plan.capacity
+                    .missing_search_engine
+                    .clone()
+                    .map(|why| ("SearchEngineMissing", why)),
+            ),
     );
     problems.dedup();
     if let Some((reason, _)) = problems.first() {

@@ -41,6 +41,7 @@ pub fn run(wanted: &Restore) -> Result<()> {
     }
     let parts = parts(repository, point)?;
     let shards = parts.keys().filter(|it| it.starts_with("orders-")).count();
+    // The operator reads the number from this message, and gives the shop that many shards.
     ensure!(
         parts.len() == wanted.stanzas.len(),
         "the point needs spec.postgres.orders.shards: {shards}"

@@ -4,6 +4,7 @@ use super::fragment::env::{plain, secret};
 use super::fragment::passwords;
 use super::fragment::volume::PodVolumes;
 use super::self_managed::{Engine, Settings};
+use crate::capacity::Demand;
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::Health;
 use crate::names::{self, key::ACCEPTED};
@@ -19,7 +20,7 @@ use shop_api::spec::Subscriber;
 use shop_contract::env;
 use shop_contract::port::{KAFKA, KAFKA_CONTROLLER, KAFKA_REPLICATION, KAFKA_SUBSCRIBERS};
 use shop_contract::service::Uses;
-use shop_contract::stream::{CLICKS, PARTITIONS, TOPICS, Topic, USER};
+use shop_contract::stream::{CLICKS, ORDERS, PARTITIONS, TOPICS, Topic, USER};
 
 pub const NAME: &str = "kafka";
 pub const ENGINE: Engine = Engine {
@@ -42,13 +43,15 @@ const SUBSCRIBERS_FOLDER: &str = "/etc/shop/subscribers";
 const RETENTION_DAYS: u16 = 30;
 /// Of the volume. Kafka deletes whole segments, some minutes late, and has logs of its own.
 const PERCENT_FOR_TOPICS: u64 = 55;
+/// The share of the volume that the topic `shop.orders` may fill.
+pub(crate) const SHARE_OF_ORDERS: f64 = (PERCENT_FOR_TOPICS * ORDERS.percent) as f64 / 10_000.0;
 const DAY_MS: u64 = 86_400_000;
 
 pub struct Kafka(pub Settings);
 
 pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
     let spec = context.spec.kafka.as_ref().filter(|it| it.external.is_none())?;
-    problems.between(
+    let days = problems.between(
         "spec.kafka.retentionDays",
         spec.retention_days,
         RETENTION_DAYS,
@@ -72,7 +75,17 @@ pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Set
             );
         }
     }
-    Some(ENGINE.validate(context, &spec.members, problems))
+    Some(ENGINE.validate(context, &spec.members, volume_for(&context.demand, days), problems))
+}
+
+/// The bytes of a volume on which the topic `shop.orders` keeps its events for so many days.
+pub(crate) fn volume_for(demand: &Demand, days: u16) -> f64 {
+    (demand.streamed_a_day() * f64::from(days) / SHARE_OF_ORDERS).ceil()
+}
+
+pub(crate) fn retention_days(shop: &ValidatedShop) -> u16 {
+    let written = shop.spec.kafka.as_ref().and_then(|it| it.retention_days);
+    written.unwrap_or(RETENTION_DAYS)
 }
 
 /// In which a service finds it.
@@ -168,12 +181,7 @@ fn subscribers(shop: &ValidatedShop) -> impl Iterator<Item = &Subscriber> {
 }
 
 fn topic(shop: &ValidatedShop, topic: Topic, volume: Bytes) -> Value {
-    let days = shop
-        .spec
-        .kafka
-        .as_ref()
-        .and_then(|it| it.retention_days)
-        .unwrap_or(RETENTION_DAYS);
+    let days = retention_days(shop);
     let bytes = volume.0 / 100 * PERCENT_FOR_TOPICS / 100 * topic.percent / PARTITIONS as u64;
     let config = [
         ("retention.ms", u64::from(days) * DAY_MS),

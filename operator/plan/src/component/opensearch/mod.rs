@@ -3,6 +3,7 @@
 use super::fragment::env::plain;
 use super::fragment::volume::PodVolumes;
 use super::self_managed::{Engine, Settings};
+use crate::capacity::Demand;
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::Health;
 use crate::names;
@@ -40,7 +41,12 @@ pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Set
         );
     }
     let is_own = spec.external.is_none();
-    is_own.then(|| ENGINE.validate(context, &spec.members, problems))
+    is_own.then(|| ENGINE.validate(context, &spec.members, volume_for(&context.demand), problems))
+}
+
+/// The bytes of a volume with room for the index, for a second one during a rebuild, and for the merging of segments.
+pub(crate) fn volume_for(demand: &Demand) -> f64 {
+    3.0 * demand.indexed()
 }
 
 /// In which a service finds it.

@@ -7,7 +7,7 @@ use crate::component::storage::{self, ACCESS_KEY, AUTHORITY, external};
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
 use shop_api::backup::Repository;
-use shop_api::spec::ExternalStorage;
+use shop_api::spec::{ExternalStorage, ShopDeploymentSpec};
 use shop_contract::database::CATALOG;
 use std::collections::BTreeMap;
 
@@ -69,6 +69,14 @@ pub fn repositories(shop: &ValidatedShop) -> impl Iterator<Item = (&'static str,
 /// because it starts after the databases.
 pub fn guards_creation(shop: &ValidatedShop) -> bool {
     repositories(shop).any(|(name, _, it)| name == RESTORE || store(shop, it).is_some())
+}
+
+/// Whether `spec.backup` writes to another store than the shop's own.
+pub(super) fn has_external_store(spec: &ShopDeploymentSpec) -> bool {
+    let is_external = spec.storage.as_ref().is_some_and(|it| it.external.is_some());
+    spec.backup
+        .as_ref()
+        .is_some_and(|it| it.repository.store.is_some() || is_external)
 }
 
 pub fn uses_own_store(shop: &ValidatedShop) -> bool {

@@ -1,10 +1,12 @@
-//! The standbys and the memory that a database keeps when the audience is lowered, and the volumes that it keeps when an
-//! expansion is reverted. They are recorded with the accepted spec, so the record and the edit take effect in one write.
+//! The standbys and the memory that a database keeps when the audience is lowered, the volumes that it keeps when an
+//! expansion is reverted, and the shards that it was restored with. They are recorded with the accepted spec, so the record
+//! and the edit take effect in one write.
 //! See docs/decisions/immutable-fields.md.
 
-use super::size::{Size, table};
-use super::{CONTAINER, Database};
-use crate::datastore::postgres::{Floor, Floors};
+use super::size::{Size, memory_for_data, table};
+use super::{CONTAINER, Database, restored_shards};
+use crate::capacity::{Demand, payments_are_in_shards};
+use crate::datastore::postgres::{Floor, Floors, MemoryBasis};
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
 use crate::topology::sizing::tier;
@@ -40,8 +42,13 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
             .filter(|it| it.starts_with(&prefix));
         let volumes = Vec::from_iter(sets.filter_map(|it| shape.volume(it)).map(|it| it.size));
         let sizes = written.map(|it| quantity::bytes(&it[position].storage.size.as_ref()?.0).ok());
-        record_expansion(floors.entry(name.into()).or_default(), sizes, &volumes);
+        let floor = floors.entry(name.into()).or_default();
+        record_expansion(floor, sizes, &volumes);
+        let memory = memory_for_former_data((position, name), &prefix, [&accepted.spec, &shop.spec], shape, seen);
+        floor.memory_bytes = floor.memory_bytes.max(memory.map(|it| it.0));
     }
+    let orders = floors.entry(ORDERS.into()).or_default();
+    orders.restored_shards = restored_shards::reported(shop, seen).or(orders.restored_shards);
     let before = tier(&accepted.spec.audience);
     if before <= tier(&shop.spec.audience) {
         return floors;
@@ -62,6 +69,39 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
             .max(memory.map(|it| it.min(size.compute.memory_limit).0));
     }
     floors
+}
+
+/// The memory that a database has had for the data of the audience `before`, if the audience `now` needs less.
+fn memory_for_former_data(
+    (position, name): (usize, &str),
+    prefix: &str,
+    [before, now]: [&spec::ShopDeploymentSpec; 2],
+    shape: &ImmutableShape,
+    seen: &Observed,
+) -> Option<Bytes> {
+    if before.audience == now.audience {
+        return None;
+    }
+    let sets = shape.stateful_sets.iter();
+    let sets =
+        Vec::from_iter(sets.filter(|(set, it)| set.starts_with(prefix) && it.memory_basis == Some(MemoryBasis::Data)));
+    // During a move, the old servers count.
+    let firsts = Vec::from_iter(sets.iter().map(|(_, it)| it.layout.map_or(0, |it| it.first)));
+    let oldest = firsts.iter().min()?;
+    let shards = u16::try_from(firsts.iter().filter(|it| *it == oldest).count()).ok()?;
+    let [sized, needed] = [before, now].map(|spec| {
+        let demand = Demand::of(&spec.audience).with_payments_in_shards(payments_are_in_shards(spec, shape));
+        let least = table(tier(&spec.audience))[position].compute.memory_limit;
+        memory_for_data(&demand, name, shards, least)
+    });
+    let pods = sets.iter().flat_map(|(set, _)| pod::of_stateful_set(seen, set));
+    let running = pods.filter(|it| pod::node(it).is_some()).filter_map(memory_of).max();
+    // A suspended shop has no pods to ask.
+    let has_volumes = sets
+        .iter()
+        .any(|(_, it)| it.volume.as_ref().is_some_and(|it| !it.claimed));
+    let had = running.or((before.suspend && has_volumes).then_some(sized))?;
+    (sized > needed).then_some(had.min(sized))
 }
 
 /// An edit to the size that some `volumes` have already undoes a move, and expands nothing.
@@ -95,7 +135,7 @@ pub(super) fn raise(floor: Floor, size: &mut Size, written: &spec::Database) -> 
         memory_bytes: floor
             .memory_bytes
             .filter(|it| *it > size.compute.memory_limit.0 && !has_memory),
-        former_volume_bytes: floor.former_volume_bytes,
+        ..floor
     };
     size.replicas = floor.standbys.unwrap_or(size.replicas);
     if let Some(memory) = floor.memory_bytes.map(Bytes) {

@@ -19,6 +19,7 @@ mod pg_settings;
 mod pod;
 mod pooler;
 pub mod records;
+mod restored_shards;
 pub(crate) mod rollout;
 pub(crate) mod sentinel;
 pub(crate) mod settings;

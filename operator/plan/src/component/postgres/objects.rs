@@ -5,7 +5,7 @@ use super::config::{PATRONI_PORT, POSTGRES_PORT};
 use super::{Shard, config, names, pod};
 use crate::component::common_objects::{Backends, port_named};
 use crate::component::workload::{Stateful, stateful_set};
-use crate::names::{KEPT_ANNOTATIONS, LAYOUT_ANNOTATION};
+use crate::names::{KEPT_ANNOTATIONS, LAYOUT_ANNOTATION, MEMORY_BASIS_ANNOTATION};
 use crate::object::{Body, Object};
 use crate::observed::Observed;
 use crate::volume::claim_of;
@@ -51,6 +51,10 @@ pub fn objects(shard: &Shard<'_>, instances: u32, seen: &Observed) -> Vec<Object
         annotations: layout
             .iter()
             .map(|it| (LAYOUT_ANNOTATION.into(), json!(it).to_string()))
+            .chain([(
+                MEMORY_BASIS_ANNOTATION.into(),
+                shard.database.memory_basis.name().into(),
+            )])
             .collect(),
     };
     objects.push(stateful_set(&owner, &wanted, pod::pod(shard), seen));

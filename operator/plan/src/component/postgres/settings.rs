@@ -83,6 +83,7 @@ pub(crate) fn database(
         storage,
         resources,
         memory,
+        memory_basis: size.memory_basis,
         parameters: spec.parameters.clone(),
         slots,
         synchronous: spec.synchronous.unwrap_or(replicas > 0),

@@ -1,12 +1,14 @@
 //! Audience → sizes of the databases; whatever the user writes wins over them.
-//! Sources: one shard did 2,800 orders/s at 8 connections on two slow cores (measured), so shards are chosen for memory and
-//! failure domains rather than for writes; a quarter of each instance's memory is `shared_buffers`.
+//! Shards follow from the stored data and the CPU at the peak, and memory from the working set. See docs/capacity.md.
 
-use crate::capacity::{ONE_THREAD, YEARS};
+use super::backup;
+use crate::capacity::{Demand, ONE_THREAD, TARGET_PERCENT, YEARS};
+use crate::datastore::postgres::MemoryBasis;
 use crate::shop::Bytes;
 use crate::topology::sizing::{Compute, GI, Tier, compute, volume};
-use crate::validation::Context;
+use crate::validation::{Context, Shape};
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Size {
@@ -15,28 +17,83 @@ pub struct Size {
     pub replicas: u16,
     pub storage: Bytes,
     pub compute: Compute,
+    pub memory_basis: MemoryBasis,
     pub max_connections: u32,
     pub poolers: u16,
     pub pooler: Compute,
 }
 
 /// Bytes of data. At 100 MiB/s a standby is cloned from that in six hours.
-const LARGEST_SHARD: f64 = (2048 * GI) as f64;
+pub const LARGEST_SHARD: f64 = (2048 * GI) as f64;
+/// The millicores that the primary of a new shard requests at most, so that it can still be given several times as many.
+const BUSIEST_SHARD: f64 = 8000.0;
+/// The GiB of memory that a database is given. The steps are wide, so that a slightly larger audience restarts nothing, and
+/// the last is what a common node of 256 GiB has left for one pod.
+const MEMORY_STEPS: [u64; 15] = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 128, 192];
+/// The share of its memory in which a server caches data, in `shared_buffers` and in the kernel.
+const CACHE_SHARE: f64 = 0.75;
 /// With one more during a rollout, their full pools fit into `max_connections`: their number never changes a pool.
 const MOST_POOLERS: u64 = 8;
 
 /// Of catalog, orders and payments. `shards` are those of orders, where they are written or exist.
 pub fn sizes(context: &Context, shards: Option<u16>) -> [Size; 3] {
     let [catalog, mut orders, payments] = table(context.tier);
-    let needed = (context.demand.stored(ORDERS, YEARS) / LARGEST_SHARD).ceil() as u16;
-    orders.shards = shards.unwrap_or(needed.clamp(orders.shards, 256)).max(1);
-    [(CATALOG, catalog), (ORDERS, orders), (PAYMENTS, payments)].map(|(name, least)| for_demand(context, name, least))
+    orders.shards = shards
+        .unwrap_or(needed_shards(&context.demand).clamp(orders.shards, 256))
+        .max(1);
+    [(CATALOG, catalog), (ORDERS, orders), (PAYMENTS, payments)]
+        .map(|(name, least)| with_memory(context, name, for_demand(context, name, least)))
+}
+
+fn needed_shards(demand: &Demand) -> u16 {
+    let for_data = demand.stored(ORDERS, YEARS) / LARGEST_SHARD;
+    let millicores = demand.peak.times(demand.cpu(ORDERS).unwrap_or_default());
+    let for_cpu = millicores * 100.0 / f64::from(TARGET_PERCENT) / BUSIEST_SHARD;
+    for_data.max(for_cpu).ceil() as u16
+}
+
+/// The memory with which each of so many shards caches its working set: `least`, if that is enough.
+pub(super) fn memory_for_data(demand: &Demand, name: &str, shards: u16, least: Bytes) -> Bytes {
+    let needed = demand.working_set(name) / f64::from(shards.max(1)) / CACHE_SHARE;
+    let [smaller @ .., largest] = MEMORY_STEPS.map(|it| it * GI);
+    let mut choices = [least.0].into_iter().chain(smaller);
+    Bytes(choices.find(|it| *it as f64 >= needed).unwrap_or(largest))
+}
+
+fn with_memory(context: &Context, name: &str, mut size: Size) -> Size {
+    size.memory_basis = memory_basis(context, name);
+    let memory = memory_for_data(&context.demand, name, size.shards, size.compute.memory_limit);
+    if size.memory_basis == MemoryBasis::Data && memory > size.compute.memory_limit {
+        (size.compute.memory, size.compute.memory_limit) = (memory, memory);
+    }
+    size
+}
+
+/// Only a database that starts empty is sized by its data. An existing one would restart for it, and a restored one might not
+/// fit on the nodes that were enough for its source.
+fn memory_basis(context: &Context, name: &str) -> MemoryBasis {
+    let (shape, prefix) = (context.shape, format!("{}-{name}-", context.shop));
+    // `None` without any, and `Some(None)` if they have no annotation.
+    let recorded = |all: &BTreeMap<String, Shape>| {
+        let own = all.iter().filter(|(set, _)| set.starts_with(&prefix));
+        own.map(|(_, it)| it.memory_basis).max()
+    };
+    let (sets, claims) = (recorded(&shape.stateful_sets), recorded(&shape.claims));
+    let exists = sets.or(claims).is_some();
+    let is_published = shape.mapped_shards.is_some() || context.status.and_then(|it| it.shard_map_generation) > Some(0);
+    // Its backup path may yet turn out to hold a shop that is to be restored.
+    let may_be_restored = !is_published && backup::has_external_store(context.spec);
+    match sets.flatten().or(claims.flatten()) {
+        Some(decided @ (MemoryBasis::Size | MemoryBasis::Data)) => decided,
+        None if exists => MemoryBasis::Size,
+        _ if context.spec.restore_from.is_some() => MemoryBasis::Size,
+        _ if may_be_restored && (exists || shape.is_live) => MemoryBasis::Undecided,
+        _ => MemoryBasis::Data,
+    }
 }
 
 fn for_demand(context: &Context, name: &str, least: Size) -> Size {
-    let audience = &context.spec.audience;
-    let is_assumed = audience.orders_per_day.is_none() && audience.products.is_none();
-    if context.spec.overcommit && is_assumed {
+    if context.is_only_tried_out() {
         return least;
     }
     let stored = context.demand.stored(name, YEARS) / f64::from(least.shards);
@@ -59,13 +116,13 @@ fn for_demand(context: &Context, name: &str, least: Size) -> Size {
 }
 
 pub(super) fn table(tier: Tier) -> [Size; 3] {
-    // Shards of orders; then standbys and GiB of catalog, orders and payments.
+    // The least shards of orders; then standbys and GiB of catalog, orders and payments.
     let (shards, replicas, gi) = match tier {
         Tier::Tiny => (1, [0, 0, 0], [1, 2, 1]),
         Tier::Small => (2, [1, 1, 1], [2, 5, 2]),
         Tier::Medium => (4, [3, 2, 1], [20, 100, 50]),
-        Tier::Large => (16, [4, 2, 2], [80, 400, 200]),
-        Tier::Huge => (64, [8, 2, 2], [160, 800, 400]),
+        Tier::Large => (4, [4, 2, 2], [80, 400, 200]),
+        Tier::Huge => (4, [8, 2, 2], [160, 800, 400]),
     };
     let scale = tier.scale();
     let (instance, pooler) = match tier {
@@ -88,6 +145,7 @@ pub(super) fn table(tier: Tier) -> [Size; 3] {
         replicas: replicas[database],
         storage: Bytes(gi[database] * GI),
         compute: instance,
+        memory_basis: MemoryBasis::Size,
         max_connections,
         poolers,
         pooler,

@@ -2,7 +2,10 @@
 
 mod handover;
 mod manager;
+mod restored_shards;
+mod sizes;
 mod standby;
+pub(super) mod world;
 
 use super::pooler::Upstream;
 use super::{Member, Postgres, Task, View, config, parameters::parameters};

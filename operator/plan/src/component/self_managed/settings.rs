@@ -2,7 +2,7 @@
 
 use super::{Engine, Settings};
 use crate::shop::Bytes;
-use crate::topology::sizing::{GI, Tier, compute};
+use crate::topology::sizing::{GI, Tier, compute, volume};
 use crate::validation::{self, Context, Problems};
 use shop_api::spec::Members;
 
@@ -10,15 +10,17 @@ use shop_api::spec::Members;
 const MOST_HEAP_MIB: u64 = 30 * 1024;
 
 impl Engine {
+    /// `needed`: the bytes of a volume with room for the audience's data.
     pub(in crate::component) fn validate(
         &self,
         context: &Context,
         spec: &Members,
+        needed: f64,
         problems: &mut Problems,
     ) -> Settings {
         let (name, least) = (self.object_name(context.shop), self.least_memory.0 >> 20);
         let field = |field: &str| format!("spec.{}.{field}", self.name);
-        let (sized_nodes, cpu, memory, volume) = match context.tier {
+        let (sized_nodes, cpu, memory, least_gi) = match context.tier {
             Tier::Tiny | Tier::Small => (1, 250, least, 2),
             tier => (3, 500 * tier.scale(), 2 * least * tier.scale(), 50 * tier.scale()),
         };
@@ -54,10 +56,11 @@ impl Engine {
                 format!("must be at least {}", self.least_memory),
             );
         }
+        let needed = if context.is_only_tried_out() { 0.0 } else { needed };
         let storage = validation::compute::storage(
             &field("storage"),
             &spec.storage,
-            Bytes(volume * GI),
+            Bytes(least_gi * GI).max(volume(needed as u64)),
             context.shape.volume(&name),
             problems,
         );
@@ -69,6 +72,7 @@ impl Engine {
             nodes,
             storage,
             resources,
+            memory: limit,
             heap_mib: ((limit.0 >> 20) * 2 / 5).min(MOST_HEAP_MIB),
         }
     }

@@ -1,6 +1,5 @@
 //! A price list, and what a month of a shop's requests costs by it.
 
-use super::demand::Demand;
 use super::part::Part;
 use crate::shop::ValidatedShop;
 use crate::topology::sizing::GI;
@@ -123,7 +122,7 @@ impl Prices {
         if shop.gateway.service_type == GatewayServiceType::LoadBalancer {
             items.insert("load balancer".into(), HOURS * self.load_balancer_hour);
         }
-        let sent = hours * Demand::of(&shop.spec.audience).sent_an_hour() / gi;
+        let sent = hours * shop.demand.sent_an_hour() / gi;
         items.insert("egress".into(), sent * self.egress);
         items.retain(|_, amount| *amount > 0.0);
         let total = items.values().fold(0.0, |sum, amount| sum + amount);

@@ -1,63 +1,72 @@
 //! Audience → what customers ask of the shop in a second, and what they leave behind in a year.
 
 use super::measured::{self, MEASURED, Work};
-use super::print::{bytes, number};
-use crate::topology::sizing::tier;
-use serde::Serialize;
-use shop_api::spec::{Audience, Count};
-use shop_contract::database::{self, CATALOG};
+use crate::validation::ImmutableShape;
+use shop_api::spec::{Audience, Count, ShopDeploymentSpec};
+use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use shop_contract::event::{
     ORDER_CONFIRMED, ORDER_PLACED, PAYMENT_AUTHORIZED, PAYMENT_CAPTURED, QUEUES, STOCK_CLAIMED,
 };
 
-const DAY: f64 = 86_400.0;
+pub(super) const DAY: f64 = 86_400.0;
 pub const DAYS_A_YEAR: f64 = 365.0;
 
 // Of the reference design, see docs/capacity.md.
-const PEAK_REQUESTS_PER_USER: f64 = 0.0007;
-const PEAK_TO_MEAN_ORDERS: f64 = 10.0;
+pub(super) const PEAK_REQUESTS_PER_USER: f64 = 0.0007;
+pub(super) const PEAK_TO_MEAN_ORDERS: f64 = 10.0;
 
 // Assumed.
-const PEAK_TO_MEAN: f64 = 3.0;
-const ORDERS_PER_USER: f64 = 0.03;
-const LOGINS_PER_USER: f64 = 0.1;
-const PRODUCTS_PER_USER: f64 = 0.1;
-const STORED_PRODUCT: f64 = 8192.0;
-const CACHED_PRODUCT: f64 = 2048.0;
-const QUEUED_EVENT: f64 = 1024.0;
+pub(super) const PEAK_TO_MEAN: f64 = 3.0;
+pub(super) const ORDERS_PER_USER: f64 = 0.03;
+pub(super) const LOGINS_PER_USER: f64 = 0.1;
+pub(super) const PRODUCTS_PER_USER: f64 = 0.1;
+pub(super) const STORED_PRODUCT: f64 = 8192.0;
+pub(super) const CACHED_PRODUCT: f64 = 2048.0;
+pub(super) const QUEUED_EVENT: f64 = 1024.0;
+/// All events of an order in the topic `shop.orders`.
+pub(super) const STREAMED_ORDER: f64 = 1024.0;
+pub(super) const INDEXED_PRODUCT: f64 = 2048.0;
+/// The working set has the primary keys of every product and its stock, the rows of some products, the account, session and
+/// cart of every daily user, and the orders of the last days.
+pub(super) const PRODUCT_KEYS: f64 = 64.0;
+pub(super) const POPULAR_PRODUCTS: f64 = 0.01;
+pub(super) const ACTIVE_USER: f64 = 2048.0;
+pub(super) const ACTIVE_DAYS: f64 = 3.0;
+
+/// An order's PaymentIntent is created, confirmed and captured.
+pub(super) const PAYMENT_CALLS_PER_ORDER: f64 = 3.0;
 
 /// For how long `product` keeps an entry in Redis.
-const CACHED_SECONDS: f64 = 300.0;
+pub(super) const CACHED_SECONDS: f64 = 300.0;
 /// For how long all workers may be away at the peak.
-const QUEUED_SECONDS: f64 = 3600.0;
+pub(super) const QUEUED_SECONDS: f64 = 3600.0;
 /// Percent of its request that a pod is meant to use at the peak.
 pub const TARGET_PERCENT: u16 = 70;
 /// A volume is half full after so many years; the rest is for WAL, vacuum and rebuilt indexes.
 pub const YEARS: f64 = 2.0;
 
 /// A second's.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Load {
     pub requests: f64,
     pub checkouts: f64,
     pub logins: f64,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Demand {
     pub peak: Load,
     pub mean: Load,
-    products: f64,
+    pub products: f64,
+    users: f64,
+    payments_in_shards: bool,
     /// The natural logarithm of a year's factor.
     growth: f64,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Figure {
-    pub name: String,
-    pub value: String,
-    /// With its source.
-    pub formula: String,
+/// Whether the shards of `orders` store the payments, which leaves only the small tables of reconciliation in `payments`.
+pub fn payments_are_in_shards(_spec: &ShopDeploymentSpec, _shape: &ImmutableShape) -> bool {
+    false
 }
 
 impl Load {
@@ -90,14 +99,55 @@ impl Demand {
                 logins: mean.logins * PEAK_TO_MEAN,
             },
             mean,
+            users,
+            payments_in_shards: false,
             products: or(audience.products, PRODUCTS_PER_USER),
             growth: (f64::from(audience.growth_percent_per_year.unwrap_or_default()) / 100.0).ln_1p(),
         }
     }
 
+    pub fn with_payments_in_shards(self, payments_in_shards: bool) -> Self {
+        Self {
+            payments_in_shards,
+            ..self
+        }
+    }
+
+    /// The work of a part in the layout of this shop. It was measured with the payments in a database of their own.
+    fn placed(&self, part: &str, measured: impl Fn(&str) -> Option<Work>) -> Option<Work> {
+        let own = measured(part)?;
+        if !self.payments_in_shards {
+            return Some(own);
+        }
+        Some(match part.strip_prefix(ORDERS) {
+            Some(suffix) => own.and(measured(&format!("{PAYMENTS}{suffix}")).unwrap_or_default()),
+            None if part.starts_with(PAYMENTS) => own.at_rest(),
+            None => own,
+        })
+    }
+
+    /// In milliseconds. `None`: the part was not measured.
+    pub fn cpu(&self, part: &str) -> Option<Work> {
+        self.placed(part, |it| MEASURED.cpu.get(it).copied())
+    }
+
+    pub fn transactions(&self, database: &str) -> Work {
+        let placed = self.placed(database, |it| MEASURED.transactions.get(it).copied());
+        placed.unwrap_or_default()
+    }
+
+    pub fn bytes_per_order(&self, database: &str) -> f64 {
+        let measured = &MEASURED.bytes_per_order;
+        match database {
+            ORDERS if self.payments_in_shards => measured[ORDERS] + measured[PAYMENTS],
+            PAYMENTS if self.payments_in_shards => 0.0,
+            _ => measured[database],
+        }
+    }
+
     /// The millicores that each of so many pods should request, in steps: a slightly larger audience should restart nothing.
     pub fn request(&self, part: &str, pods: u16) -> u64 {
-        let work = measured::cpu(part);
+        let work = self.cpu(part).unwrap_or_default();
         let used = work.rest + self.peak.times(work) / f64::from(pods.max(1));
         let exact = (used * 100.0 / f64::from(TARGET_PERCENT)).ceil().min(1e9) as u64;
         let steps = [50, 100, 250, 500].into_iter().find(|step| exact <= *step);
@@ -120,7 +170,17 @@ impl Demand {
     }
 
     pub fn stored_a_day(&self, database: &str) -> f64 {
-        self.mean.checkouts * DAY * MEASURED.bytes_per_order[database]
+        self.mean.checkouts * DAY * self.bytes_per_order(database)
+    }
+
+    /// The bytes of all shards of a database that are read so often that they should be in memory.
+    pub fn working_set(&self, database: &str) -> f64 {
+        let besides_orders = match database {
+            CATALOG => self.products * (PRODUCT_KEYS + POPULAR_PRODUCTS * STORED_PRODUCT),
+            ORDERS => self.users * ACTIVE_USER,
+            _ => 0.0,
+        };
+        besides_orders + self.stored_a_day(database) * ACTIVE_DAYS
     }
 
     pub fn days_to_fill(&self, database: &str, bytes: f64) -> f64 {
@@ -153,6 +213,21 @@ impl Demand {
         self.peak.checkouts * deliveries() * QUEUED_SECONDS * QUEUED_EVENT
     }
 
+    /// Bytes in the topic `shop.orders`.
+    pub fn streamed_a_day(&self) -> f64 {
+        self.mean.checkouts * DAY * STREAMED_ORDER
+    }
+
+    /// Bytes in one copy of the search index.
+    pub fn indexed(&self) -> f64 {
+        self.products * INDEXED_PRODUCT
+    }
+
+    /// Calls per second to the payment provider at the peak.
+    pub fn payment_calls(&self) -> f64 {
+        self.peak.checkouts * PAYMENT_CALLS_PER_ORDER
+    }
+
     /// Bytes to customers.
     pub fn sent_an_hour(&self) -> f64 {
         (self.mean.requests + self.mean.checkouts) * 3600.0 * MEASURED.bytes_per_answer
@@ -160,7 +235,7 @@ impl Demand {
 }
 
 /// Of one order's events.
-fn deliveries() -> f64 {
+pub(super) fn deliveries() -> f64 {
     let events = [
         ORDER_PLACED,
         PAYMENT_AUTHORIZED,
@@ -170,75 +245,4 @@ fn deliveries() -> f64 {
     ];
     let bindings = QUEUES.iter().flat_map(|queue| queue.routing_keys);
     bindings.filter(|key| events.contains(key)).count() as f64
-}
-
-pub fn figures(audience: &Audience) -> Vec<Figure> {
-    let demand @ Demand {
-        peak, mean, products, ..
-    } = Demand::of(audience);
-    let mut all = Vec::new();
-    let mut add = |name: &str, value, formula| {
-        all.push(Figure {
-            name: name.into(),
-            value,
-            formula,
-        })
-    };
-    let per_user = |written: Option<Count>, factor: f64, source: &str| {
-        written.map_or(format!("users × {factor} ({source})"), |_| "written".into())
-    };
-    let users = audience.daily_active_users;
-    let source = users.map_or("default", |_| "written").to_owned();
-    add(
-        "users a day",
-        number(users.unwrap_or(Audience::DEFAULT_USERS).0 as f64),
-        source,
-    );
-    let formula = per_user(audience.orders_per_day, ORDERS_PER_USER, "assumed");
-    add("orders a day", number(mean.checkouts * DAY), formula);
-    let formula = "the most of users, orders and 100 × a written peak: up to 10k, 100k, 1M, 10M, above (design)".into();
-    add("size", tier(audience).name(), formula);
-    let formula = per_user(audience.products, PRODUCTS_PER_USER, "assumed");
-    add("products", number(products), formula);
-    let formula = per_user(audience.peak_requests_per_second, PEAK_REQUESTS_PER_USER, "design");
-    add("requests/s, peak", number(peak.requests), formula);
-    let formula = format!("peak / {PEAK_TO_MEAN} (assumed)");
-    add("requests/s, mean", number(mean.requests), formula);
-    let formula = format!("orders / 86,400 × {PEAK_TO_MEAN_ORDERS} (design)");
-    add("checkouts/s, peak", number(peak.checkouts), formula);
-    let formula = format!("users × {LOGINS_PER_USER} / 86,400 × {PEAK_TO_MEAN} (assumed)");
-    add("log-ins/s, peak", number(peak.logins), formula);
-    let formula = format!("checkouts × {} (the queues' bindings)", deliveries());
-    add("events/s, peak", number(peak.checkouts * deliveries()), formula);
-    for (name, work) in &MEASURED.transactions {
-        let formula = format!("requests × {} + checkouts × {} (bench)", work.request, work.checkout);
-        add(&format!("transactions/s, {name}"), number(peak.times(*work)), formula);
-    }
-    let formula = format!(
-        "mean requests and checkouts × {} (bench)",
-        bytes(MEASURED.bytes_per_answer)
-    );
-    add("sent a day", bytes(demand.sent_an_hour() * 24.0), formula);
-    let formula = format!(
-        "min(products, requests × {CACHED_SECONDS} s) × {} (assumed)",
-        bytes(CACHED_PRODUCT)
-    );
-    add("cached", bytes(demand.cached()), formula);
-    let formula = format!(
-        "events × {QUEUED_SECONDS} s without workers × {} (assumed)",
-        bytes(QUEUED_EVENT)
-    );
-    add("queued", bytes(demand.queued()), formula);
-    for name in database::ALL {
-        let mut formula = format!("orders × {} (bench)", bytes(MEASURED.bytes_per_order[name]));
-        formula.extend(
-            audience
-                .growth_percent_per_year
-                .map(|percent| format!(", {percent} % more a year")),
-        );
-        formula.extend((name == CATALOG).then(|| format!(" + products × {} (assumed)", bytes(STORED_PRODUCT))));
-        let by_year = [1.0, 2.0, 3.0].map(|years| bytes(demand.stored(name, years)));
-        add(&format!("{name} after 1, 2, 3 years"), by_year.join(", "), formula);
-    }
-    all
 }

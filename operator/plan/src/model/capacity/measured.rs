@@ -32,6 +32,25 @@ pub struct Work {
     pub login: f64,
 }
 
+impl Work {
+    /// With the load of `other`, but not its idle usage.
+    pub fn and(self, other: Self) -> Self {
+        Self {
+            rest: self.rest,
+            request: self.request + other.request,
+            checkout: self.checkout + other.checkout,
+            login: self.login + other.login,
+        }
+    }
+
+    pub fn at_rest(self) -> Self {
+        Self {
+            rest: self.rest,
+            ..Self::default()
+        }
+    }
+}
+
 /// None at all of a part that was not measured, such as a custom service.
 pub fn cpu(part: &str) -> Work {
     MEASURED.cpu.get(part).copied().unwrap_or_default()

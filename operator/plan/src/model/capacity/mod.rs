@@ -4,6 +4,7 @@
 
 mod cost;
 mod demand;
+mod figures;
 mod measured;
 mod need;
 pub(crate) mod part;
@@ -12,10 +13,10 @@ pub(crate) mod print;
 mod tests;
 
 pub use cost::{Cost, Prices};
-pub(crate) use demand::figures;
-pub use demand::{Demand, Figure, TARGET_PERCENT, YEARS};
+pub use demand::{Demand, TARGET_PERCENT, YEARS, payments_are_in_shards};
+pub use figures::Figure;
+pub(crate) use figures::figures;
 pub use measured::BROKER_NODES;
-pub(crate) use measured::MEASURED;
 pub use need::{Need, ONE_THREAD, Resource};
 pub use part::Part;
 
@@ -29,6 +30,12 @@ pub struct Capacity {
     pub demand: Vec<Figure>,
     pub parts: Vec<Part>,
     pub needs: Vec<Need>,
+    /// Why the shop needs a search engine, if it has none.
+    pub missing_search_engine: Option<String>,
+    /// Rest on assumptions about disks and data. Unlike `needs`, they reach neither a condition nor a metric.
+    pub estimates: Vec<Figure>,
+    /// Where an estimate exceeds a guideline.
+    pub advice: Vec<String>,
     pub connections: Vec<Budget>,
     pub cost: Option<Cost>,
     /// Why there is none.
@@ -37,6 +44,18 @@ pub struct Capacity {
 
 impl Capacity {
     pub fn warnings(&self) -> Vec<String> {
-        self.needs.iter().filter_map(Need::warning).collect()
+        let short = self.needs.iter().filter_map(Need::warning);
+        short.chain(self.missing_search_engine.clone()).collect()
+    }
+
+    /// The needs that limit the load, each with the multiple of the peak at which it is full, the first one first.
+    pub fn bottlenecks(&self) -> Vec<(&Need, f64)> {
+        // Without reserved CPU, the first bottleneck is on the nodes, about which the model knows nothing.
+        if self.needs.iter().all(|it| it.resource != Resource::Cpu) {
+            return Vec::new();
+        }
+        let mut all = Vec::from_iter(self.needs.iter().filter_map(|it| Some((it, it.full_at?))));
+        all.sort_by(|a, b| a.1.total_cmp(&b.1));
+        all
     }
 }

@@ -25,6 +25,8 @@ pub struct Need {
     pub has: f64,
     /// Until it is too small; `None`: never.
     pub days_left: Option<f64>,
+    /// The multiple of the audience's peak that uses it up; `None`: it does not limit the load.
+    pub full_at: Option<f64>,
     /// The free space of a volume is unknown, so it counts as one without orders.
     #[serde(skip)]
     pub is_unseen: bool,

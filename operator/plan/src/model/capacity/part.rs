@@ -1,6 +1,5 @@
 //! What a plan's workloads request, added up by part. It is read from their objects, so nothing that runs can be forgotten.
 
-use super::Demand;
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
 use crate::shop::{Replicas, ValidatedShop};
@@ -99,7 +98,7 @@ fn of(shop: &ValidatedShop, object: &Object, seen: &Observed) -> Option<Part> {
     let scaled = shop.scaled(label);
     let [min_pods, pods, max_pods] = match scaled.as_ref().map(|it| it.replicas) {
         Some(Replicas::Auto(it)) => {
-            let needed = Demand::of(&shop.spec.audience).mean.pods(label, it.millicores);
+            let needed = shop.demand.mean.pods(label, it.millicores);
             [it.min, needed.clamp(it.min, it.max), it.max]
         }
         Some(other) => [other.min(), other.min(), other.max()],

@@ -1,6 +1,6 @@
 //! A shop's capacity in words and tables.
 
-use super::{Capacity, Cost, Need, Part, Resource};
+use super::{Capacity, Cost, Figure, Need, Part, Resource};
 use crate::shop::Bytes;
 use std::fmt::{Display, Formatter, Result};
 
@@ -24,6 +24,17 @@ pub fn bytes(value: f64) -> String {
     let power = (value.max(1.0).log2() as i32 / 10).min(5);
     let unit = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"][power as usize];
     format!("{} {unit}", number(value / 1024_f64.powi(power)))
+}
+
+/// `40 s`, `12 min`, `5.8 h`, `8 days`
+pub fn duration(seconds: f64) -> String {
+    let (length, unit) = match seconds {
+        ..120.0 => (1.0, "s"),
+        120.0..7200.0 => (60.0, "min"),
+        7200.0..172_800.0 => (3600.0, "h"),
+        _ => (86_400.0, "days"),
+    };
+    format!("{} {unit}", number(seconds / length))
 }
 
 pub fn money(amount: f64) -> String {
@@ -136,8 +147,8 @@ fn row(need: &Need) -> [String; 5] {
 /// The tables.
 impl Display for Capacity {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        let figures = self.demand.iter().cloned().map(|it| [it.name, it.value, it.formula]);
-        table(f, ["DEMAND", "", "FORMULA (SOURCE)"], figures)?;
+        let cells = |it: &Figure| [it.name.clone(), it.value.clone(), it.formula.clone()];
+        table(f, ["DEMAND", "", "FORMULA (SOURCE)"], self.demand.iter().map(cells))?;
         let parts = self.parts.iter().map(|part| {
             let [pods, cpu, memory, volume] = part.cells();
             [part.name.clone(), pods, cpu, memory, volume]
@@ -145,6 +156,29 @@ impl Display for Capacity {
         table(f, ["PART", "PODS", "CPU", "MEMORY", "VOLUME"], parts)?;
         let heading = ["ONE POD'S", "NEED", "HAS", "TOO SMALL", "FORMULA (CPU: BENCH)"];
         table(f, heading, self.needs.iter().map(row))?;
+        table(
+            f,
+            ["ESTIMATE", "", "FORMULA (SOURCE)"],
+            self.estimates.iter().map(cells),
+        )?;
+        let bottlenecks = self.bottlenecks();
+        if !bottlenecks.is_empty() {
+            let rows = ["first", "second", "third"].into_iter().zip(bottlenecks);
+            let rows = rows.map(|(rank, (need, multiple))| {
+                let name = format!("{} {}", need.part, need.resource.name());
+                [
+                    rank.into(),
+                    name,
+                    format!("{multiple:.2} × the peak"),
+                    need.way_out.clone(),
+                ]
+            });
+            table(
+                f,
+                ["BOTTLENECK", "", "FULL AT", "REMEDY (DISKS ARE NOT COMPARED)"],
+                rows,
+            )?;
+        }
         let Some(cost) = &self.cost else { return Ok(()) };
         let items = cost
             .items

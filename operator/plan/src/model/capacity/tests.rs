@@ -12,7 +12,7 @@ use crate::{Seen, plan};
 use proptest::prelude::*;
 use shop_api::ShopDeployment;
 
-const DESIGN: &str = "audience: {dailyActiveUsers: 10M, ordersPerDay: 5M, products: 500M}";
+const DESIGN: &str = "{audience: {dailyActiveUsers: 10M, ordersPerDay: 5M, products: 500M}, kafka: {}, opensearch: {}}";
 const PRICES: &str = "{name: Ours, date: 2026-01-01, currency: EUR, cpuCoreHour: 1, memoryGiBHour: 2, volumeGiBMonth: 3, loadBalancerHour: 4, egressGiB: 0}";
 
 fn of(shop: &ValidatedShop) -> Capacity {
@@ -39,7 +39,8 @@ proptest! {
     #[test]
     fn up_to_the_design_an_audience_alone_gives_enough(users in 3.0..7.0, orders in 0.01..0.5, products in 1.0..8.7) {
         let [users, products] = [users, products].map(|power| 10_f64.powf(power));
-        let spec = format!("audience: {{dailyActiveUsers: {users:.0}, ordersPerDay: {:.0}, products: {products:.0}}}", users * orders);
+        let audience = format!("{{dailyActiveUsers: {users:.0}, ordersPerDay: {:.0}, products: {products:.0}}}", users * orders);
+        let spec = format!("{{audience: {audience}, kafka: {{}}, opensearch: {{}}}}");
         prop_assert_eq!(of(&shop_of(&spec)).warnings(), [""; 0]);
     }
 }
@@ -110,6 +111,134 @@ fn the_peak_needs_three_calls_to_stripe_for_each_order() {
     for enough in ["provider: stripe, callsPerSecond: 151", "provider: test"] {
         assert_eq!(capacity(enough).warnings(), [""; 0]);
     }
+}
+
+#[test]
+fn the_first_bottleneck_is_what_the_smallest_multiple_of_the_peak_fills() {
+    let first = |more: &str| {
+        let capacity = of(&shop_of(&format!(
+            "audience: {{dailyActiveUsers: 1M, ordersPerDay: 432k}}\n{more}"
+        )));
+        let (need, multiple) = capacity.bottlenecks()[0];
+        format!("{} {} {multiple:.1}", need.part, need.resource.name())
+    };
+    assert_eq!(
+        first("payment: {provider: stripe, callsPerSecond: 165}"),
+        "stripe calls 1.1"
+    );
+    // 50 checkouts a second take 293m, besides 11m at rest.
+    assert_eq!(
+        first("postgres: {payments: {resources: {requests: {cpu: 158m}}}}"),
+        "payments cpu 0.5"
+    );
+    let tiny = shop_of("{audience: {dailyActiveUsers: 10k}, payment: {provider: stripe}}");
+    assert!(!of(&tiny).to_string().contains("BOTTLENECK"));
+}
+
+#[test]
+fn a_large_shop_or_catalogue_without_a_search_engine_is_not_sufficient() {
+    let condition = |spec: &str| {
+        let (shop, seen) = (&shop_of(spec), empty_world());
+        let running = crate::report::Running {
+            shop,
+            plan: &plan(shop, &seen).unwrap(),
+            trouble: None,
+            refusal: None,
+        };
+        let outcome = crate::report::Outcome {
+            refused: None,
+            running: Some(running),
+        };
+        let status = crate::report(&deployment(spec), outcome, &seen, inputs().now);
+        let found = status.condition(shop_api::condition::CAPACITY_SUFFICIENT).unwrap();
+        format!("{} {}: {}", found.status, found.reason, found.message)
+    };
+    for (spec, end) in [
+        (
+            "audience: {dailyActiveUsers: 2M}",
+            "add `opensearch: {}` and `kafka: {}` to the spec",
+        ),
+        (
+            "{audience: {products: 10M}, kafka: {}}",
+            "add `opensearch: {}` to the spec",
+        ),
+    ] {
+        let told = condition(spec);
+        assert!(
+            told.starts_with("False SearchEngineMissing") && told.ends_with(end),
+            "{told}"
+        );
+    }
+    for spec in ["audience: {dailyActiveUsers: 1M}", "kafka: {}", DESIGN] {
+        assert_eq!(condition(spec), "True EnoughForThreeMonths: ", "{spec}");
+    }
+}
+
+#[test]
+fn guidelines_are_advice_and_no_need() {
+    let plain = of(&shop_of("{kafka: {}, opensearch: {}}"));
+    assert_eq!(plain.advice, [""; 0]);
+    for (spec, advice) in [
+        (
+            "{audience: {ordersPerDay: 100k}, kafka: {storage: {size: 2Gi}}}",
+            "for an estimated 4 days instead of 30 days; raise spec.kafka.storage.size to 15Gi",
+        ),
+        (
+            "{audience: {dailyActiveUsers: 10M, ordersPerDay: 5M}, kafka: {retentionDays: 3650}, opensearch: {}}",
+            "three nodes are not enough, because each holds a full copy: lower spec.kafka.retentionDays",
+        ),
+        (
+            "{audience: {products: 1M}, kafka: {}, opensearch: {storage: {size: 2Gi}}}",
+            "takes an estimated 1.9 GiB; raise spec.opensearch.storage.size to 6Gi",
+        ),
+        (
+            "{audience: {products: 1200M}, kafka: {}, opensearch: {}}",
+            "three nodes are not enough, because each holds a full copy: use spec.opensearch.external",
+        ),
+        (DESIGN, "raise the memory in spec.opensearch.resources to 32Gi"),
+        (
+            DESIGN,
+            "catalog holds 7.1 TiB after 2 years, so a new standby takes an estimated 21 h and a restore 10 h",
+        ),
+    ] {
+        let capacity = of(&shop_of(spec));
+        assert!(
+            capacity.advice.iter().any(|it| it.contains(advice)),
+            "{:?}",
+            capacity.advice
+        );
+        assert_eq!(capacity.warnings(), [""; 0]);
+        // The metric has the ratio of every need.
+        assert!(capacity.needs.iter().all(|it| it.needs <= it.has), "{spec}");
+    }
+}
+
+#[test]
+fn payments_in_the_shards_move_their_load_there_and_lose_none() {
+    let mut shop = shop_of(DESIGN);
+    let [apart, together] = [false, true].map(|it| shop.demand.with_payments_in_shards(it));
+    let amounts: [fn(&Demand, &str) -> f64; 5] = [
+        |it, name| it.stored(name, YEARS),
+        |it, name| it.working_set(name),
+        |it, name| it.peak.times(it.transactions(name)),
+        |it, name| it.peak.times(it.cpu(name).unwrap()),
+        |it, name| it.peak.times(it.cpu(&format!("{name}-pooler")).unwrap()),
+    ];
+    for amount in amounts {
+        let both = amount(&apart, "orders") + amount(&apart, "payments");
+        assert_eq!(number(amount(&together, "orders")), number(both));
+        assert_eq!(amount(&together, "payments"), 0.0);
+        assert_eq!(amount(&together, "catalog"), amount(&apart, "catalog"));
+    }
+    shop.demand = together;
+    let capacity = of(&shop);
+    assert!(
+        capacity
+            .needs
+            .iter()
+            .all(|it| it.part != "payments" || it.days_left.is_none())
+    );
+    assert!(!capacity.to_string().contains("NaN"), "{capacity}");
 }
 
 #[test]

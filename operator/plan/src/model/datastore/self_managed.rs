@@ -1,6 +1,6 @@
 //! The settings and reports of the engines whose members form their cluster themselves.
 
-use crate::shop::Storage;
+use crate::shop::{Bytes, Storage};
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -11,6 +11,9 @@ pub struct Settings {
     pub nodes: u16,
     pub storage: Storage,
     pub resources: ResourceRequirements,
+    /// The memory limit of a node.
+    #[serde(skip)]
+    pub memory: Bytes,
     pub heap_mib: u64,
 }
 

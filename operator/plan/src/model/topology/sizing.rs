@@ -154,9 +154,12 @@ impl Tier {
     }
 }
 
-/// Whole GiB, at most 16 TiB: what common volumes offer.
+/// What common volumes offer.
+pub const LARGEST_VOLUME: Bytes = Bytes(16 * 1024 * GI);
+
+/// Whole GiB, up to the largest volume.
 pub fn volume(bytes: u64) -> Bytes {
-    Bytes(bytes.div_ceil(GI).clamp(1, 16 * 1024) * GI)
+    Bytes(bytes.div_ceil(GI).clamp(1, LARGEST_VOLUME.0 / GI) * GI)
 }
 
 pub fn compute(cpu: u64, memory_mi: u64, limit_mi: u64) -> Compute {

@@ -65,6 +65,12 @@ impl Context<'_> {
         }
     }
 
+    /// Whether it is overcommitted and names no amount of data. Its volumes then have the least size.
+    pub fn is_only_tried_out(&self) -> bool {
+        let audience = &self.spec.audience;
+        self.spec.overcommit && audience.orders_per_day.is_none() && audience.products.is_none()
+    }
+
     /// The image the user wrote, else the one the operator was installed with.
     pub fn image(&self, written: Option<&String>, name: &str) -> String {
         written.cloned().unwrap_or_else(|| self.inputs.images.of(name))

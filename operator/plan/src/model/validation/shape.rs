@@ -6,8 +6,8 @@
 
 use crate::certificates;
 use crate::datastore::View;
-use crate::datastore::postgres::Floors;
 use crate::datastore::postgres::moves::Journal;
+use crate::datastore::postgres::{Floors, MemoryBasis};
 use crate::observed::{Observed, Seen};
 use crate::shop::Bytes;
 use crate::volume::CLAIM;
@@ -35,6 +35,8 @@ pub struct ImmutableShape {
     pub free_percent: BTreeMap<String, u64>,
     /// The datastores were asked.
     pub is_asked: bool,
+    /// It was read from a cluster, and not made up for an offline plan.
+    pub is_live: bool,
     /// The databases that must restart before they move. The caller fills this in.
     pub restarting: BTreeSet<String>,
     /// What the databases keep from a larger audience. The caller fills this in.
@@ -47,6 +49,7 @@ pub struct Shape {
     pub shards: Option<u16>,
     pub replicas: Option<u16>,
     pub volume: Option<Volume>,
+    pub memory_basis: Option<MemoryBasis>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -95,6 +98,7 @@ impl ImmutableShape {
             free_percent: views.clone().filter_map(free_percent).collect(),
             bytes: views.map(|(set, view)| (set.clone(), bytes(view))).collect(),
             is_asked: seen.datastores.known().is_some(),
+            is_live: !seen.is_offline(),
             is_encrypted: certificates::are_in_use(seen),
             mapped_shards: mapped.and_then(|map| u16::try_from(map.shards.len()).ok()),
             ..Self::default()
@@ -128,11 +132,13 @@ impl Shape {
             shards: annotation(&set.metadata, names::SHARDS_ANNOTATION),
             replicas: annotation(&set.metadata, names::REPLICAS_ANNOTATION),
             volume,
+            memory_basis: memory_basis(&set.metadata),
         }
     }
 
     fn add(&mut self, claim: &PersistentVolumeClaim, ordinal: u32) {
         self.layout = self.layout.or(annotation(&claim.metadata, names::LAYOUT_ANNOTATION));
+        self.memory_basis = self.memory_basis.max(memory_basis(&claim.metadata));
         let annotated = annotation(&claim.metadata, names::SHARDS_ANNOTATION);
         self.shards = self.shards.max(annotated);
         self.replicas = self.replicas.max(u16::try_from(ordinal.saturating_add(1)).ok());
@@ -160,6 +166,10 @@ fn name(meta: &ObjectMeta) -> &str {
 
 fn annotation<T: serde::de::DeserializeOwned>(meta: &ObjectMeta, key: &str) -> Option<T> {
     serde_json::from_str(meta.annotations.as_ref()?.get(key)?).ok()
+}
+
+fn memory_basis(meta: &ObjectMeta) -> Option<MemoryBasis> {
+    MemoryBasis::named(meta.annotations.as_ref()?.get(names::MEMORY_BASIS_ANNOTATION)?)
 }
 
 /// `data-demo-orders-1-0` → StatefulSet `demo-orders-1`, ordinal 0.

@@ -58,15 +58,9 @@ pub(crate) fn databases(context: &Context, problems: &mut Problems) -> Vec<Datab
             sizes(context, shards)[position],
         );
         wish.resolve((new.shards, new.storage), problems, |layout, storage, problems| {
-            settings::database(
-                context,
-                name,
-                spec,
-                layout,
-                storage,
-                sizes(context, Some(layout.shards))[position],
-                problems,
-            )
+            let size = sizes(context, Some(layout.shards))[position];
+            let storage = wish.for_restored_shards(layout, storage, size.storage);
+            settings::database(context, name, spec, layout, storage, size, problems)
         })
     }));
     sentinel::validate(&context.spec.policies.failover, &mut databases, problems);
@@ -341,6 +335,8 @@ impl Wish<'_> {
         };
         let (sets, mut claims) = (own(&shape.stateful_sets), own(&shape.claims));
         claims.retain(|(_, layout)| layout.is_none_or(|it| !ignored.contains(&it)));
+        // The first claims of a restored shop may be from before it was given all of its shards.
+        claims.sort_by_key(|(_, layout)| layout.map(|it| it.shards));
         let told = claims.iter().chain(&sets).filter_map(|(_, layout)| *layout);
         let ordered = shape.moves.get(self.name).filter(|it| !it.has_ended());
         let all = told.chain(ordered.into_iter().flat_map(|it| [it.order.from, it.order.to]));
@@ -357,6 +353,24 @@ impl Wish<'_> {
             let room = layouts.keys().next().copied().unwrap_or(u16::MAX);
             layouts.entry(0).or_insert(Layout::original(shards.min(room)));
         }
+        if let (Some(original), Some(shards)) = (layouts.get_mut(&0), self.restored_shards()) {
+            original.shards = shards;
+        }
         layouts.into_values().collect()
+    }
+
+    fn restored_shards(&self) -> Option<u16> {
+        self.context.shape.floors.get(self.name)?.restored_shards
+    }
+
+    /// Shards that are added for a restore get volumes for their own share of the data.
+    fn for_restored_shards(&self, layout: Layout, mut storage: Storage, sized: Bytes) -> Storage {
+        let shape = self.context.shape;
+        let is_incomplete = self.scopes(layout).any(|it| shape.volume(&it).is_none());
+        let is_restoring = self.restored_shards().is_some() && layout.first == 0 && shape.mapped_shards.is_none();
+        if is_restoring && is_incomplete && self.size.is_none() {
+            storage.size = storage.size.min(sized);
+        }
+        storage
     }
 }

@@ -197,7 +197,13 @@ impl Display for Sizing {
         list(
             f,
             "warnings",
-            &[losses, self.doubts.clone(), capacity.warnings()].concat(),
+            &[
+                losses,
+                self.doubts.clone(),
+                capacity.warnings(),
+                capacity.advice.clone(),
+            ]
+            .concat(),
         )?;
         writeln!(
             f,

@@ -1,32 +1,12 @@
-use crate::fixtures::{self, deployment, empty_world, inputs};
-use crate::object::Object;
-use crate::{Observed, Seen, accepted, component, decide, explain};
-use serde_json::{from_value, json};
+use crate::component::postgres::tests::world;
+use crate::fixtures::{deployment, empty_world, inputs};
+use crate::{Observed, decide, explain};
 
 const TINY: &str = "audience: {dailyActiveUsers: 10k}";
 
-/// Applies the plan, and returns the standbys and the memory of `orders`. Pods are created but never replaced.
+/// Applies the plan, and returns the standbys and the memory of `orders`.
 fn apply(seen: &mut Observed, spec: &str) -> (u16, String) {
-    let shop = decide::validated(&deployment(spec), &inputs(), seen).unwrap();
-    let plan = crate::plan(&shop, seen).unwrap();
-    let bodies = || plan.objects.iter().filter_map(Object::applied);
-    let record = bodies().find(|it| it["data"][accepted::FILE].is_string()).unwrap();
-    seen.accepted_spec = accepted::read(&Seen::Known(from_value(record.clone()).unwrap()));
-    let sets = Vec::from_iter(bodies().filter(|it| it["kind"] == "StatefulSet"));
-    if seen.pods.known().unwrap().is_empty() {
-        let pods = sets.iter().map(|set| {
-            let name = format!("{}-0", set["metadata"]["name"].as_str().unwrap());
-            let mut pod = fixtures::pod("demo", "postgres", "any", &name);
-            pod.metadata.labels = from_value(set["spec"]["template"]["metadata"]["labels"].clone()).unwrap();
-            pod.spec.as_mut().unwrap().containers =
-                from_value(set["spec"]["template"]["spec"]["containers"].clone()).unwrap();
-            pod
-        });
-        seen.pods = Seen::Known(pods.collect());
-    }
-    let sets: Vec<_> = from_value(json!(sets)).unwrap();
-    seen.datastores = Seen::Known(component::if_healthy(&sets));
-    seen.stateful_sets = Seen::Known(sets);
+    let shop = world::apply(seen, spec);
     (shop.orders().replicas, shop.orders().memory.to_string())
 }
 
@@ -64,6 +44,6 @@ fn a_lower_audience_keeps_standbys_and_memory_until_they_are_set() {
 fn memory_that_no_pod_ever_had_is_not_kept() {
     let mut seen = empty_world();
     apply(&mut seen, "{}");
-    assert_eq!(apply(&mut seen, "audience: {dailyActiveUsers: 10M}").1, "8Gi");
+    assert_eq!(apply(&mut seen, "audience: {dailyActiveUsers: 10M}").1, "16Gi");
     assert_eq!(apply(&mut seen, "{}").1, "1Gi");
 }

@@ -36,6 +36,8 @@ pub struct Database {
     pub resources: ResourceRequirements,
     /// What Postgres may count on: the memory limit, else the request. `shared_buffers` is a quarter of it.
     pub memory: Bytes,
+    #[serde(skip)]
+    pub memory_basis: MemoryBasis,
     /// The user's postgresql.conf settings; none of them is one the operator sets itself.
     pub parameters: BTreeMap<String, String>,
     /// The user's logical replication slots, each with its output plugin.
@@ -48,6 +50,33 @@ pub struct Database {
     /// `max_connections` of each instance.
     pub max_connections: u32,
     pub pooler: Pooler,
+}
+
+/// What the default memory of a database follows. Where its StatefulSets disagree, the last of these applies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MemoryBasis {
+    /// The size of the shop, until the database turns out to be new or restored.
+    Undecided,
+    /// The size of the shop.
+    Size,
+    /// The working set of the audience's data, and at least the size of the shop.
+    Data,
+}
+
+impl MemoryBasis {
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Undecided => "undecided",
+            Self::Size => "size",
+            Self::Data => "data",
+        }
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        [Self::Undecided, Self::Size, Self::Data]
+            .into_iter()
+            .find(|it| it.name() == name)
+    }
 }
 
 /// PgBouncer in front of each shard's primary.
@@ -137,6 +166,9 @@ pub struct Floor {
     /// The values that `storage.size` had before the volumes were expanded. A revert to one of them starts no move.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub former_volume_bytes: Vec<u64>,
+    /// The shards of the point in `spec.restoreFrom`, if the shop was created with another number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restored_shards: Option<u16>,
 }
 
 /// By the name of the database.

@@ -1,0 +1,146 @@
+//! Estimates of disk load, copy times, Kafka's retention and the search index. They rest on assumptions that the operator
+//! cannot check, so exceeding a guideline is advice in the plan, and never a condition or a metric.
+
+use crate::capacity::print::{bytes, duration, number};
+use crate::capacity::{Demand, Figure, YEARS};
+use crate::component::postgres::size::LARGEST_SHARD;
+use crate::component::self_managed::Settings;
+use crate::component::{kafka, opensearch};
+use crate::datastore::postgres::Database;
+use crate::shop::ValidatedShop;
+use crate::topology::sizing::{GI, LARGEST_VOLUME, volume};
+use shop_contract::database::ORDERS;
+
+const MI: f64 = (1 << 20) as f64;
+const DAY: f64 = 86_400.0;
+
+// Assumed.
+const CLONED_A_SECOND: f64 = 100.0 * MI;
+const RESTORED_A_SECOND: f64 = 200.0 * MI;
+/// A transaction of a checkout flushes the WAL, and leaves one page to be written.
+const WRITES_PER_TRANSACTION: f64 = 2.0;
+const PAGES_PER_TRANSACTION: f64 = 4.0;
+/// The share of the pages that come from the disk although the working set fits into memory.
+const LEAST_MISSED: f64 = 0.05;
+/// The bytes of index that a search node serves well for each byte of its memory.
+const INDEX_PER_MEMORY: f64 = 30.0;
+/// The bytes of memory beyond which a search cluster usually gets more nodes instead.
+const LARGEST_SEARCH_NODE: f64 = (64 * GI) as f64;
+
+const THREE_NODES: &str = "three nodes are not enough, because each holds a full copy";
+
+#[derive(Default)]
+pub struct Estimates {
+    pub figures: Vec<Figure>,
+    pub advice: Vec<String>,
+}
+
+impl Estimates {
+    pub fn of(shop: &ValidatedShop) -> Self {
+        let (mut all, demand) = (Self::default(), &shop.demand);
+        for database in &shop.datastores.databases {
+            all.disk_load(database, demand);
+            all.copy_times(database, demand);
+        }
+        if let Some(settings) = &shop.datastores.kafka {
+            all.retention(settings, kafka::retention_days(shop), demand);
+        }
+        if let Some(settings) = &shop.datastores.opensearch {
+            all.search_index(settings, demand);
+        }
+        all
+    }
+
+    fn add(&mut self, name: String, value: String, formula: String) {
+        self.figures.push(Figure { name, value, formula });
+    }
+
+    fn disk_load(&mut self, database: &Database, demand: &Demand) {
+        let (name, shards) = (&database.name, f64::from(database.shards));
+        let work = demand.transactions(name);
+        let cached = database.memory.0 as f64 * shards / demand.working_set(name);
+        let missed = (1.0 - cached).max(LEAST_MISSED);
+        let writes = demand.peak.checkouts * work.checkout * WRITES_PER_TRANSACTION;
+        let reads = demand.peak.times(work) * PAGES_PER_TRANSACTION * missed;
+        let formula = format!(
+            "(checkout transactions × {WRITES_PER_TRANSACTION} writes + transactions × {PAGES_PER_TRANSACTION} pages × \
+             {:.0} % not in memory) / {shards} (assumed)",
+            missed * 100.0
+        );
+        self.add(format!("{name} IOPS, peak"), number((writes + reads) / shards), formula);
+    }
+
+    fn copy_times(&mut self, database: &Database, demand: &Demand) {
+        let name = &database.name;
+        let stored = demand.stored(name, YEARS) / f64::from(database.shards);
+        let [clone, restore] = [CLONED_A_SECOND, RESTORED_A_SECOND].map(|rate| duration(stored / rate));
+        let formula = |rate| format!("{} after {YEARS} years / {}/s (assumed)", bytes(stored), bytes(rate));
+        self.add(format!("{name} standby clone"), clone.clone(), formula(CLONED_A_SECOND));
+        let without_replay = format!("{}, without WAL replay", formula(RESTORED_A_SECOND));
+        self.add(format!("{name} restore"), restore.clone(), without_replay);
+        if stored > LARGEST_SHARD {
+            let way_out = if name == ORDERS {
+                "raise spec.postgres.orders.shards"
+            } else {
+                "this database cannot be sharded, so give it fast disks"
+            };
+            self.advice.push(format!(
+                "a server of {name} holds {} after {YEARS} years, so a new standby takes an estimated {clone} and a restore \
+                 {restore}; {way_out}",
+                bytes(stored)
+            ));
+        }
+    }
+
+    fn retention(&mut self, settings: &Settings, days: u16, demand: &Demand) {
+        let (size, needed) = (settings.storage.size, kafka::volume_for(demand, days));
+        let kept = duration(f64::from(days) * DAY * (size.0 as f64 / needed).min(1.0));
+        let formula = format!(
+            "min({days} days, {size} × {:.2} % for shop.orders / streamed a day) (assumed)",
+            kafka::SHARE_OF_ORDERS * 100.0
+        );
+        self.add("kafka retention".into(), kept.clone(), formula);
+        if needed > size.0 as f64 {
+            let way_out = if needed > LARGEST_VOLUME.0 as f64 {
+                format!("{THREE_NODES}: lower spec.kafka.retentionDays, or use spec.kafka.external")
+            } else {
+                format!("raise spec.kafka.storage.size to {}", volume(needed as u64))
+            };
+            self.advice.push(format!(
+                "kafka keeps the events of orders for an estimated {kept} instead of {days} days; {way_out}"
+            ));
+        }
+    }
+
+    fn search_index(&mut self, settings: &Settings, demand: &Demand) {
+        let (index, needed) = (demand.indexed(), opensearch::volume_for(demand));
+        let memory = index / INDEX_PER_MEMORY;
+        let formula = format!(
+            "search index × {}, for a rebuild and merges (assumed)",
+            number(needed / index)
+        );
+        self.add("opensearch volume".into(), bytes(needed), formula);
+        let formula = format!("search index / {INDEX_PER_MEMORY} (assumed)");
+        self.add("opensearch memory".into(), bytes(memory), formula);
+        let mut advise = |way_out: String| {
+            let size = bytes(index);
+            self.advice
+                .push(format!("the search index takes an estimated {size}; {way_out}"));
+        };
+        if memory > LARGEST_SEARCH_NODE {
+            return advise(format!("{THREE_NODES}: use spec.opensearch.external"));
+        }
+        if needed > settings.storage.size.0 as f64 {
+            advise(format!(
+                "raise spec.opensearch.storage.size to {}",
+                volume(needed as u64)
+            ));
+        }
+        if memory > settings.memory.0 as f64 {
+            advise(format!(
+                "raise the memory in spec.opensearch.resources to {}",
+                volume(memory as u64)
+            ));
+        }
+    }
+}
