@@ -55,9 +55,11 @@ fn a_manifest_with_only_an_audience_restores_a_point_with_more_or_fewer_shards()
 
 #[test]
 fn added_shards_have_volumes_for_their_share_and_are_found_by_their_claims() {
-    let spec = restored(&format!("{LARGE}\npostgres: {{orders: {{revision: 1}}}}"));
+    // It begins with 12 shards, so the claim whose name comes last is among the first.
+    let audience = "audience: {dailyActiveUsers: 20M, ordersPerDay: 10M}";
+    let spec = restored(&format!("{audience}\npostgres: {{orders: {{revision: 1}}}}"));
     let mut seen = refusing(&spec, 64);
-    let sized = shop_of(&format!("{LARGE}\npostgres: {{orders: {{shards: 64}}}}"));
+    let sized = shop_of(&format!("{audience}\npostgres: {{orders: {{shards: 64}}}}"));
     for _ in 0..2 {
         assert_eq!(apply(&mut seen, &spec).orders().storage, sized.orders().storage);
         claim_volumes(&mut seen);
@@ -66,7 +68,7 @@ fn added_shards_have_volumes_for_their_share_and_are_found_by_their_claims() {
         claims: seen.claims,
         ..empty_world()
     };
-    assert_eq!(apply(&mut only_volumes, LARGE).orders().shards, 64);
+    assert_eq!(apply(&mut only_volumes, audience).orders().shards, 64);
 }
 
 #[test]
