@@ -1,25 +1,27 @@
 //! The relay's side of the outbox: which rows wait, which are taken, which are done with.
 
 use crate::Tables;
+use crate::lower_bound::LowerBound;
+use crate::replay::rows::IS_SCHEDULED;
 use crate::turns::OVERDUE;
 use shop_contract::database::RELAY_LOCK;
-use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
+use shop_kit_postgres::{Pool, StoreError, Transaction};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 /// Of a backlog, no more rows than this are counted, so that a long one costs no long statement.
 const MAX_COUNTED: i64 = 100_000;
-/// Rows that are published again are changed so many at a time.
+/// Rows that expire are changed so many at a time.
 const BATCH: i64 = 5_000;
 /// The `published_at` of a row that is past its retention for RabbitMQ and is kept only for the stream. The restore in
 /// `operator/sentinel/src/backup/sql/events.sql` uses the same value. See docs/decisions/broker-refill.md.
-const EXPIRED: &str = "timestamptz 'epoch'";
+pub(crate) const EXPIRED: &str = "timestamptz 'epoch'";
 const PUBLISHED: &str = "published_at = now(), attempts = attempts + 1";
-/// Puts rows that RabbitMQ refused behind the others, by up to a minute each time.
-const POSTPONED: &str =
-    "attempts = attempts + 1, retry_at = now() + least(60, power(2, least(attempts, 10))) * interval '1 second'";
+/// Puts rows that RabbitMQ refused behind the others, by up to a minute each time. A replayed row becomes a new one.
+const POSTPONED: &str = "attempts = attempts + 1, published_at = null, \
+    retry_at = now() + least(60, power(2, least(attempts, 10))) * interval '1 second'";
 
 /// A row the relay has claimed.
 pub(crate) struct Claimed {
@@ -33,6 +35,8 @@ pub(crate) struct Claimed {
 pub(crate) struct Backlog {
     pub rows: i64,
     pub oldest_seconds: f64,
+    /// Rows that are scheduled for a replay. The other fields leave them out.
+    pub to_replay: i64,
 }
 
 /// A row that was read without a lock.
@@ -42,13 +46,24 @@ pub(crate) struct Due {
 }
 
 /// Whether an event has been due for at least `time`. The partial index holds only unpublished events.
-pub(crate) async fn any_due_for(pool: &Pool, tables: &Tables, time: Duration) -> Result<bool, StoreError> {
+pub(crate) async fn any_due_for(
+    pool: &Pool,
+    tables: &Tables,
+    bound: &mut LowerBound,
+    time: Duration,
+) -> Result<bool, StoreError> {
     let statement = format!(
-        "select exists (select from {} where published_at is null and retry_at <= now() - $1 * interval '1 second')",
+        "select id from {} where published_at is null and id >= $1 and retry_at <= now() - $2 * interval '1 second' \
+         order by id limit 1",
         tables.outbox
     );
-    let query = sqlx::query(AssertSqlSafe(statement)).bind(time.as_secs_f64());
-    pool.fetch_one(query, |row| row.try_get(0)).await
+    let poll = bound.begin(Instant::now());
+    let query = sqlx::query(AssertSqlSafe(statement))
+        .bind(poll.from)
+        .bind(time.as_secs_f64());
+    let first = pool.fetch_optional(query, |row| row.try_get::<Uuid, _>(0)).await;
+    bound.end(&poll, first.as_ref().copied(), Instant::now());
+    Ok(first?.is_some())
 }
 
 /// Reads the oldest due rows without locking them. Returns none while a restore point is made, so every row that it does
@@ -56,12 +71,13 @@ pub(crate) async fn any_due_for(pool: &Pool, tables: &Tables, time: Duration) ->
 pub(crate) async fn read_due(
     pool: &Pool,
     tables: &Tables,
+    bound: &mut LowerBound,
     except: &[Uuid],
     limit: i64,
 ) -> Result<Vec<Due>, StoreError> {
     let statement = format!(
         "select id, kind, payload, retry_at <= now() - interval '{} milliseconds' as is_overdue from {} \
-         where published_at is null and retry_at <= now() and id <> all($1) \
+         where published_at is null and id >= $1 and retry_at <= now() and id <> all($2) \
          and (select pg_try_advisory_xact_lock_shared({RELAY_LOCK})) order by id limit {limit}",
         OVERDUE.as_millis(),
         tables.outbox
@@ -72,11 +88,15 @@ pub(crate) async fn read_due(
             is_overdue: row.try_get("is_overdue")?,
         })
     };
-    pool.fetch_all(sqlx::query(AssertSqlSafe(statement)).bind(except), read)
-        .await
+    let poll = bound.begin(Instant::now());
+    let query = sqlx::query(AssertSqlSafe(statement)).bind(poll.from).bind(except);
+    let due = pool.fetch_all(query, read).await;
+    let first = due.as_ref().map(|due| due.first().map(|due| due.row.id));
+    bound.end(&poll, first, Instant::now());
+    due
 }
 
-fn claimed(row: &PgRow) -> sqlx::Result<Claimed> {
+pub(crate) fn claimed(row: &PgRow) -> sqlx::Result<Claimed> {
     Ok(Claimed {
         id: row.try_get("id")?,
         kind: row.try_get("kind")?,
@@ -88,15 +108,20 @@ fn claimed(row: &PgRow) -> sqlx::Result<Claimed> {
 pub(crate) async fn claim(
     transaction: &mut Transaction,
     tables: &Tables,
+    bound: &mut LowerBound,
     limit: i64,
 ) -> Result<Vec<Claimed>, StoreError> {
     let statement = format!(
-        "select id, kind, payload from {} where published_at is null and retry_at <= now() \
-         and (select pg_try_advisory_xact_lock_shared({RELAY_LOCK})) order by id limit $1 for update skip locked",
+        "select id, kind, payload from {} where published_at is null and id >= $1 and retry_at <= now() \
+         and (select pg_try_advisory_xact_lock_shared({RELAY_LOCK})) order by id limit $2 for update skip locked",
         tables.outbox
     );
-    let query = sqlx::query(AssertSqlSafe(statement)).bind(limit);
-    transaction.fetch_all(query, claimed).await
+    let poll = bound.begin(Instant::now());
+    let query = sqlx::query(AssertSqlSafe(statement)).bind(poll.from).bind(limit);
+    let rows = transaction.fetch_all(query, claimed).await;
+    let first = rows.as_ref().map(|rows| rows.first().map(|row| row.id));
+    bound.end(&poll, first, Instant::now());
+    rows
 }
 
 pub(crate) async fn mark_published(
@@ -133,27 +158,6 @@ async fn change_unlocked_rows(pool: &Pool, tables: &Tables, change: &str, ids: &
     pool.execute(query).await.map(drop)
 }
 
-/// Makes everything due that was published before this moment and has not expired; returns how many events.
-pub(crate) async fn mark_unpublished(pool: &Pool, tables: &Tables) -> Result<u64, StoreError> {
-    let now: Time = pool
-        .fetch_one(sqlx::query("select now()"), |row| row.try_get(0))
-        .await?;
-    let outbox = tables.outbox;
-    let retained = format!("published_at > {EXPIRED} and published_at <= $1");
-    let statement = format!(
-        "update {outbox} set published_at = null where {retained} \
-         and id = any(array(select id from {outbox} where {retained} limit {BATCH}))"
-    );
-    let mut events = 0;
-    loop {
-        let query = sqlx::query(AssertSqlSafe(statement.clone())).bind(now);
-        match pool.execute(query).await? {
-            0 => return Ok(events),
-            changed => events += changed,
-        }
-    }
-}
-
 async fn change_rows(
     transaction: &mut Transaction,
     tables: &Tables,
@@ -171,21 +175,23 @@ async fn change_rows(
 pub(crate) async fn backlog(pool: &Pool, tables: &Tables) -> Result<Backlog, StoreError> {
     let statement = format!(
         "select count(*) as rows, \
-         coalesce(extract(epoch from now() - min(created_at)), 0)::double precision as oldest \
-         from (select created_at from {} where published_at is null limit $1) as waiting",
-        tables.outbox
+         coalesce(extract(epoch from now() - min(created_at)), 0)::double precision as oldest, \
+         (select count(*) from (select from {outbox} where {IS_SCHEDULED} limit $1) as scheduled) as to_replay \
+         from (select created_at from {outbox} where published_at is null limit $1) as waiting",
+        outbox = tables.outbox
     );
     let read = |row: &PgRow| {
         Ok(Backlog {
             rows: row.try_get("rows")?,
             oldest_seconds: row.try_get("oldest")?,
+            to_replay: row.try_get("to_replay")?,
         })
     };
     let query = sqlx::query(AssertSqlSafe(statement)).bind(MAX_COUNTED);
     pool.fetch_one(query, read).await
 }
 
-/// Whether at least so many events wait that RabbitMQ has never taken. Those that refill a broker take no more room.
+/// Whether at least so many events wait that RabbitMQ has never taken. Those that a restore publishes again take no more room.
 pub async fn has_unsent(pool: &Pool, tables: &Tables, count: u32) -> Result<bool, StoreError> {
     let statement = format!(
         "select count(*) = $1 from (select from {} where published_at is null \

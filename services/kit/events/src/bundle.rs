@@ -23,13 +23,13 @@ pub(crate) const IDS: &str = "x-shop-events";
 /// Rows for one message, at least one.
 pub(crate) struct Bundle<'a>(Vec<&'a Claimed>);
 
-/// Rows of one kind stay in their order.
-pub(crate) fn bundles(rows: &[Claimed]) -> Vec<Bundle<'_>> {
+/// Rows of one kind stay in their order. A bundle has at most `most` rows.
+pub(crate) fn bundles(rows: &[Claimed], most: usize) -> Vec<Bundle<'_>> {
     let mut kinds: BTreeMap<&str, (usize, Bundle<'_>)> = BTreeMap::new();
     let mut full = Vec::new();
     for row in rows {
         let (bytes, open) = kinds.entry(&row.kind).or_insert_with(|| (0, Bundle(Vec::new())));
-        if open.0.len() == MOST || (*bytes + row.payload.len() > LARGEST && !open.0.is_empty()) {
+        if open.0.len() == most || (*bytes + row.payload.len() > LARGEST && !open.0.is_empty()) {
             full.push(Bundle(std::mem::take(&mut open.0)));
             *bytes = 0;
         }
@@ -137,7 +137,7 @@ mod tests {
     }
 
     fn sizes(rows: &[Claimed]) -> Vec<(&str, usize)> {
-        let bundles = bundles(rows).into_iter();
+        let bundles = bundles(rows, MOST).into_iter();
         bundles.map(|bundle| (&*bundle.0[0].kind, bundle.0.len())).collect()
     }
 
@@ -151,7 +151,7 @@ mod tests {
         assert_eq!(sizes(&large), [("a", 2), ("a", 1)]);
         let huge = rows(&["a", "a"], &"x".repeat(LARGEST + 1));
         assert_eq!(sizes(&huge), [("a", 1), ("a", 1)]);
-        assert!(bundles(&[]).is_empty());
+        assert!(bundles(&[], MOST).is_empty());
     }
 
     #[test]
@@ -159,7 +159,7 @@ mod tests {
         for payload in [r#"{"text":"\u001e\n ü"}"#, "\"x\"", "[1,\n 2]"] {
             for number in [1, 2, MOST] {
                 let rows = rows(&vec!["a.b"; number], payload);
-                let (properties, bytes) = bundles(&rows)[0].message();
+                let (properties, bytes) = bundles(&rows, MOST)[0].message();
                 assert_eq!(count(&properties), number);
                 let events = events(&properties, "other", &bytes).unwrap();
                 assert_eq!(events.len(), number);
@@ -174,7 +174,7 @@ mod tests {
     #[test]
     fn a_message_that_is_no_sequence_of_its_ids_is_refused() {
         let rows = rows(&["a", "a"], "{}");
-        let (properties, bytes) = bundles(&rows)[0].message();
+        let (properties, bytes) = bundles(&rows, MOST)[0].message();
         let refused = |properties: &BasicProperties, bytes: &[u8]| events(properties, "a", bytes).unwrap_err();
         assert_eq!(refused(&properties, &bytes[..3]), "the message has 1 events and 2 ids");
         for id in [AMQPValue::LongString("x".into()), AMQPValue::Boolean(true)] {

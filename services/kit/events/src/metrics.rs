@@ -20,6 +20,7 @@ pub struct EventMetrics {
     refused: IntCounterVec,
     waiting: GaugeVec,
     oldest: GaugeVec,
+    to_replay: GaugeVec,
     deliveries: IntCounterVec,
     retries: IntCounterVec,
     dead_letters: IntCounterVec,
@@ -48,11 +49,12 @@ pub(crate) struct QueueMetrics {
 impl EventMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
         let this = Self::unregistered()?;
-        let collectors: [Box<dyn Collector>; 8] = [
+        let collectors: [Box<dyn Collector>; 9] = [
             Box::new(this.published.clone()),
             Box::new(this.refused.clone()),
             Box::new(this.waiting.clone()),
             Box::new(this.oldest.clone()),
+            Box::new(this.to_replay.clone()),
             Box::new(this.deliveries.clone()),
             Box::new(this.retries.clone()),
             Box::new(this.dead_letters.clone()),
@@ -90,6 +92,11 @@ impl EventMetrics {
             oldest: gauge(
                 "shop_outbox_oldest_seconds",
                 "Age of the oldest unpublished event in the outbox.",
+                OUTBOX,
+            )?,
+            to_replay: gauge(
+                "shop_outbox_replay_waiting",
+                "Number of events that have yet to be replayed after RabbitMQ lost its data.",
                 OUTBOX,
             )?,
             deliveries: counter("shop_queue_deliveries_total", "Messages received from a queue.", QUEUE)?,
@@ -134,6 +141,8 @@ impl OutboxMetrics {
             .oldest
             .with_label_values(&self.labels)
             .set(backlog.oldest_seconds);
+        let to_replay = self.all.to_replay.with_label_values(&self.labels);
+        to_replay.set(backlog.to_replay as f64);
     }
 
     pub fn stream(&self) -> &StreamMetrics {
@@ -149,6 +158,7 @@ impl OutboxMetrics {
         let _ = self.stream().oldest.remove_label_values(&self.labels);
         let _ = self.all.waiting.remove_label_values(&self.labels);
         let _ = self.all.oldest.remove_label_values(&self.labels);
+        let _ = self.all.to_replay.remove_label_values(&self.labels);
     }
 
     /// When the outbox is gone.
@@ -175,8 +185,11 @@ mod tests {
         let outbox = EventMetrics::new(&registry).unwrap().outbox("outbox", "postgres");
         let has_age = || registry.gather().iter().any(|family| family.name().contains("oldest"));
         assert!(!has_age());
-        let (rows, oldest_seconds) = (1, 2.0);
-        outbox.show(Backlog { rows, oldest_seconds });
+        outbox.show(Backlog {
+            rows: 1,
+            oldest_seconds: 2.0,
+            to_replay: 3,
+        });
         assert!(has_age());
         outbox.remove();
         assert!(registry.gather().is_empty());

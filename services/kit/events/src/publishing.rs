@@ -1,32 +1,37 @@
 //! The loop that publishes one outbox to RabbitMQ.
 
 use crate::broker::answered;
+use crate::lower_bound::LowerBound;
 use crate::metrics::OutboxMetrics;
 use crate::pace::Pace;
 use crate::refill::Refill;
-use crate::relay::BATCH;
+use crate::relay::{BATCH, relay_from};
 use crate::turns::{OVERDUE, Role, Turns};
 use crate::unmarked::{Outcome, Unmarked};
-use crate::{Broker, BrokerError, RelayError, Tables, backlog, relay_batch};
+use crate::{Broker, BrokerError, RelayError, Tables, backlog};
 use lapin::{Channel, Connection};
 use shop_contract::event::EXCHANGE;
 use shop_kit_backoff::Backoff;
 use shop_kit_postgres::Pool;
 use shop_kit_wake::Woken;
 use std::time::Duration;
+use tokio::sync::Notify;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 /// For all confirms of a batch.
-const CONFIRM_TIMEOUT: Duration = Duration::from_secs(10);
-const RETRY: Backoff = Backoff::new(Duration::from_millis(400), Duration::from_secs(5));
+pub(crate) const CONFIRM_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const RETRY: Backoff = Backoff::new(Duration::from_millis(400), Duration::from_secs(5));
 
 pub(crate) struct Publishing<'a> {
     tables: &'a Tables,
     broker: &'a Broker,
     metrics: &'a OutboxMetrics,
     turns: Turns,
-    refill: Refill,
+    refill: Refill<'a>,
+    /// Wakes the replay.
+    scheduled: &'a Notify,
+    bound: LowerBound,
     pace: Pace,
     unmarked: Unmarked,
     link: Option<(Connection, Channel)>,
@@ -38,7 +43,8 @@ impl<'a> Publishing<'a> {
         broker: &'a Broker,
         metrics: &'a OutboxMetrics,
         turns: Turns,
-        refill: Refill,
+        refill: Refill<'a>,
+        scheduled: &'a Notify,
     ) -> Self {
         Self {
             tables,
@@ -46,6 +52,8 @@ impl<'a> Publishing<'a> {
             metrics,
             turns,
             refill,
+            scheduled,
+            bound: LowerBound::new(),
             pace: Pace::new(Instant::now()),
             unmarked: Unmarked::default(),
             link: None,
@@ -60,7 +68,7 @@ impl<'a> Publishing<'a> {
                 Ok(rows) => {
                     retry.reset();
                     self.pace.note(rows, Instant::now());
-                    if rows < BATCH {
+                    if rows < BATCH && !self.refill.is_scheduling() {
                         self.rest(&pool, rows > 0, stop).await;
                     }
                 }
@@ -81,7 +89,7 @@ impl<'a> Publishing<'a> {
     async fn turn(&mut self, pool: &Pool) -> Result<usize, RelayError> {
         if self.turns.role() == Role::Backup {
             self.unmarked.mark(pool, self.tables).await?;
-            if !backlog::any_due_for(pool, self.tables, OVERDUE).await? {
+            if !backlog::any_due_for(pool, self.tables, &mut self.bound, OVERDUE).await? {
                 self.disconnect().await;
                 return Ok(0);
             }
@@ -95,6 +103,14 @@ impl<'a> Publishing<'a> {
         if refused > 0 {
             self.turns.keep_polling();
         }
+        // A refill continues only when no further new events are waiting.
+        if published + refused < BATCH
+            && self.refill.is_scheduling()
+            && let Some((connection, _)) = &self.link
+        {
+            self.refill.schedule_batch(connection, pool, self.tables).await?;
+            self.scheduled.notify_one();
+        }
         Ok(published + refused)
     }
 
@@ -106,7 +122,11 @@ impl<'a> Publishing<'a> {
             if self.unmarked.mark_at().is_some_and(|at| at <= Instant::now()) {
                 self.unmarked.mark(pool, self.tables).await?;
             }
-            match self.unmarked.relay(pool, self.tables, channel, CONFIRM_TIMEOUT).await? {
+            match self
+                .unmarked
+                .relay(pool, self.tables, &mut self.bound, channel, CONFIRM_TIMEOUT)
+                .await?
+            {
                 Outcome::Relayed(published, refused) => return Ok((published, refused)),
                 Outcome::Overdue => self.turns.found_overdue(),
                 Outcome::Full => {}
@@ -114,10 +134,10 @@ impl<'a> Publishing<'a> {
             expects_rows = true;
         }
         self.unmarked.mark(pool, self.tables).await?;
-        if !expects_rows && !backlog::any_due_for(pool, self.tables, Duration::ZERO).await? {
+        if !expects_rows && !backlog::any_due_for(pool, self.tables, &mut self.bound, Duration::ZERO).await? {
             return Ok((0, 0));
         }
-        relay_batch(pool, self.tables, channel, CONFIRM_TIMEOUT).await
+        relay_from(pool, self.tables, &mut self.bound, channel, CONFIRM_TIMEOUT).await
     }
 
     /// The owner stays connected while it is idle, to notice when RabbitMQ has lost everything.
@@ -140,7 +160,7 @@ impl<'a> Publishing<'a> {
         if self.refill.is_due() {
             // A refill publishes again only the rows that are marked when it runs.
             self.unmarked.mark(pool, self.tables).await?;
-            self.refill.run(connection, pool, self.tables).await?;
+            self.refill.check(connection, pool, self.tables).await?;
         }
         Ok(channel.clone())
     }

@@ -1,18 +1,20 @@
-//! Fills a broker that lost everything, such as its volume. In: an outbox, which keeps what was published for an hour,
-//! and a connection. Out: a broker that has it again. The outbox has a marker there, an exchange that nothing is
-//! published to: as long as it exists, so do the queues that took the events. Consumers recognise events they have
-//! handled.
+//! Notices that RabbitMQ has lost everything, such as its volume, and schedules the outbox's events of the last hour for a
+//! replay. The outbox has a marker in RabbitMQ, an exchange that nothing is published to: as long as it exists, so do the
+//! queues that took the events. Consumers recognise events they have handled.
 //! See docs/decisions/broker-refill.md.
 
 use crate::broker::answered;
-use crate::{BrokerError, RelayError, Tables, backlog};
+use crate::replay::rows::schedule;
+use crate::{BrokerError, RelayError, Tables};
 use lapin::options::{ExchangeDeclareOptions, QueueDeclareOptions};
 use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
 use lapin::types::FieldTable;
 use lapin::{Channel, Connection, ErrorKind, ExchangeKind};
 use shop_contract::event::{OUTBOX_MARK, QUEUES};
-use shop_kit_postgres::Pool;
+use shop_kit_postgres::{Pool, Time};
+use sqlx::Row;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -20,62 +22,95 @@ use tokio::time::Instant;
 const CHECK_INTERVAL: Duration = Duration::from_secs(15);
 
 /// What a relay knows of its outbox's marker.
-#[derive(Default)]
-pub(crate) struct Refill {
+pub(crate) struct Refill<'a> {
     looked: Option<Instant>,
     /// Reused for each check. RabbitMQ closes it when a marker is missing.
     channel: Option<Channel>,
-    /// Everything was published again, but the marker could not be made.
+    /// The events that were published until this time have yet to be scheduled.
+    unscheduled: Option<Time>,
+    /// Everything was scheduled, but the marker could not be made.
     unmarked: bool,
     /// The tier of a shard that had published its events before a move.
     former: Option<Arc<str>>,
+    /// Is set while a purge would delete lost events that are not scheduled yet.
+    holds_purge: &'a AtomicBool,
 }
 
-impl Refill {
-    pub fn after(former: Option<Arc<str>>) -> Self {
+impl<'a> Refill<'a> {
+    pub fn new(former: Option<Arc<str>>, holds_purge: &'a AtomicBool) -> Self {
         Self {
+            looked: None,
+            channel: None,
+            unscheduled: None,
+            unmarked: false,
             former,
-            ..Self::default()
+            holds_purge,
         }
     }
 
     /// After a new connection, which may lead to another broker.
     pub fn check_now(&mut self) {
-        (self.looked, self.channel) = (None, None);
+        (self.looked, self.channel, self.unscheduled) = (None, None, None);
     }
 
     pub fn is_due(&self) -> bool {
-        self.looked.is_none_or(|looked| looked.elapsed() >= CHECK_INTERVAL)
+        !self.is_scheduling() && self.looked.is_none_or(|looked| looked.elapsed() >= CHECK_INTERVAL)
     }
 
-    /// Makes the events of the last hour due again when the marker is missing.
-    pub async fn run(&mut self, connection: &Connection, pool: &Pool, tables: &Tables) -> Result<(), RelayError> {
-        let marker_of = |tier: &str| {
-            format!(
-                "{OUTBOX_MARK}{}/{}",
-                tier.trim_start_matches("postgres/"),
-                tables.outbox
-            )
-        };
-        let marker = marker_of(pool.tier());
+    /// Whether [`Refill::schedule_batch`] has work to do.
+    pub fn is_scheduling(&self) -> bool {
+        self.unscheduled.is_some()
+    }
+
+    /// Begins a refill if the marker is missing.
+    pub async fn check(&mut self, connection: &Connection, pool: &Pool, tables: &Tables) -> Result<(), RelayError> {
+        let marker = marker_of(pool.tier(), tables);
         if answer(&marker, is_lost(connection, &mut self.channel, &marker)).await? {
-            if let Some(former) = self.former.as_deref().map(marker_of) {
+            if let Some(former) = self.former.as_deref().map(|tier| marker_of(tier, tables)) {
                 self.unmarked |= !answer(&former, is_lost(connection, &mut self.channel, &former)).await?;
             }
-            if !self.unmarked {
-                let events = backlog::mark_unpublished(pool, tables).await?;
-                tracing::info!(marker, events, "publishing again what RabbitMQ has lost");
-                self.unmarked = true;
-            }
-            match answer(&marker, declare_marker(connection, &marker)).await {
-                Ok(()) => self.unmarked = false,
-                // The events go on; the next process publishes them once more.
-                Err(error) => tracing::warn!("{error}"),
+            if self.unmarked {
+                self.mark(connection, &marker).await;
+            } else {
+                let now = pool.fetch_one(sqlx::query("select now()"), |row| row.try_get(0));
+                self.unscheduled = Some(now.await?);
+                tracing::info!(marker, "replaying the retained events, which RabbitMQ may have lost");
             }
         }
+        self.holds_purge.store(self.is_scheduling(), Relaxed);
         self.looked = Some(Instant::now());
         Ok(())
     }
+
+    /// The marker is declared after the last batch, so the next relay begins again if this one dies before that.
+    pub async fn schedule_batch(
+        &mut self,
+        connection: &Connection,
+        pool: &Pool,
+        tables: &Tables,
+    ) -> Result<(), RelayError> {
+        let Some(until) = self.unscheduled else { return Ok(()) };
+        self.unscheduled = schedule(pool, tables, until).await?;
+        if !self.is_scheduling() {
+            self.holds_purge.store(false, Relaxed);
+            self.mark(connection, &marker_of(pool.tier(), tables)).await;
+        }
+        Ok(())
+    }
+
+    async fn mark(&mut self, connection: &Connection, marker: &str) {
+        let declared = answer(marker, declare_marker(connection, marker)).await;
+        // After an error the events go on, and the next process replays them once more.
+        self.unmarked = declared.inspect_err(|error| tracing::warn!("{error}")).is_err();
+    }
+}
+
+fn marker_of(tier: &str, tables: &Tables) -> String {
+    format!(
+        "{OUTBOX_MARK}{}/{}",
+        tier.trim_start_matches("postgres/"),
+        tables.outbox
+    )
 }
 
 /// Whether the marker is missing although every queue is there. Before that, an event would not reach all of its queues.

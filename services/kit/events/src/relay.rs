@@ -3,7 +3,8 @@
 //! claimed and published again, so an event may come twice and is never lost.
 
 use crate::backlog::{self, Claimed};
-use crate::bundle::{Bundle, bundles};
+use crate::bundle::{Bundle, MOST, bundles};
+use crate::lower_bound::LowerBound;
 use crate::publisher::mandatory;
 use crate::{BrokerError, Tables, spans};
 use futures::StreamExt;
@@ -58,10 +59,21 @@ pub async fn relay_batch(
     channel: &Channel,
     timeout: Duration,
 ) -> Result<(usize, usize), RelayError> {
+    relay_from(pool, tables, &mut LowerBound::new(), channel, timeout).await
+}
+
+/// Like [`relay_batch`], for a relay that remembers where its last poll has ended.
+pub(crate) async fn relay_from(
+    pool: &Pool,
+    tables: &Tables,
+    bound: &mut LowerBound,
+    channel: &Channel,
+    timeout: Duration,
+) -> Result<(usize, usize), RelayError> {
     // A mark that a crash undoes is an event published twice, which its consumers recognise.
     let mut transaction = pool.begin_async_commit().await?;
-    let claimed = backlog::claim(&mut transaction, tables, BATCH as i64).await?;
-    let published = publish_rows(channel, claimed, pool.shard(), timeout).await;
+    let claimed = backlog::claim(&mut transaction, tables, bound, BATCH as i64).await?;
+    let published = publish_rows(channel, claimed, MOST, pool.shard(), timeout).await;
     backlog::mark_published(&mut transaction, tables, &published.confirmed).await?;
     backlog::postpone(&mut transaction, tables, &published.refused).await?;
     transaction.commit().await?;
@@ -72,18 +84,25 @@ pub async fn relay_batch(
 pub(crate) async fn publish_rows(
     channel: &Channel,
     mut rows: Vec<Claimed>,
+    per_message: usize,
     shard: Option<u16>,
     timeout: Duration,
 ) -> Published {
     let unbound = Vec::from_iter(rows.extract_if(.., |row| row.kind == STOCK_CHANGED).map(|row| row.id));
-    let mut published = publish_traced(channel, &mut rows, shard, timeout).await;
+    let mut published = publish_traced(channel, &mut rows, per_message, shard, timeout).await;
     published.confirmed.extend(unbound);
     published
 }
 
-async fn publish_traced(channel: &Channel, rows: &mut [Claimed], shard: Option<u16>, timeout: Duration) -> Published {
+async fn publish_traced(
+    channel: &Channel,
+    rows: &mut [Claimed],
+    per_message: usize,
+    shard: Option<u16>,
+    timeout: Duration,
+) -> Published {
     let spans: Vec<_> = rows.iter_mut().map(|row| spans::publish(row, shard)).collect();
-    let published = publish(channel, rows, timeout).await;
+    let published = publish(channel, rows, per_message, timeout).await;
     if published.confirmed.len() < rows.len() {
         let why = published.lost.as_deref().unwrap_or("RabbitMQ refused it");
         for (row, mut span) in rows.iter().zip(spans) {
@@ -95,10 +114,10 @@ async fn publish_traced(channel: &Channel, rows: &mut [Claimed], shard: Option<u
     published
 }
 
-async fn publish(channel: &Channel, rows: &[Claimed], timeout: Duration) -> Published {
+async fn publish(channel: &Channel, rows: &[Claimed], per_message: usize, timeout: Duration) -> Published {
     let deadline = Instant::now() + timeout;
     let (mut waiting, mut lost) = (Vec::new(), None);
-    for bundle in bundles(rows) {
+    for bundle in bundles(rows, per_message) {
         match tokio::time::timeout_at(deadline, send(channel, &bundle)).await {
             Ok(Ok(confirm)) => waiting.push((bundle, confirm)),
             Ok(Err(error)) => lost = Some(error.to_string()),
@@ -182,7 +201,7 @@ mod tests {
         let rows = ["a", "b"].map(row);
         let [one, other] = [rows[0].id, rows[1].id];
         let confirmed = || ready(Ok(Confirmation::Ack(None))).boxed();
-        let batch = |answers| bundles(&rows).into_iter().zip(answers).collect();
+        let batch = |answers| bundles(&rows, MOST).into_iter().zip(answers).collect();
         let after = |seconds| Instant::now() + Duration::from_secs(seconds);
 
         let deadline = after(60);

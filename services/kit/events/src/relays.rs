@@ -5,6 +5,7 @@ use crate::metrics::OutboxMetrics;
 use crate::outbox::relay_job;
 use crate::publishing::Publishing;
 use crate::refill::Refill;
+use crate::replay::Replay;
 use crate::turns::Turns;
 use crate::{Broker, EventMetrics, Tables, backlog};
 use shop_kit_postgres::{Pool, ShardedPool};
@@ -12,7 +13,9 @@ use shop_kit_telemetry::Scope;
 use shop_kit_wake::{Alarm, Job};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
+use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
@@ -73,6 +76,9 @@ struct Relay {
     tables: Tables,
     broker: Broker,
     metrics: OutboxMetrics,
+    /// Wakes the replay.
+    scheduled: Notify,
+    refill_holds_purge: AtomicBool,
 }
 
 impl Relay {
@@ -83,6 +89,8 @@ impl Relay {
             tables,
             broker: broker.clone(),
             metrics: metrics.outbox(tables.outbox, pool.tier()),
+            scheduled: Notify::new(),
+            refill_holds_purge: AtomicBool::new(false),
         }
     }
 
@@ -90,8 +98,15 @@ impl Relay {
     async fn run(self, former: Option<Arc<str>>, stop: CancellationToken) {
         let ended = stop.child_token();
         let relay = async {
-            let (turns, refill) = (Turns::new(self.alarm()), Refill::after(former));
-            let publishing = Publishing::new(&self.tables, &self.broker, &self.metrics, turns, refill);
+            let (turns, refill) = (Turns::new(self.alarm()), Refill::new(former, &self.refill_holds_purge));
+            let publishing = Publishing::new(
+                &self.tables,
+                &self.broker,
+                &self.metrics,
+                turns,
+                refill,
+                &self.scheduled,
+            );
             publishing.run(|| self.pool(), &ended).await;
             ended.cancel();
         };
@@ -107,7 +122,14 @@ impl Relay {
                     .await;
             }
         };
-        tokio::join!(relay, ended.run_until_cancelled(stream), self.measure_and_purge(&ended));
+        let replay = Replay::new(&self.tables, &self.broker, &self.metrics, &self.scheduled);
+        let replay = Box::pin(replay.run(|| self.pool(), &ended));
+        tokio::join!(
+            relay,
+            replay,
+            ended.run_until_cancelled(stream),
+            self.measure_and_purge(&ended)
+        );
         if self.pool().is_none() {
             self.metrics.remove();
         }
@@ -125,7 +147,7 @@ impl Relay {
         Alarm::among(&self.broker.workers, self.job)
     }
 
-    /// Metrics of the backlog, and every minute the removal of old rows.
+    /// Metrics of the backlog, and every minute the removal of old rows. Also resumes a replay that another worker has left.
     async fn measure_and_purge(&self, stop: &CancellationToken) {
         let (alarm, mut tick) = (self.alarm(), tokio::time::interval(METRICS_INTERVAL));
         for count in 0_u32.. {
@@ -140,14 +162,20 @@ impl Relay {
             }
             let done = async {
                 let backlog = backlog::backlog(&pool, &self.tables).await;
-                self.metrics.show(backlog.inspect_err(|_| self.metrics.hide_backlog())?);
+                let backlog = backlog.inspect_err(|_| self.metrics.hide_backlog())?;
+                self.metrics.show(backlog);
+                if backlog.to_replay > 0 {
+                    self.scheduled.notify_one();
+                }
                 let has_stream = self.broker.stream.is_some();
                 if has_stream {
                     self.metrics
                         .show_unstreamed(backlog::unstreamed_for(&pool, &self.tables).await?);
                 }
                 match count % PURGE_EVERY {
-                    1 => backlog::purge(&pool, &self.tables, has_stream).await,
+                    1 if !self.refill_holds_purge.load(Relaxed) => {
+                        backlog::purge(&pool, &self.tables, has_stream).await
+                    }
                     _ => Ok(()),
                 }
             };

@@ -3,6 +3,8 @@
 //! overdue and are published again.
 
 use crate::backlog::{self, Due};
+use crate::bundle::MOST;
+use crate::lower_bound::LowerBound;
 use crate::relay::{BATCH, publish_rows};
 use crate::{RelayError, Tables};
 use lapin::Channel;
@@ -34,10 +36,11 @@ impl Unmarked {
         &mut self,
         pool: &Pool,
         tables: &Tables,
+        bound: &mut LowerBound,
         channel: &Channel,
         timeout: Duration,
     ) -> Result<Outcome, RelayError> {
-        let due = backlog::read_due(pool, tables, &self.ids, BATCH as i64).await?;
+        let due = backlog::read_due(pool, tables, bound, &self.ids, BATCH as i64).await?;
         if due.iter().any(|due| due.is_overdue) {
             return Ok(Outcome::Overdue);
         }
@@ -45,7 +48,7 @@ impl Unmarked {
             return Ok(Outcome::Full);
         }
         let rows = due.into_iter().map(|Due { row, .. }| row).collect();
-        let published = publish_rows(channel, rows, pool.shard(), timeout).await;
+        let published = publish_rows(channel, rows, MOST, pool.shard(), timeout).await;
         if !published.confirmed.is_empty() {
             self.ids.extend(&published.confirmed);
             self.mark_at.get_or_insert(Instant::now() + MARK_AFTER);

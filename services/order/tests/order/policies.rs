@@ -59,7 +59,7 @@ async fn a_full_outbox_refuses_new_orders_in_its_shard_alone() {
     assert_eq!(until(503).await.headers[DEGRADED], "outbox-full");
     assert_eq!(buy(user, &[key, policy]).await.id(), first);
     assert_eq!(buy(shop.two.user_in(1), &[policy]).await.status, 201);
-    // As when they refill a broker.
+    // As when a restore publishes them again.
     shop.run(0, "update outbox set attempts = 1").await;
     until(201).await;
 }

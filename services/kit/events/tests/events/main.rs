@@ -4,7 +4,9 @@
 
 mod consuming;
 mod dead_letters;
+mod long_snapshot;
 mod ownership;
 mod place;
 mod relaying;
+mod replaying;
 mod republishing;

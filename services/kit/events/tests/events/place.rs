@@ -25,7 +25,7 @@ fn migrator() -> Migrator {
 
 pub struct Place {
     /// Holds the shard map.
-    _two: TwoShards,
+    two: TwoShards,
     pub pools: ShardedPool,
 }
 
@@ -33,7 +33,16 @@ impl Place {
     pub async fn start() -> Self {
         let two = TwoShards::start(&[(migrator, "test_migrations")]).await.unwrap();
         let pools = two.open();
-        Self { _two: two, pools }
+        Self { two, pools }
+    }
+
+    /// Replaces the connections to a shard. A backend reports its statistics at the latest when it exits.
+    pub async fn reconnect(&mut self, shard: u16) {
+        self.pool(shard).close().await;
+        self.pools = self.two.open();
+        let others = "select count(*) from pg_stat_activity where datname = current_database() \
+                      and usename = current_user and pid <> pg_backend_pid()";
+        self.until(shard, others, 0).await;
     }
 
     pub fn pool(&self, shard: u16) -> Pool {

@@ -38,7 +38,6 @@ async fn a_refill_leaves_out_what_was_kept_only_for_kafka() {
     let relay = Running::start(|stop| relay_one(pool, TABLES, to, metrics, stop));
     let events = broker.take(ORDER_WORK.name).await.events();
     assert_eq!(Vec::from_iter(events.into_iter().map(|it| it.id)), [retained]);
-    place.until(0, UNPUBLISHED, 0).await;
     relay.stop().await;
     let sent = "select count(*) from test_outbox where attempts > 0";
     assert_eq!(place.count(0, sent).await, 1);
