@@ -8,6 +8,7 @@ pub mod file;
 pub mod http;
 pub mod job;
 mod names;
+pub mod offer_source;
 pub mod picture;
 pub mod router;
 mod save;

@@ -1,7 +1,10 @@
 //! The routes of this service and what their handlers share.
 
 use crate::cache::Cache;
-use crate::http::{category, changes, file, list, merchant, offers, picture, pricing, product, search};
+use crate::http::{
+    category, changes, file, list, merchant, offers, picture, pricing, product, search,
+};
+use crate::offer_source::OfferSource;
 use crate::picture::bucket::Bucket;
 use crate::search::Search;
 use crate::search::engine::Engine;
@@ -26,6 +29,7 @@ pub struct AppState {
     pub catalog: Pool,
     /// For what may lag. Prices that are charged never come from there.
     pub reads: Reads,
+    pub offers: OfferSource,
     pub cache: Cache,
     pub changes: changes::ChangeFeed,
     /// Turns to read a product while Redis is down.

@@ -3,6 +3,7 @@
 use crate::cache::{Cache, CacheMetrics, RedisCache};
 use crate::config::{ApiConfig, RedisSettings, WorkConfig};
 use crate::http::changes::ChangeFeed;
+use crate::offer_source::{Limits, OfferSource};
 use crate::router::{AppState, router};
 use crate::search::PostgresSearch;
 use crate::search::engine::Engine;
@@ -12,7 +13,7 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, OptionFuture, join};
 use prometheus::Registry;
 use shop_kit_events::EventMetrics;
-use shop_kit_postgres::{DatabaseSettings, Reads};
+use shop_kit_postgres::{DatabaseSettings, Pool, Reads};
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
@@ -28,9 +29,17 @@ pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> B
         let engine = config
             .search
             .map(|client| Engine::new(client, search.clone(), registry));
+        let offers = OfferSource::new(
+            catalog.clone(),
+            standby(&config.catalog, &catalog),
+            Limits::default(),
+            registry,
+        )?;
+        tokio::spawn(offers.clone().send_heartbeats(stop.clone()));
         let state = AppState {
             catalog,
             reads,
+            offers,
             cache: cache(config.redis, registry, stop.clone())?,
             changes: ChangeFeed::default(),
             uncached: Arc::new(Semaphore::new(
@@ -79,6 +88,13 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
 
 pub fn migrate(catalog: DatabaseSettings, deadline: Instant) -> BoxFuture<'static, anyhow::Result<()>> {
     async move { Ok(catalog.migrate(migrator(), MIGRATIONS_TABLE, deadline).await?) }.boxed()
+}
+
+/// Prices have a pool of their own, because searches and uncached reads can occupy the other one. It connects only when
+/// the primary does not answer.
+fn standby(settings: &DatabaseSettings, primary: &Pool) -> Option<Pool> {
+    let (tier, at) = (format!("{}/replica", primary.tier()), settings.replica.as_ref()?);
+    Some(Pool::lazy(&tier, at, &settings.credentials, settings.timeouts))
 }
 
 fn cache(redis: Option<RedisSettings>, registry: &Registry, stop: CancellationToken) -> anyhow::Result<Cache> {

@@ -1,4 +1,5 @@
-//! `GET /internal/v1/offers`, for the order service. What it says is charged, so it comes from the primary and from no cache.
+//! `GET /internal/v1/offers`, for the order service. What it says is charged, so it comes from no cache, and from a standby
+//! only while the primary does not answer.
 
 use crate::edit;
 use crate::router::AppState;
@@ -20,7 +21,14 @@ pub struct Wanted {
 pub async fn show(State(state): State<AppState>, Query(wanted): Query<Wanted>) -> Result<Json<Offers>, ApiError> {
     let ids = id_list(&wanted.ids)?;
     let (country, voucher) = (wanted.country.as_deref(), wanted.voucher.as_deref());
-    let found = store::offer::find(&state.catalog, &ids, country, voucher).await?;
+    let found = state
+        .offers
+        .find(store::offer::Wanted {
+            ids: &ids,
+            country,
+            voucher,
+        })
+        .await?;
     let mut offers = Offers {
         items: Vec::new(),
         market: found.market,

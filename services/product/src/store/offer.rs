@@ -8,7 +8,16 @@ use shop_kit_postgres::{Pool, StoreError};
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use sqlx::{AssertSqlSafe, Row};
+use std::time::Duration;
 use uuid::Uuid;
+
+#[derive(Clone, Copy)]
+pub struct Wanted<'a> {
+    /// Of products or variants.
+    pub ids: &'a [Uuid],
+    pub country: Option<&'a str>,
+    pub voucher: Option<&'a str>,
+}
 
 #[derive(Default)]
 pub struct Offered {
@@ -17,17 +26,27 @@ pub struct Offered {
     /// The market of the country, or else the market of all other countries.
     pub market: Option<Market>,
     pub voucher: Option<Voucher>,
+    /// The age of the last commit that the server has replayed, or `None` if it has replayed none since it started. It
+    /// has no meaning on a primary.
+    pub staleness: Option<Duration>,
 }
 
-pub async fn find(
-    pool: &Pool,
-    ids: &[Uuid],
-    country: Option<&str>,
-    voucher: Option<&str>,
-) -> Result<Offered, StoreError> {
+impl Offered {
+    /// Whether every ID and the voucher were found. A shop need not have a market.
+    pub fn has_all(&self, wanted: Wanted<'_>) -> bool {
+        let has = |id: &Uuid| {
+            let mut products = self.products.iter();
+            products.any(|product| product.id == *id || product.variants.iter().any(|variant| variant.id == *id))
+        };
+        wanted.ids.iter().all(has) && (wanted.voucher.is_none() || self.voucher.is_some())
+    }
+}
+
+pub async fn find(pool: &Pool, Wanted { ids, country, voucher }: Wanted<'_>) -> Result<Offered, StoreError> {
     // `(select $1)` hides the number of IDs from the planner, which would otherwise plan every execution again.
     let select = format!(
-        "/* select products */ select market, voucher_id, code, terms, product.* \
+        "/* select products */ select market, voucher_id, code, terms, product.*, \
+             extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp())::double precision as staleness \
          from (select (select {MARKET} from product_markets where $2 is not null and country in ($2, $3) \
              order by country = $3 limit 1) as market) as market \
          left join (select id as voucher_id, code, terms from product_vouchers where code = $4) as voucher on true \
@@ -54,7 +73,9 @@ fn read(row: &PgRow) -> sqlx::Result<Offered> {
         }),
         None => None,
     };
+    let staleness: Option<f64> = row.try_get("staleness")?;
     Ok(Offered {
+        staleness: staleness.map(|seconds| Duration::try_from_secs_f64(seconds).unwrap_or_default()),
         products: Vec::from_iter(id.map(|_| product::read(row)).transpose()?),
         market: market.map(|Json(market)| market),
         voucher,

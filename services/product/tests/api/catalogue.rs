@@ -8,14 +8,15 @@ use serde_json::{Value, json};
 use shop_contract::api::Role;
 use shop_kit_config::{HostPort, Secret};
 use shop_kit_http::HttpLayer;
-use shop_kit_postgres::{Pool, Reads};
+use shop_kit_postgres::{DatabaseSettings, Pool, Reads};
 use shop_kit_telemetry::Metrics;
 use shop_kit_testbed::Redis;
 use shop_kit_testshards::OneDatabase;
 pub use shop_kit_testshards::TIMEOUT;
 use shop_kit_token::{Claims, Signer, now};
 use shop_product::cache::{Cache, CacheMetrics, Entry, Kind, RedisCache};
-use shop_product::config::RedisSettings;
+use shop_product::config::{ApiConfig, RedisSettings};
+use shop_product::offer_source::{Limits, OfferSource};
 use shop_product::router::{AppState, router};
 use shop_product::search::PostgresSearch;
 use shop_product::search::engine::{Client, Engine};
@@ -90,6 +91,7 @@ impl Catalogue {
         let state = AppState {
             catalog: pool.clone(),
             reads,
+            offers: OfferSource::new(pool.clone(), None, Limits::default(), &registry).unwrap(),
             cache: Cache::new(Some(redis.clone()), CacheMetrics::new(&registry).unwrap()),
             engine: engine.map(|client| Arc::new(Engine::new(client, search.clone(), &registry).unwrap())),
             search,
@@ -108,6 +110,24 @@ impl Catalogue {
             redis,
             registry,
         }
+    }
+
+    /// Started as in a pod, with this database and without Redis.
+    pub async fn on(catalog: DatabaseSettings, stop: CancellationToken) -> Self {
+        let mut this = Self::uncached().await;
+        (this.pool, this.registry) = (catalog.pool(), Registry::new());
+        let config = ApiConfig {
+            catalog,
+            redis: None,
+            pictures: None,
+            search: None,
+            verifier: this.signer.verifier(),
+        };
+        let routes = shop_product::start::api(config, &this.registry, stop).await.unwrap();
+        let mut layer = HttpLayer::new("product", Metrics::new("product").unwrap());
+        layer.deadline = TIMEOUT;
+        this.app = layer.wrap(routes);
+        this
     }
 
     /// With Redis. The tests share its server: each has products of its own, but the keys of lists may be the same, so most

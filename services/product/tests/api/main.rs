@@ -16,6 +16,7 @@ mod real_files;
 mod roles;
 mod search;
 mod slow_searches;
+mod standby_prices;
 mod tax_classes;
 mod uploads;
 mod words;

@@ -61,7 +61,12 @@ async fn earlier_releases_can_read_a_market_whose_shipping_tax_follows_the_goods
     let select = sqlx::query_scalar("select market from product_markets where country = 'DE'");
     let stored: Value = select.fetch_one(shop.pool.executor()).await.unwrap();
     assert_eq!(stored, released);
-    let offered = offer::find(&shop.pool, &[], Some("DE"), None).await.unwrap();
+    let wanted = offer::Wanted {
+        ids: &[],
+        country: Some("DE"),
+        voucher: None,
+    };
+    let offered = offer::find(&shop.pool, wanted).await.unwrap();
     let sent = json!(Offers {
         market: offered.market,
         ..Offers::default()
