@@ -30,6 +30,10 @@ pub struct WorkConfig {
     pub orders: OrdersSettings,
     pub broker: Broker,
     pub retention: Retention,
+    /// Without it, the uses of removed vouchers are kept.
+    pub product_url: Option<String>,
+    /// For the calls of the product service.
+    pub tls: Option<Tls>,
 }
 
 #[derive(Clone, Copy)]
@@ -75,6 +79,10 @@ impl WorkConfig {
         Some(Self {
             orders: orders?,
             broker: broker?,
+            product_url: env
+                .optional(env::PRODUCT_URL)
+                .map(|url| url.trim_end_matches('/').to_owned()),
+            tls: Tls::optional(env),
             retention: Retention {
                 months: keep_months?,
                 evidence_days: evidence_days?,

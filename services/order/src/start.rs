@@ -3,12 +3,13 @@
 
 use crate::config::{ApiConfig, WorkConfig};
 use crate::job::partitions::maintain;
+use crate::job::removed_vouchers::RemovedVouchers;
 use crate::metrics::OrderMetrics;
 use crate::router::{AppState, router};
 use crate::{MIGRATIONS_TABLE, job, migrator};
 use axum::Router;
 use futures::FutureExt;
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, OptionFuture};
 use jiff::Timestamp;
 use prometheus::Registry;
 use shop_kit_events::EventMetrics;
@@ -33,8 +34,13 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
         let shards = config.orders.open(stop.clone())?;
         let (events, orders) = (EventMetrics::new(registry)?, OrderMetrics::new(registry)?);
         let rest = migrate_remaining(config.orders.clone(), migrator, MIGRATIONS_TABLE, stop.clone());
-        let work = job::work::work(shards, config, events, orders, stop);
-        tokio::join!(work, rest);
+        let vouchers = config
+            .product_url
+            .as_deref()
+            .map(|url| RemovedVouchers::new(url, config.tls.as_ref()));
+        let vouchers = OptionFuture::from(vouchers.transpose()?.map(|it| it.run(shards.clone())));
+        let work = job::work::work(shards, config, events, orders, stop.clone());
+        tokio::join!(work, rest, stop.run_until_cancelled(vouchers));
         Ok(())
     }
     .boxed()

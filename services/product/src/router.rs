@@ -2,7 +2,7 @@
 
 use crate::cache::Cache;
 use crate::http::{
-    category, changes, file, list, merchant, offers, picture, pricing, product, search,
+    category, changes, file, list, merchant, offers, picture, pricing, product, removed_vouchers, search,
 };
 use crate::offer_source::OfferSource;
 use crate::picture::bucket::Bucket;
@@ -46,6 +46,7 @@ pub fn router(state: AppState) -> Router {
     let routes = routes
         .route(PRODUCT_CHANGES, get(changes::follow))
         .route(&format!("{PICTURES}/{{name}}/{{file}}"), get(picture::file))
+        .route(removed_vouchers::PATH, get(removed_vouchers::list))
         .route(OFFERS, get(offers::show));
     routes.merge(document.routes(PRODUCTS)).with_state(state)
 }

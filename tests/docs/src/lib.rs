@@ -7,6 +7,7 @@ mod manifests;
 mod markdown;
 mod mentions;
 mod reference;
+mod retention;
 mod structure;
 mod with_binaries;
 

@@ -2,6 +2,7 @@
 
 mod accounts;
 pub mod partitions;
+pub mod removed_vouchers;
 pub mod saga;
 pub mod sweep;
 pub mod work;

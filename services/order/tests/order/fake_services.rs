@@ -44,6 +44,8 @@ pub struct FakeState {
     pub catalogue: Behaviour,
     pub prices: HashMap<Uuid, (i64, &'static str)>,
     pub voucher: Option<Voucher>,
+    /// Are listed one on each page.
+    pub removed_vouchers: Vec<Uuid>,
     /// A product that is out of stock.
     pub sold_out: Option<Uuid>,
     /// Current reservations by order.
@@ -83,6 +85,7 @@ impl FakeServices {
         };
         let routes = Router::new()
             .route(OFFERS, get(offers))
+            .route(shop_order::job::removed_vouchers::PATH, get(removed_vouchers))
             .route(RESERVATIONS, post(reserve))
             .route(&format!("{RESERVATIONS}/{{id}}"), delete(release))
             .with_state(this.clone());
@@ -99,6 +102,20 @@ impl FakeServices {
 
     pub fn inventory(&self, behaviour: Behaviour) {
         self.inventory.send_replace(behaviour);
+    }
+}
+
+async fn removed_vouchers(
+    State(services): State<FakeServices>,
+    Query(query): Query<HashMap<String, usize>>,
+) -> Response {
+    let (state, place) = (services.state(), query.get("cursor").copied().unwrap_or_default());
+    match (state.catalogue, state.removed_vouchers.get(place)) {
+        (Behaviour::Normal, Some(id)) => {
+            Json(json!({"items": [id], "next_cursor": (place + 1).to_string()})).into_response()
+        }
+        (Behaviour::Normal, None) => Json(json!({"items": []})).into_response(),
+        _ => ApiError::unavailable("postgres/catalog", "does not answer").into_response(),
     }
 }
 

@@ -31,6 +31,8 @@ impl Worker {
             orders: shop.two.settings.clone(),
             broker: broker.broker.clone(),
             retention: Default::default(),
+            product_url: None,
+            tls: None,
         };
         let (events, orders) = (
             EventMetrics::new(&registry).unwrap(),

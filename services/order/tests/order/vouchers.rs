@@ -1,9 +1,11 @@
 //! The limits of a voucher hold across shards and under a rush, and an order that did not come about gives its use back.
 
+use crate::fake_services::Behaviour;
 use crate::shop::{Answer, Shop, bearer, eventually, post, with};
 use futures::future::join_all;
 use serde_json::{Value, json};
 use shop_contract::api::Role;
+use shop_order::job::removed_vouchers::RemovedVouchers;
 use uuid::Uuid;
 
 async fn shop(terms: Value) -> Shop {
@@ -79,4 +81,32 @@ async fn a_checkout_that_fails_gives_its_use_back() {
     eventually(async || rush(&shop, &[shop.two.user_in(1)]).await.pop().ok_or("still used up"))
         .await
         .unwrap();
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn only_the_uses_of_vouchers_that_are_listed_as_removed_are_deleted() {
+    const USES: &str = "select count(*) from voucher_uses";
+    let shop = Shop::start().await;
+    let [first, second, kept] = [0, 1, 1].map(|shard| shop.two.user_in(shard));
+    for (voucher, uses) in [(first, 5_001), (second, 2), (kept, 3)] {
+        let insert =
+            "insert into voucher_uses select $1, gen_random_uuid(), gen_random_uuid() from generate_series(1, $2)";
+        let pool = shop.pools.of_user(voucher).unwrap().pool;
+        pool.execute(sqlx::query(insert).bind(voucher).bind(uses))
+            .await
+            .unwrap();
+    }
+    let mut job = RemovedVouchers::new(&shop.services.url, None).unwrap();
+    shop.services.state().removed_vouchers = vec![first, second];
+    shop.services.state().catalogue = Behaviour::Unavailable;
+    assert!(job.delete_uses(&shop.pools).await.is_err());
+    assert_eq!((shop.count(0, USES).await, shop.count(1, USES).await), (5_001, 5));
+
+    shop.services.state().catalogue = Behaviour::Normal;
+    job.delete_uses(&shop.pools).await.unwrap();
+    assert_eq!((shop.count(0, USES).await, shop.count(1, USES).await), (0, 3));
+    shop.services.state().removed_vouchers.push(kept);
+    job.delete_uses(&shop.pools).await.unwrap();
+    assert_eq!(shop.count(1, USES).await, 0);
 }

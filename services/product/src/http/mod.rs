@@ -9,6 +9,7 @@ pub mod offers;
 pub mod picture;
 pub mod pricing;
 pub mod product;
+pub mod removed_vouchers;
 pub mod search;
 pub(crate) mod values;
 

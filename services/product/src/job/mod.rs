@@ -5,5 +5,6 @@ pub mod index;
 pub mod picture;
 pub mod refresh;
 pub mod seed;
+pub mod sweep;
 mod when_due;
 pub mod work;

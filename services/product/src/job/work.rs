@@ -1,8 +1,8 @@
-//! The worker: the relay, the consumer that refreshes the cache, imports, the backfill of search data, and the removal of old answers and imports.
+//! The worker: the relay, the consumer that refreshes the cache, imports, the backfill of search data, and the sweep.
 
 use crate::cache::Cache;
 use crate::job::refresh::CacheRefresher;
-use crate::{IDEMPOTENCY, TABLES, job, search, store};
+use crate::{TABLES, job, search};
 use shop_contract::event::PRODUCT_WORK;
 use shop_kit_events::{Broker, Consumer, EventMetrics, relay_one};
 use shop_kit_postgres::Pool;
@@ -18,10 +18,7 @@ pub async fn work(pool: Pool, cache: Cache, broker: Broker, metrics: EventMetric
         cache,
     };
     let consumer = Consumer::new(PRODUCT_WORK, broker.clone(), refresher, stop.clone());
-    let sweep = || async {
-        shop_kit_idempotency::purge(&pool, IDEMPOTENCY).await?;
-        store::import::remove_old(&pool).await
-    };
+    let sweep = || job::sweep::sweep(&pool);
     tokio::join!(
         relay_one(pool.clone(), TABLES, broker, metrics.clone(), stop.clone()),
         consumer.metrics(metrics).run(),

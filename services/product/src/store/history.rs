@@ -44,7 +44,8 @@ pub async fn list(pool: &Pool, product: Uuid, before: i64, limit: i64) -> Result
         .await
 }
 
-/// Notes the prices and sales that end with a change, and gives each sale that begins its prior price.
+/// Notes the prices and sales that end with a change, and gives each sale that begins its prior price. Deletes the
+/// product's prices that are too old to be one.
 pub async fn note_prices(
     transaction: &mut Transaction,
     before: Option<&CatalogProduct>,
@@ -64,7 +65,8 @@ pub async fn note_prices(
         .execute(note.bind(Json(ended)).bind(before.map(|it| &it.currency)))
         .await?;
     let lowest = sqlx::query(
-        "select id, min(price_minor) from product_past_prices \
+        "with expired as (delete from product_past_prices where id = any($1) and ended_at <= now() - make_interval(days => $3)) \
+         select id, min(price_minor) from product_past_prices \
          where id = any($1) and currency = $2 and ended_at > now() - make_interval(days => $3) group by id",
     );
     let lowest = lowest

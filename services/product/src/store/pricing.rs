@@ -5,6 +5,7 @@ use shop_kit_postgres::{Pool, StoreError, Transaction};
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use sqlx::{AssertSqlSafe, Row};
+use uuid::Uuid;
 
 /// An SQL expression for the [`Market`] in a row of `product_markets`.
 pub const MARKET: &str = "market || jsonb_build_object('shipping_tax_follows_goods', shipping_tax_follows_goods)";
@@ -71,8 +72,24 @@ pub async fn put_voucher(pool: &Pool, code: &str, terms: &VoucherTerms) -> Resul
 
 /// Returns how many were removed.
 pub async fn remove_voucher(pool: &Pool, code: &str) -> Result<u64, StoreError> {
-    pool.execute(sqlx::query("delete from product_vouchers where code = $1").bind(code))
-        .await
+    let remove = "with removed as (delete from product_vouchers where code = $1 returning id, code) \
+         insert into product_removed_vouchers (id, code) table removed";
+    pool.execute(sqlx::query(remove).bind(code)).await
+}
+
+/// The numbers and IDs of vouchers that were removed at least 30 days ago. Until then, a restore of the table can bring
+/// a voucher back together with its uses.
+pub async fn removed_vouchers(pool: &Pool, after: i64, limit: i64) -> Result<Vec<(i64, Uuid)>, StoreError> {
+    let select = sqlx::query(
+        "select number, id from product_removed_vouchers as removed \
+         where number > $1 and removed_at < now() - interval '30 days' \
+         and not exists (select from product_vouchers where code = removed.code and id = removed.id) \
+         order by number limit $2",
+    );
+    pool.fetch_all(select.bind(after).bind(limit), |row| {
+        Ok((row.try_get(0)?, row.try_get(1)?))
+    })
+    .await
 }
 
 fn read_market(row: &PgRow) -> sqlx::Result<Market> {

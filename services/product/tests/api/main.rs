@@ -13,6 +13,7 @@ mod merchant;
 mod pictures;
 mod price;
 mod real_files;
+mod retention;
 mod roles;
 mod search;
 mod slow_searches;
