@@ -31,6 +31,11 @@ struct Replicated {
 impl Replicated {
     async fn start() -> Self {
         let primary = Postgres::start().await.unwrap();
+        // The commits of autovacuum would stand in for the heartbeat.
+        let mut superuser = PgConnection::connect(&primary.url("postgres")).await.unwrap();
+        for statement in ["alter system set autovacuum = off", "select pg_reload_conf()"] {
+            sqlx::query(statement).execute(&mut superuser).await.unwrap();
+        }
         let mut database = OneDatabase::start_on(&primary, &[(migrator, MIGRATIONS_TABLE)])
             .await
             .unwrap();

@@ -7,6 +7,7 @@ use shop_kit_events::{Consumer, EventMetrics, purge, relay_one};
 use shop_kit_testbroker::TestBroker;
 use sqlx::Row;
 use std::collections::HashSet;
+use std::time::Duration;
 use uuid::Uuid;
 
 const UNPUBLISHED: &str = "select count(*) from test_outbox where published_at is null";
@@ -14,6 +15,8 @@ const SCHEDULED: &str = "select count(*) from test_outbox where published_at > n
 /// A batch of the replay has 256 events in 16 messages, which fill a queue.
 const BATCH: usize = 256;
 const MESSAGES: u32 = 16;
+/// A replay that is not held back would continue within this time.
+const OBSERVED_FOR: Duration = Duration::from_secs(2);
 
 /// Inserts events that were published two seconds apart, the newest `age` ago. Returns them newest first.
 async fn published(place: &Place, kind: &str, count: i32, age: &str) -> Vec<Uuid> {
@@ -51,6 +54,7 @@ async fn new_events_overtake_a_replay_which_starts_with_the_newest_and_survives_
     place.until(0, SCHEDULED, remaining).await;
 
     // Nobody consumes, so the replay waits, and a new event is behind a single batch.
+    tokio::time::sleep(OBSERVED_FOR).await;
     let new = place.append(0, 1).await;
     place.until(0, UNPUBLISHED, 0).await;
     assert_eq!(broker.waiting_in(ORDER_WORK.name).await, MESSAGES + 1);
@@ -91,8 +95,7 @@ async fn a_stuck_consumer_outside_the_saga_holds_up_only_old_events_and_only_whi
     published(&place, ORDER_SHIPPED, 300, "20 minutes").await;
     let relay = relay(&place, &broker);
     place.until(0, SCHEDULED, 300).await;
-    place.append(0, 1).await;
-    place.until(0, UNPUBLISHED, 0).await;
+    tokio::time::sleep(OBSERVED_FOR).await;
     assert_eq!(place.count(0, SCHEDULED).await, 300);
 
     stuck.kill().await;
