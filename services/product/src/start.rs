@@ -76,10 +76,12 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
                 .as_ref()
                 .map(|stream| job::index::follow(stream, &pool, &metrics, &stop)),
         );
+        let reads = Reads::of_catalog(&config.catalog, pool.clone());
         tokio::join!(
             rest,
             follow,
-            job::index::write(&client, &pool, &rebuilds, &stop).boxed()
+            job::index::write(&client, &pool, &rebuilds, &stop).boxed(),
+            job::index::load(&client, &pool, &reads, config.catalog.timeouts.connections, &stop).boxed()
         );
         Ok(())
     }

@@ -4,6 +4,7 @@
 use super::{CACHED_SECONDS, body, category, json, product, query_error, values};
 use crate::cache::{Entry, Kind};
 use crate::router::AppState;
+use crate::search::engine::Answer;
 use crate::search::{Filter, Position, SearchPage, SearchQuery, Sort};
 use crate::validate::{is_attribute_key, is_slug};
 use axum::extract::State;
@@ -182,9 +183,10 @@ async fn load(state: &AppState, query: SearchQuery, facets: bool) -> Result<(Pro
         return Ok((load_from_postgres(state, query, facets).await?, false));
     };
     let begun = Instant::now();
-    let (page, is_basic) = match engine.find(&query, facets).await? {
-        Some((found, facets)) => (product_page(found, facets), false),
-        None => (load_from_postgres(state, query, facets).await, true),
+    let in_postgres = Box::pin(load_from_postgres(state, query.clone(), facets));
+    let (page, is_basic) = match engine.find(&query, facets, in_postgres).await? {
+        Answer::Engine(found, facets) => (product_page(found, facets), false),
+        Answer::Postgres(page) => (page, true),
     };
     engine.count_search(is_basic, begun.elapsed());
     Ok((page?, is_basic))

@@ -33,21 +33,21 @@ const WALKED: u32 = 5_000;
 pub struct PostgresSearch {
     reads: Reads,
     permits: Arc<Semaphore>,
-    /// Lists without words go on while searches take all other permits.
-    for_lists: Arc<Semaphore>,
+    /// Lists without words and the short statements of the search engine go on while searches take all other permits.
+    for_short_reads: Arc<Semaphore>,
     patient: Semaphore,
     timeouts_in_a_row: Arc<AtomicU32>,
     trial: Arc<Semaphore>,
 }
 
 impl PostgresSearch {
-    /// Searches use at most half of the `connections` to each server, and lists one more; the others are for prices.
+    /// Searches use at most half of the `connections` to each server, and short reads one more; the others are for prices.
     pub fn new(reads: Reads, connections: u32) -> Self {
         let permits = (connections as usize / 2).max(1);
         Self {
             reads,
             permits: Arc::new(Semaphore::new(permits)),
-            for_lists: Arc::new(Semaphore::new(usize::from(connections > 2))),
+            for_short_reads: Arc::new(Semaphore::new(usize::from(connections > 2))),
             patient: Semaphore::new(PATIENT_SEARCHES),
             timeouts_in_a_row: Arc::default(),
             trial: Arc::new(Semaphore::new(1)),
@@ -74,13 +74,13 @@ impl PostgresSearch {
     }
 
     /// Runs to completion although the client has hung up: the server goes on too, so the connection is not free.
-    pub(super) async fn run<T, R, F>(&self, is_list: bool, read: R) -> Result<T, StoreError>
+    pub(super) async fn run<T, R, F>(&self, is_short: bool, read: R) -> Result<T, StoreError>
     where
         T: Send + 'static,
         R: Fn(Pool) -> F + Send + Sync + 'static,
         F: Future<Output = Result<T, StoreError>> + Send,
     {
-        let (permit, reads) = (self.permit(is_list).await?, self.reads.clone());
+        let (permit, reads) = (self.permit(is_short).await?, self.reads.clone());
         let search = async move {
             let answer = reads.run(read).await;
             drop(permit);
@@ -95,7 +95,7 @@ impl PostgresSearch {
         })
     }
 
-    async fn permit(&self, is_list: bool) -> Result<OwnedSemaphorePermit, StoreError> {
+    async fn permit(&self, is_short: bool) -> Result<OwnedSemaphorePermit, StoreError> {
         let patient = self.patient.try_acquire();
         let limit = if patient.is_ok() {
             PATIENT_TIMEOUT
@@ -104,7 +104,7 @@ impl PostgresSearch {
         };
         let permit = tokio::select! {
             permit = self.permits.clone().acquire_owned() => permit.ok(),
-            permit = self.for_lists.clone().acquire_owned(), if is_list => permit.ok(),
+            permit = self.for_short_reads.clone().acquire_owned(), if is_short => permit.ok(),
             () = tokio::time::sleep(limit) => None,
         };
         permit.ok_or_else(|| too_slow("too many searches at the same time"))

@@ -8,6 +8,7 @@ pub mod picture;
 pub mod pricing;
 pub mod product;
 pub mod search;
+pub mod search_build;
 
 use sqlx::Row;
 use sqlx::postgres::PgRow;

@@ -7,9 +7,10 @@ use serde_json::Value;
 use shop_contract::api::product::{SearchIndex, Synonyms};
 use shop_kit_postgres::{Pool, StoreError, Transaction};
 use shop_kit_wake::Job;
-use sqlx::postgres::PgRow;
+use sqlx::postgres::{PgArguments, PgRow};
+use sqlx::query::Query;
 use sqlx::types::Json;
-use sqlx::{AssertSqlSafe, Row};
+use sqlx::{AssertSqlSafe, Postgres, Row};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -21,8 +22,9 @@ pub const JOB: Job = Job::new("product.index");
 #[serde(default)]
 pub struct Progress {
     pub live: Option<Index>,
+    /// Earlier releases do not know this key, so they discard the index instead of continuing to build it in their way.
+    #[serde(rename = "build")]
     pub building: Option<Index>,
-    pub built_through: Uuid,
     pub set_aside: Option<String>,
     /// The last movement of stock that was looked at.
     pub stock_through: Option<i64>,
@@ -40,6 +42,8 @@ pub struct Index {
 /// What the holder of the lease has to do.
 pub struct Tasks {
     pub rebuilds_asked: i64,
+    /// The number of published products, as estimated by the last `ANALYZE` or `VACUUM`.
+    pub products: i64,
     /// A digest of which category is below which.
     pub categories: String,
     /// The ID of the newest stock movement that no order has caused, or zero.
@@ -85,7 +89,8 @@ pub async fn index(pool: &Pool) -> Result<SearchIndex, StoreError> {
     let read = |row: &PgRow| {
         let (Json(progress), asked): (Json<Progress>, i64) = (row.try_get(0)?, row.try_get(1)?);
         Ok(SearchIndex {
-            rebuilding: progress.live.as_ref().is_none_or(|live| live.rebuilds_asked != asked),
+            rebuilding: progress.building.is_some()
+                || progress.live.as_ref().is_none_or(|live| live.rebuilds_asked != asked),
             name: progress.live.map(|live| live.name),
             pending: row.try_get(2)?,
             set_aside: progress.set_aside,
@@ -108,12 +113,14 @@ pub async fn renew_lease(pool: &Pool, holder: Uuid, time: Duration) -> Result<Op
     let update = sqlx::query(
         "update product_search_index set held_until = now() + $2 where holder = $1 returning rebuilds_asked, \
          md5(array(select (slug, parent) from product_categories where parent is not null order by slug)::text) as categories, \
+         (select greatest(reltuples, 0)::bigint from pg_class where oid = 'products_published'::regclass) as products, \
          (select coalesce(max(id), 0) from stock_movements_of_merchants) as last_stock_movement, \
          (select extract(epoch from min(due_at) - now())::float8 from product_search_pending) as next_due",
     );
     let read = |row: &PgRow| {
         Ok(Tasks {
             rebuilds_asked: row.try_get("rebuilds_asked")?,
+            products: row.try_get("products")?,
             categories: row.try_get("categories")?,
             last_stock_movement: row.try_get("last_stock_movement")?,
             next_due: next_due(row)?,
@@ -187,12 +194,17 @@ pub async fn due(pool: &Pool, limit: usize) -> Result<(Vec<Uuid>, Vec<Uuid>, Opt
     pool.fetch_one(select.bind(limit as i64), read).await
 }
 
-/// What has changed again since [`due`] goes to the end of the queue. It waits for no lock.
+/// What has changed again since [`due`] goes to the end of the queue, and no lock of a pending row is waited for. During a
+/// build, the products are noted for the new index.
 pub async fn settle(pool: &Pool, holder: Uuid, ids: &[Uuid], tokens: &[Uuid]) -> Result<(), StoreError> {
     let settle = sqlx::query(
         "with written as materialized ( \
              select token from product_search_pending \
              where product_id = any($2) and exists (select from product_search_index where holder = $1) for update skip locked \
+         ), noted as ( \
+             insert into product_search_changes (product_id) select distinct unnest($2::uuid[]) \
+             from product_search_index where holder = $1 and progress #>> '{build,name}' is not null \
+             on conflict (product_id) do update set token = excluded.token \
          ), done as ( \
              delete from product_search_pending where product_id = any($2) and token in (table written) and token = any($3) \
          ) update product_search_pending set due_at = greatest(due_at, now()) \
@@ -212,12 +224,6 @@ pub async fn seeded_stock(pool: &Pool, after: Option<i64>) -> Result<(i64, Vec<U
         .await
 }
 
-pub async fn published(pool: &Pool, after: Uuid, limit: usize) -> Result<Vec<Uuid>, StoreError> {
-    let select = sqlx::query("select id from products where published and id > $1 order by id limit $2");
-    pool.fetch_all(select.bind(after).bind(limit as i64), |row| row.try_get(0))
-        .await
-}
-
 /// As the documents of the next products should have them.
 pub async fn digests(pool: &Pool, after: Uuid, limit: usize) -> Result<Vec<(Uuid, String)>, StoreError> {
     let select = format!(
@@ -229,13 +235,18 @@ pub async fn digests(pool: &Pool, after: Uuid, limit: usize) -> Result<Vec<(Uuid
 }
 
 pub async fn documents(pool: &Pool, ids: &[Uuid]) -> Result<Vec<Document>, StoreError> {
+    pool.fetch_all(select_documents(ids), read_document).await
+}
+
+pub(super) fn select_documents(ids: &[Uuid]) -> Query<'_, Postgres, PgArguments> {
     let select = format!("with sources as not materialized ({SOURCES}) {DOCUMENTS}");
-    let read = |row: &PgRow| {
-        Ok(Document {
-            id: row.try_get("wanted")?,
-            version: row.try_get("version")?,
-            body: row.try_get::<Option<Value>, _>("document")?.map(document),
-        })
-    };
-    pool.fetch_all(sqlx::query(AssertSqlSafe(select)).bind(ids), read).await
+    sqlx::query(AssertSqlSafe(select)).bind(ids)
+}
+
+pub(super) fn read_document(row: &PgRow) -> sqlx::Result<Document> {
+    Ok(Document {
+        id: row.try_get("wanted")?,
+        version: row.try_get("version")?,
+        body: row.try_get::<Option<Value>, _>("document")?.map(document),
+    })
 }

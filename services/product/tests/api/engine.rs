@@ -88,6 +88,19 @@ async fn few_searches_wait_for_an_engine_that_hangs() {
 
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
+async fn the_index_of_the_previous_release_is_asked_and_one_of_an_unknown_layout_is_not() {
+    let shop = Catalogue::with_engine(DEAD).await;
+    note_index(&shop).await;
+    for (layout, state) in [("b9c6f8d3", "unavailable"), ("00000000", "missing")] {
+        let rename = sqlx::query("update product_search_index set progress = jsonb_set(progress, '{live,name}', $1)");
+        let name = json!(format!("products-{layout}-{}", Uuid::nil().simple()));
+        shop.pool.execute(rename.bind(name)).await.unwrap();
+        assert_eq!(get(&shop, "/search/index").await.body["state"], state);
+    }
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn an_index_that_is_behind_is_not_asked() {
     let (url, listener) = hung();
     let shop = Catalogue::with_engine(&url).await;

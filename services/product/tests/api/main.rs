@@ -9,6 +9,7 @@ mod engine;
 mod events;
 mod facets;
 mod files;
+mod index_builds;
 mod merchant;
 mod pictures;
 mod price;

@@ -1,16 +1,15 @@
-//! Writes documents, and finds those that differ from the database.
+//! Writes the pending products to the index in use, and finds those that differ from the database.
 
 use super::Indexer;
+use super::bulk::{self, BATCH};
 use crate::search::engine::client::entries;
-use crate::store::search::{self, Document};
-use anyhow::{Context, Result, bail, ensure};
+use crate::store::search;
+use anyhow::Result;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-/// Products written at a time.
-pub(super) const BATCH: usize = 200;
 const COMPARED: usize = 1_000;
 const COMPARISON_TIMEOUT: Duration = Duration::from_secs(10);
 /// From the end of one comparison to the next.
@@ -32,68 +31,18 @@ impl Indexer<'_> {
         if ids.is_empty() {
             return Ok(false);
         }
-        let (documents, more) = (search::documents(self.pool, &ids).await?, ids.len() >= BATCH);
+        let more = ids.len() >= BATCH;
         if let Some(live) = &self.progress.live {
-            self.write(&live.name, &documents, !more).await?;
-        }
-        if let Some(building) = &self.progress.building
-            && let Err(error) = self.write(&building.name, &documents, false).await
-        {
-            if self.progress.live.is_some() {
-                // It must not hold up the one in use, which was just written.
-                (self.progress.building, self.failed_at) = (None, Some(Instant::now()));
-                self.rebuilds.with_label_values(&["failed"]).inc();
-            }
-            return Err(error);
+            bulk::write(
+                self.client,
+                &live.name,
+                search::documents(self.pool, &ids).await?,
+                !more,
+            )
+            .await?;
         }
         search::settle(self.pool, self.holder, &ids, &tokens).await?;
         Ok(more)
-    }
-
-    /// In the place of a document that is refused comes one that says so, and that no search finds.
-    pub(super) async fn write(&self, index: &str, documents: &[Document], refresh: bool) -> Result<()> {
-        let markers = self.bulk(index, documents, refresh).await?;
-        ensure!(
-            self.bulk(index, &markers, refresh).await?.is_empty(),
-            "{index} takes no documents: rebuild it"
-        );
-        Ok(())
-    }
-
-    /// Returns markers for those that were refused.
-    async fn bulk(&self, index: &str, documents: &[Document], refresh: bool) -> Result<Vec<Document>> {
-        let (mut lines, mut markers) = (String::new(), Vec::new());
-        if documents.is_empty() {
-            return Ok(markers);
-        }
-        for Document { id, version, body } in documents {
-            let target = json!({"_id": id, "version": version, "version_type": "external_gte"});
-            lines += &match body {
-                Some(body) => format!("{}\n{body}\n", json!({"index": target})),
-                None => format!("{}\n", json!({"delete": target})),
-            };
-        }
-        let answer = self.client.bulk(index, lines, refresh).await?;
-        for (at, document) in documents.iter().enumerate() {
-            let item = &answer["items"][at];
-            let outcome = item
-                .get("index")
-                .or(item.get("delete"))
-                .context("an answer lacks a document")?;
-            let Some(error) = outcome.get("error") else { continue };
-            let is_refused = outcome["status"] == 400 && error["type"] != "index_closed_exception";
-            let Some(body) = document.body.as_ref().filter(|_| is_refused) else {
-                bail!("{index} cannot be written: {} {}", error["type"], error["reason"]);
-            };
-            tracing::error!(
-                "search index: product {} is refused, and not found until it is changed: {}",
-                document.id,
-                error["reason"]
-            );
-            let body = Some(json!({"id": document.id, "digest": body["digest"], "refused": true}));
-            markers.push(Document { body, ..*document });
-        }
-        Ok(markers)
     }
 
     pub(super) async fn note_seeded_stock(&mut self) -> Result<()> {

@@ -1,12 +1,21 @@
 //! Keeps the search engine's index. Every worker follows the stream and notes which products are pending; the one that holds the
-//! lease writes their documents, builds new indexes, and compares the index with the database. See docs/decisions/search.md.
+//! lease writes their documents, directs the build of a new index, and compares the index with the database. All workers load a
+//! new index. See docs/decisions/search.md.
 
+mod build;
+mod bulk;
 mod documents;
 mod indexes;
+mod load;
+mod pace;
+mod prepare;
+
+pub use load::load;
 
 use crate::search::engine::Client;
 use crate::store::search::{self, Progress, Tasks};
 use anyhow::{Result, ensure};
+use build::Builds;
 use prometheus::{IntCounterVec, Registry};
 use shop_contract::event::{self, OrderEvent, ProductChanged, StockChanged};
 use shop_contract::stream::{ORDERS, PRODUCTS, STOCK};
@@ -15,6 +24,7 @@ use shop_kit_events::{EventMetrics, HandleError, Message};
 use shop_kit_postgres::{Pool, StoreError, Transaction};
 use shop_kit_telemetry::counters;
 use shop_kit_wake::{Alarm, Intervals, Job, Woken};
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
@@ -33,6 +43,8 @@ const LEASE_INTERVALS: Intervals = Intervals {
 };
 /// The pause after a write, during which changes gather into a batch.
 const BATCH_PAUSE: Duration = Duration::from_millis(250);
+/// How often the holder of the lease looks whether a new index is ready.
+const BUILD_POLL: Duration = Duration::from_secs(1);
 /// After an order: by then other consumers have counted it, and the orders of a popular product make one write.
 const ORDER_SECONDS: i32 = 10;
 
@@ -122,8 +134,10 @@ async fn write_if_free(
             saved: progress.clone(),
             progress,
             pending_at: None,
-            red_since: None,
-            failed_at: None,
+            red_since: BTreeMap::new(),
+            left_over: BTreeMap::new(),
+            live_shards: 1,
+            builds: Builds::default(),
             categories: String::new(),
             comparison: (Instant::now(), Uuid::nil()),
         };
@@ -152,9 +166,13 @@ struct Indexer<'a> {
     saved: Progress,
     /// When the next pending product is due, as far as this worker knows.
     pending_at: Option<Instant>,
-    red_since: Option<Instant>,
-    /// Of a rebuild.
-    failed_at: Option<Instant>,
+    /// By the name of the index.
+    red_since: BTreeMap<String, Instant>,
+    /// The indexes that are no longer needed, and when each may be deleted.
+    left_over: BTreeMap<String, Instant>,
+    /// The primary shards of the index in use.
+    live_shards: i64,
+    builds: Builds,
     /// Their digest at the last look.
     categories: String,
     /// When it goes on, and after which product.
@@ -189,17 +207,17 @@ impl Indexer<'_> {
     async fn round(&mut self, tasks: Tasks) -> Result<()> {
         self.pending_at = tasks.next_due.map(|delay| Instant::now() + delay);
         if tasks.categories != self.categories {
-            (self.categories, self.comparison) = (tasks.categories, (Instant::now(), Uuid::nil()));
+            (self.categories, self.comparison) = (tasks.categories.clone(), (Instant::now(), Uuid::nil()));
         }
         self.check_indexes().await?;
         if self.progress.stock_through != Some(tasks.last_stock_movement) {
             self.note_seeded_stock().await?;
         }
-        let (mut written, mut built) = (Ok(true), Ok(true));
+        let (mut written, mut built) = (Ok(true), Ok(()));
         let end = Instant::now() + ROUND;
         while Instant::now() < end {
             if built.is_ok() {
-                built = self.build(tasks.rebuilds_asked).await;
+                built = self.build(&tasks).await;
             }
             if self.alarm.clear() {
                 self.pending_at = Some(Instant::now());
@@ -207,14 +225,10 @@ impl Indexer<'_> {
             if written.is_ok() {
                 written = self.write_pending().await;
             }
-            if !matches!((&written, &built), (Ok(true), _) | (_, Ok(true))) {
+            if !matches!(written, Ok(true)) {
                 self.compare().await?;
                 self.sleep_until_needed(end).await;
             }
-        }
-        if built.is_err() {
-            self.failed_at = Some(Instant::now());
-            self.rebuilds.with_label_values(&["failed"]).inc();
         }
         built.and(written).map(drop)
     }
@@ -226,7 +240,10 @@ impl Indexer<'_> {
         let until = end
             .min(self.pending_at.unwrap_or(end))
             .min(comparison_at.unwrap_or(end));
-        let limit = until.saturating_duration_since(Instant::now());
+        let mut limit = until.saturating_duration_since(Instant::now());
+        if self.progress.building.is_some() {
+            limit = limit.min(BUILD_POLL);
+        }
         if self.alarm.sleep_at_most(limit).await == Woken::Announced {
             self.pending_at = Some(Instant::now());
         }
@@ -234,8 +251,12 @@ impl Indexer<'_> {
 
     async fn save(&mut self) -> Result<()> {
         let is_held = search::save(self.pool, self.holder, &self.progress).await?;
+        self.note_saved(is_held, self.progress.clone())
+    }
+
+    fn note_saved(&mut self, is_held: bool, progress: Progress) -> Result<()> {
         ensure!(is_held, "another worker has taken over");
-        self.saved = self.progress.clone();
+        (self.saved, self.progress) = (progress.clone(), progress);
         Ok(())
     }
 }

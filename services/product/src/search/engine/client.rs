@@ -97,10 +97,12 @@ async fn answer(request: RequestBuilder) -> Result<Value, EngineError> {
     };
     let answer = request.send().await.map_err(lost)?;
     let (status, path) = (answer.status(), answer.url().path().to_owned());
-    let body: Value = answer.json().await.map_err(lost)?;
+    let body = answer.json::<Value>().await;
     if status.is_success() {
-        return Ok(body);
+        return body.map_err(lost);
     }
+    // The body of status 413 is empty, and that of a proxy is no JSON.
+    let body = body.unwrap_or_default();
     Err(EngineError {
         status: Some(status),
         detail: format!(

@@ -42,12 +42,33 @@ static LAYOUT: LazyLock<String> = LazyLock::new(|| {
     digest(json!([definition(), SOURCES, DOCUMENTS, sample]))
 });
 
+/// The layout of the previous release. Its index stays in use until this release has built its own.
+const PREVIOUS_LAYOUT: &str = "b9c6f8d3";
+
+const PRODUCTS_PER_SHARD: i64 = 20_000_000;
+/// The default limit of OpenSearch.
+const MAX_SHARDS: i64 = 1_024;
+
+/// The names of this release's indexes start with it.
+pub fn prefix(alias: &str) -> String {
+    format!("{alias}-{}-", *LAYOUT)
+}
+
 pub fn new_name(alias: &str) -> String {
-    format!("{alias}-{}-{}", *LAYOUT, Uuid::now_v7().simple())
+    format!("{}{}", prefix(alias), Uuid::now_v7().simple())
 }
 
 pub fn is_of_this_release(alias: &str, index: &str) -> bool {
-    index.starts_with(&format!("{alias}-{}-", *LAYOUT))
+    index.starts_with(&prefix(alias))
+}
+
+pub fn is_of_previous_layout(alias: &str, index: &str) -> bool {
+    index.starts_with(&format!("{alias}-{PREVIOUS_LAYOUT}-"))
+}
+
+/// Whether this release can search the index and keep it current.
+pub fn can_serve(alias: &str, index: &str) -> bool {
+    is_of_this_release(alias, index) || is_of_previous_layout(alias, index)
 }
 
 pub fn is_of_any_release(alias: &str, index: &str) -> bool {
@@ -68,7 +89,34 @@ pub fn has_stemmer(language: &str) -> bool {
     STEMMERS.iter().any(|(code, _)| *code == language)
 }
 
-pub fn definition() -> Value {
+/// The primary shards of a new index.
+pub fn shards(products: i64) -> i64 {
+    ((products + PRODUCTS_PER_SHARD - 1) / PRODUCTS_PER_SHARD).clamp(1, MAX_SHARDS)
+}
+
+/// A shard may grow by half, so that an estimate that wavers causes no rebuild.
+pub fn is_outgrown(index_shards: i64, products: i64) -> bool {
+    index_shards < MAX_SHARDS && products > index_shards * PRODUCTS_PER_SHARD * 3 / 2
+}
+
+/// A new index has neither replicas nor refreshes until it gets the [`serving_settings`].
+pub fn loading_definition(shards: i64) -> Value {
+    let mut definition = definition();
+    let settings = &mut definition["settings"];
+    settings["number_of_shards"] = json!(shards);
+    settings["number_of_replicas"] = json!(0);
+    settings["auto_expand_replicas"] = json!("false");
+    settings["refresh_interval"] = json!("-1");
+    definition
+}
+
+pub fn serving_settings() -> Value {
+    let settings = &definition()["settings"];
+    Value::from_iter(["auto_expand_replicas", "refresh_interval"].map(|key| (key, settings[key].clone())))
+}
+
+/// The number of shards is not part of the layout: [`loading_definition`] replaces it.
+fn definition() -> Value {
     let text = |analyzer: &str| json!({"type": "text", "analyzer": analyzer, "norms": false});
     let analyzer = |filter: &str| json!({"tokenizer": "whitespace", "filter": [filter]});
     let keyword = json!({"type": "keyword"});
@@ -130,4 +178,49 @@ pub fn document(mut row: Value) -> Value {
         row["text_reversed"] = row["text"].clone();
     }
     row
+}
+
+/// Turns a [`document`] into one that the mapping of [`PREVIOUS_LAYOUT`] accepts.
+pub fn to_previous_layout(document: &mut Value) {
+    if let Some(fields) = document.as_object_mut() {
+        fields.retain(|key, _| key != "name_parts" && key != "text_parts");
+    }
+    if document.get("text_reversed").is_some() {
+        document["name_reversed"] = document["name"].clone();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_layout_changes_only_on_purpose() {
+        let advice =
+            "every shop would rebuild its index: adapt PREVIOUS_LAYOUT and to_previous_layout to the last release";
+        assert_eq!(*LAYOUT, "13980395", "{advice}");
+    }
+
+    #[test]
+    fn shards_follow_from_the_products_and_a_new_index_is_never_outgrown() {
+        for (products, expected) in [
+            (0, 1),
+            (20_000_000, 1),
+            (20_000_001, 2),
+            (500_000_000, 25),
+            (1 << 40, 1_024),
+        ] {
+            assert_eq!(shards(products), expected);
+            assert!(!is_outgrown(expected, products));
+        }
+        assert!(!is_outgrown(1, 30_000_000) && is_outgrown(1, 30_000_001));
+    }
+
+    #[test]
+    fn a_document_for_the_previous_layout_has_only_its_fields() {
+        let mut written = document(json!({"name": "tasse", "language": "de", "name_parts": "a", "text_parts": ["a"]}));
+        to_previous_layout(&mut written);
+        assert_eq!((written.get("name_parts"), written.get("text_parts")), (None, None));
+        assert_eq!(written["name_reversed"], json!(["tasse"]));
+    }
 }

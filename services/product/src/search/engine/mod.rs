@@ -1,19 +1,23 @@
 //! Searches for words in OpenSearch. It says which products are found and in which order; the products themselves come from
-//! PostgreSQL. `None` always means that PostgreSQL has to search instead. See docs/decisions/search.md.
+//! PostgreSQL. `None` always means that PostgreSQL has to answer instead. See docs/decisions/search.md.
 
 mod breaker;
 pub(crate) mod client;
+mod hedge;
 pub(crate) mod layout;
 mod page;
 mod query;
+mod warm;
 
 pub use client::Client;
 pub use layout::new_name;
+pub(crate) use warm::warm;
 
 use super::{Filter, PostgresSearch, SearchPage, SearchQuery, suggestions, words};
 use crate::store::product;
 use breaker::Breaker;
 use client::entries;
+use hedge::{Winner, hedge};
 use prometheus::{Histogram, HistogramOpts, IntCounterVec, Registry};
 use query::Context;
 use reqwest::StatusCode;
@@ -26,10 +30,18 @@ use sqlx::types::Json;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// For all that one search asks of the engine.
+/// After this time, PostgreSQL is asked.
 const TIMEOUT: Duration = Duration::from_secs(1);
+/// For all that one search asks of the engine. The engine may answer for as long as PostgreSQL may search.
+const SEARCH_TIMEOUT: Duration = TIMEOUT.saturating_add(super::postgres::TIMEOUT);
 /// Suggestions are taken from so many products.
 const SAMPLE: u32 = 5_000;
+
+/// Who has answered a search.
+pub enum Answer<T> {
+    Engine(SearchPage, Option<Facets>),
+    Postgres(Result<T, StoreError>),
+}
 
 pub struct Engine {
     client: Client,
@@ -61,24 +73,34 @@ impl Engine {
         self.duration.observe(took.as_secs_f64());
     }
 
-    pub async fn find(
+    /// Runs `in_postgres` if the engine is unavailable or slow.
+    pub async fn find<T>(
         &self,
         query: &SearchQuery,
         with_facets: bool,
-    ) -> Result<Option<(SearchPage, Option<Facets>)>, StoreError> {
+        in_postgres: impl Future<Output = Result<T, StoreError>>,
+    ) -> Result<Answer<T>, StoreError> {
         let terms = words::terms(query.filter.text.as_deref().unwrap_or_default());
         let Some(context) = self
             .admit(terms.iter().map(|term| term.text.to_owned()).collect())
             .await?
         else {
-            return Ok(None);
+            return Ok(Answer::Postgres(in_postgres.await));
         };
-        let answer = self
-            .first_that_finds(context.readings(&terms), query, with_facets)
-            .await
-            .unwrap_or_default();
-        let Some(mut hits) = page::hits(&answer, query.sort) else {
-            return Ok(None);
+        let in_engine = async {
+            let answer = self
+                .first_that_finds(context.readings(&terms), query, with_facets)
+                .await?;
+            Some((page::hits(&answer, query.sort)?, page::facets(&answer)))
+        };
+        let (mut hits, facets) = match hedge(in_engine, TIMEOUT, in_postgres).await {
+            Winner::Engine(found) => found,
+            Winner::Fallback(result) => return Ok(Answer::Postgres(result)),
+            Winner::Overtaken(found) => {
+                tracing::warn!("PostgreSQL has answered a search before the search engine");
+                self.breaker.note(true);
+                return Ok(Answer::Postgres(Ok(found)));
+            }
         };
         let limit = usize::try_from(query.limit).unwrap_or_default();
         let more = hits.len() > limit;
@@ -87,14 +109,14 @@ impl Engine {
         let ids = Vec::from_iter(hits.iter().map(|(id, _)| *id));
         let products = self
             .postgres
-            .run(false, move |pool| product::find_published(pool, ids.clone()))
+            .run(true, move |pool| product::find_published(pool, ids.clone()))
             .await?;
-        Ok(Some((SearchPage { products, next }, page::facets(&answer))))
+        Ok(Answer::Engine(SearchPage { products, next }, facets))
     }
 
     /// The words alone choose their reading, so that it is the same with each filter and on each page.
     async fn first_that_finds(&self, readings: Vec<Value>, query: &SearchQuery, with_facets: bool) -> Option<Value> {
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = Instant::now() + SEARCH_TIMEOUT;
         let words_alone = Filter {
             text: query.filter.text.clone(),
             ..Filter::default()
@@ -179,7 +201,7 @@ impl Engine {
         }
         let context = self
             .postgres
-            .run(false, move |pool| context(pool, terms.clone()))
+            .run(true, move |pool| context(pool, terms.clone()))
             .await?;
         Ok(Some(context).filter(|context| state(self.client.alias(), context) == SearchIndexState::Current))
     }
@@ -205,10 +227,7 @@ async fn context(pool: Pool, terms: Vec<String>) -> Result<Context, StoreError> 
 
 fn state(alias: &str, context: &Context) -> SearchIndexState {
     match (
-        context
-            .live
-            .as_deref()
-            .is_some_and(|it| layout::is_of_this_release(alias, it)),
+        context.live.as_deref().is_some_and(|it| layout::can_serve(alias, it)),
         context.is_behind,
     ) {
         (false, _) => SearchIndexState::Missing,

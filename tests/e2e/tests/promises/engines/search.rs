@@ -222,6 +222,7 @@ pub async fn finds(shop: &Shop) {
     visitor.finds(&word, &[older, newer]).await;
 
     finds_words_inside_others(&visitor, &merchant).await;
+    answers_during_a_rebuild(&visitor, &merchant).await;
 
     merchant.change(newer, json!({"name": renamed})).await;
     visitor.finds(&renamed, &[newer]).await;
@@ -250,6 +251,34 @@ async fn finds_words_inside_others(visitor: &Visitor, merchant: &Merchant) {
     for id in [whole, compound, japanese] {
         merchant.0.remove_product(id).await.unwrap();
     }
+}
+
+async fn answers_during_a_rebuild(visitor: &Visitor, merchant: &Merchant) {
+    let word = new_word();
+    let removed = merchant.create(&word, "en", "red").await;
+    let old = merchant.index("is complete", |index| !index.rebuilding).await;
+    merchant.send(Method::PUT, "/search/rebuild", json!({})).await;
+    let added = merchant.create(&word, "en", "red").await;
+    merchant.0.remove_product(removed).await.unwrap();
+    eventually(TIMEOUT, "another index is in use", || async {
+        let answer = visitor.request(&word, "").send().await.expect("a search is answered");
+        assert!(answer.status().is_success(), "{answer:?}");
+        let index: SearchIndex = merchant.0.get(format!("{PRODUCTS}/search/index")).await?;
+        ensure!(
+            !index.rebuilding && index.name != old.name && index.products >= Some(1_003),
+            "{index:?}"
+        );
+        Ok(())
+    })
+    .await;
+    eventually(SOON, "the new index has both changes", || async {
+        let page = visitor.search(&word, "&facets=true").await?;
+        let total = page.facets.as_ref().map(|facets| facets.total);
+        ensure!(ids(&page) == [added] && total == Some(1), "{page:?}");
+        Ok(())
+    })
+    .await;
+    merchant.0.remove_product(added).await.unwrap();
 }
 
 pub async fn at_size(shop: &Shop) {
