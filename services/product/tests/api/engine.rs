@@ -27,7 +27,7 @@ async fn get(shop: &Catalogue, below: &str) -> Answer {
 }
 
 /// As a worker does when it has built one. Returns the holder of the lease.
-async fn note_index(shop: &Catalogue) -> Uuid {
+pub async fn note_index(shop: &Catalogue) -> Uuid {
     let holder = Uuid::now_v7();
     let mut progress = search::take_lease(&shop.pool, holder, LEASE).await.unwrap().unwrap();
     progress.live = Some(Index {

@@ -1,9 +1,11 @@
 //! Searches that take long hold nobody else up.
 
 use crate::catalogue::{Catalogue, TIER, database, insert, nowhere};
+use crate::engine::note_index;
 use crate::search::names;
 use serde_json::json;
 use shop_kit_postgres::Pool;
+use shop_product::search::Position;
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -85,6 +87,33 @@ async fn slow_searches_leave_connections_for_everybody_else() {
         () = others => {}
     }
     assert_eq!(futures::future::join_all((0..8).map(search)).await, [504; 8]);
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_search_in_the_engine_does_not_wait_for_slow_searches_in_postgres() {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let shop = Catalogue::with_engine(&format!("http://{}", listener.local_addr().unwrap())).await;
+    let finds_nothing = axum::Router::new().fallback(async || axum::Json(json!({"hits": {"hits": []}})));
+    tokio::spawn(async { axum::serve(listener, finds_nothing).await });
+    shop.create(json!({"name": "Kettle"})).await;
+    note_index(&shop).await;
+    make_searches_slow(&shop.pool).await;
+    // A list that PostgreSQL has begun to rank stays there.
+    let cursor = shop_kit_http::cursor(&Position::Relevance(1_f32.to_bits(), Uuid::max())).unwrap();
+    let paths = [1, 2].map(|limit| format!("/api/v1/products?q=kettle&limit={limit}&cursor={cursor}"));
+    let in_engine = async {
+        while asleep(&shop.pool).await < 2 {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+        shop.get("/api/v1/products?q=urn").await.0
+    };
+    tokio::select! {
+        biased;
+        slow = shop.get(&paths[0]) => panic!("a slow search has ended first: {slow:?}"),
+        slow = shop.get(&paths[1]) => panic!("a slow search has ended first: {slow:?}"),
+        status = in_engine => assert_eq!(status, 200),
+    }
 }
 
 #[tokio::test]

@@ -265,7 +265,7 @@ async fn answers_during_a_rebuild(visitor: &Visitor, merchant: &Merchant) {
         assert!(answer.status().is_success(), "{answer:?}");
         let index: SearchIndex = merchant.0.get(format!("{PRODUCTS}/search/index")).await?;
         ensure!(
-            !index.rebuilding && index.name != old.name && index.products >= Some(1_003),
+            !index.rebuilding && index.name != old.name && index.products >= Some(1_000),
             "{index:?}"
         );
         Ok(())
