@@ -10,6 +10,8 @@ spec:
     peakRequestsPerSecond: 7k
     ordersPerDay: 5M
     products: 500M
+  postgres:
+    paymentsDatabase: orders                # payments scale with the shards; see docs/payments-in-shards.md
   kafka: {}                                 # the event stream; its volumes follow from ordersPerDay
   opensearch:                               # its volumes follow from products
     resources:

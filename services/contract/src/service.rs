@@ -181,7 +181,9 @@ pub fn of_path(path: &str) -> Option<&'static str> {
     if path.starts_with(crate::api::RESERVATIONS) {
         return Some(INVENTORY.name);
     }
-    if path == crate::api::OFFERS || path.starts_with(crate::api::picture::PICTURES) {
+    if [crate::api::OFFERS, crate::api::REMOVED_VOUCHERS].contains(&path)
+        || path.starts_with(crate::api::picture::PICTURES)
+    {
         return Some(PRODUCT.name);
     }
     let answers = |service: &&BuiltIn| service.routes.iter().any(|route| path.starts_with(route));

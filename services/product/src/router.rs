@@ -46,7 +46,7 @@ pub fn router(state: AppState) -> Router {
     let routes = routes
         .route(PRODUCT_CHANGES, get(changes::follow))
         .route(&format!("{PICTURES}/{{name}}/{{file}}"), get(picture::file))
-        .route(removed_vouchers::PATH, get(removed_vouchers::list))
+        .route(shop_contract::api::REMOVED_VOUCHERS, get(removed_vouchers::list))
         .route(OFFERS, get(offers::show));
     routes.merge(document.routes(PRODUCTS)).with_state(state)
 }

@@ -8,8 +8,6 @@ use shop_compatibility::source::captured;
 use std::collections::BTreeSet;
 
 const PAGE: &str = "docs/retention.md";
-/// The services whose tables the page does not describe.
-const NOT_DESCRIBED: [&str; 2] = ["payment", "reconciliation"];
 /// A name that is formatted at run time, such as that of a month's partition, does not match.
 const STATEMENT: &str = r"(?ix) \b(?:
     create \s+ (?:unlogged\s+)? (?:table|materialized\s+view) \s+ (?:if\s+not\s+exists\s+)? (?<created>\w+)
@@ -50,9 +48,7 @@ fn problems(tables: &BTreeSet<String>, page: &str) -> Result<Vec<String>> {
 fn the_retention_of_every_table_is_documented() -> Result<()> {
     let mut sql = String::new();
     for file in checkout::files("services")? {
-        if let [_, service, "migrations", _] = Vec::from_iter(file.split('/'))[..]
-            && !NOT_DESCRIBED.contains(&service)
-        {
+        if let [_, _, "migrations", _] | [_, _, "shards", "migrations", _] = Vec::from_iter(file.split('/'))[..] {
             sql += &(checkout::read(&file)? + "\n");
         }
     }

@@ -47,6 +47,7 @@ pub const MAX_BODY_BYTES: usize = 64 << 10;
 /// Below [`INTERNAL`].
 pub const RESERVATIONS: &str = "/internal/v1/reservations";
 pub const OFFERS: &str = "/internal/v1/offers";
+pub const REMOVED_VOUCHERS: &str = "/internal/v1/removed-vouchers";
 /// For so long stock is reserved for an order that is not paid. It is not charged later.
 pub const RESERVATION_TTL: std::time::Duration = std::time::Duration::from_secs(15 * 60);
 

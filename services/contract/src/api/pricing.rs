@@ -117,7 +117,7 @@ pub fn voucher_code(typed: &str) -> Option<String> {
     (is_plain && (3..=40).contains(&code.len())).then_some(code)
 }
 
-/// `GET /internal/v1/offers?ids=&country=&voucher=`, from the primary. What does not exist is left out.
+/// `GET /internal/v1/offers?ids=&country=&voucher=`, from the primary or a recent standby. What does not exist is left out.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(from = "SentOffers", into = "SentOffers")]
 pub struct Offers {

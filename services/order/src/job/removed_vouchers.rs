@@ -5,6 +5,7 @@ use crate::service_client::ServiceClient;
 use anyhow::{anyhow, ensure};
 use reqwest::StatusCode;
 use shop_contract::api::Page;
+use shop_contract::api::REMOVED_VOUCHERS;
 use shop_kit_http::RequestId;
 use shop_kit_postgres::{ShardedPool, StoreError};
 use shop_kit_tls::Tls;
@@ -13,7 +14,6 @@ use std::time::Duration;
 use tokio::time::{Instant, interval_at};
 use uuid::Uuid;
 
-pub const PATH: &str = "/internal/v1/removed-vouchers";
 /// The first round waits until a rollout has ended.
 const FIRST_AFTER: Duration = Duration::from_secs(600);
 const INTERVAL: Duration = Duration::from_secs(3_600);
@@ -58,8 +58,8 @@ impl RemovedVouchers {
 
     async fn next_page(&self) -> anyhow::Result<Page<Uuid>> {
         let path = match &self.cursor {
-            Some(cursor) => format!("{PATH}?cursor={cursor}"),
-            None => PATH.to_owned(),
+            Some(cursor) => format!("{REMOVED_VOUCHERS}?cursor={cursor}"),
+            None => REMOVED_VOUCHERS.to_owned(),
         };
         let request = RequestId(Uuid::now_v7().to_string());
         let response = self.product.get(&path, &request).await;

@@ -85,7 +85,7 @@ impl FakeServices {
         };
         let routes = Router::new()
             .route(OFFERS, get(offers))
-            .route(shop_order::job::removed_vouchers::PATH, get(removed_vouchers))
+            .route(shop_contract::api::REMOVED_VOUCHERS, get(removed_vouchers))
             .route(RESERVATIONS, post(reserve))
             .route(&format!("{RESERVATIONS}/{{id}}"), delete(release))
             .with_state(this.clone());

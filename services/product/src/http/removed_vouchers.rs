@@ -10,7 +10,6 @@ use shop_contract::api::Page;
 use shop_kit_http::{ApiError, Query};
 use uuid::Uuid;
 
-pub const PATH: &str = "/internal/v1/removed-vouchers";
 const PAGE_SIZE: i64 = 1_000;
 
 #[derive(Deserialize)]

@@ -13,7 +13,7 @@ mod services;
 mod storefront;
 mod traffic;
 
-use crate::capacity::{Demand, payments_are_in_shards};
+use crate::capacity::Demand;
 use crate::component::{external, kafka, observability, opensearch, rabbitmq, redis, storage};
 use crate::datastore::Datastores;
 use crate::inputs::Inputs;
@@ -49,7 +49,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         shape,
         tier,
         sizes: sizing::sizes(tier),
-        demand: Demand::of(&shop.spec.audience).with_payments_in_shards(payments_are_in_shards(&shop.spec, shape)),
+        demand: Demand::of(&shop.spec.audience).with_payments_in_shards(shop.spec.postgres.has_payments_in_shards()),
     };
     let namespace = shop.metadata.namespace.as_deref().unwrap_or("default");
     let mut validated = ValidatedShop {

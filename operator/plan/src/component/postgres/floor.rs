@@ -5,7 +5,7 @@
 
 use super::size::{Size, memory_for_data, table};
 use super::{CONTAINER, Database, restored_shards};
-use crate::capacity::{Demand, payments_are_in_shards};
+use crate::capacity::Demand;
 use crate::datastore::postgres::{Floor, Floors, MemoryBasis};
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
@@ -90,7 +90,7 @@ fn memory_for_former_data(
     let oldest = firsts.iter().min()?;
     let shards = u16::try_from(firsts.iter().filter(|it| *it == oldest).count()).ok()?;
     let [sized, needed] = [before, now].map(|spec| {
-        let demand = Demand::of(&spec.audience).with_payments_in_shards(payments_are_in_shards(spec, shape));
+        let demand = Demand::of(&spec.audience).with_payments_in_shards(spec.postgres.has_payments_in_shards());
         let least = table(tier(&spec.audience))[position].compute.memory_limit;
         memory_for_data(&demand, name, shards, least)
     });

@@ -1,8 +1,7 @@
 //! Audience → what customers ask of the shop in a second, and what they leave behind in a year.
 
 use super::measured::{self, MEASURED, Work};
-use crate::validation::ImmutableShape;
-use shop_api::spec::{Audience, Count, ShopDeploymentSpec};
+use shop_api::spec::{Audience, Count};
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use shop_contract::event::{
     ORDER_CONFIRMED, ORDER_PLACED, PAYMENT_AUTHORIZED, PAYMENT_CAPTURED, QUEUES, STOCK_CLAIMED,
@@ -62,11 +61,6 @@ pub struct Demand {
     payments_in_shards: bool,
     /// The natural logarithm of a year's factor.
     growth: f64,
-}
-
-/// Whether the shards of `orders` store the payments, which leaves only the small tables of reconciliation in `payments`.
-pub fn payments_are_in_shards(_spec: &ShopDeploymentSpec, _shape: &ImmutableShape) -> bool {
-    false
 }
 
 impl Load {

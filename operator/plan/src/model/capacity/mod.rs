@@ -13,7 +13,7 @@ pub(crate) mod print;
 mod tests;
 
 pub use cost::{Cost, Prices};
-pub use demand::{Demand, TARGET_PERCENT, YEARS, payments_are_in_shards};
+pub use demand::{Demand, TARGET_PERCENT, YEARS};
 pub use figures::Figure;
 pub(crate) use figures::figures;
 pub use measured::BROKER_NODES;
