@@ -67,7 +67,7 @@ pub fn load(
     }
     let loaded = watched.and(working.join().ok().context("a load panicked")?);
     restore::clean_up()?;
-    let loaded = loaded.and_then(|()| match selection {
+    let loaded = loaded.and_then(|_| match selection {
         ALL => sql(repository.database(), &[], include_str!("sql/transfer.sql")).map(drop),
         _ => Ok(()),
     });
