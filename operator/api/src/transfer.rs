@@ -13,6 +13,10 @@ pub struct TransferStatus {
     pub phase: TransferPhase,
     /// A human-readable description of the progress, or of what the transfer waits for.
     pub message: String,
+    /// True until the transfer of an existing shop has completed. The database `payments` keeps its derived resources
+    /// meanwhile.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub source_in_use: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -27,12 +27,11 @@ create table payment_transfer (
     emptied_at timestamptz
 );
 
--- Services repeat their work after this error, including those of earlier releases. Restores and migrations are exempt.
+-- Services repeat their work after this error, including those of earlier releases. Migrations are exempt, and so is a
+-- restore of the whole shop, which sets `shop.point`.
 create function refuse_transferred_payments() returns trigger language plpgsql as $$
 begin
-    if current_setting('application_name') <> 'shop-migration'
-        and not (select rolsuper from pg_roles where rolname = session_user)
-    then
+    if current_setting('application_name') <> 'shop-migration' and coalesce(current_setting('shop.point', true), '') = '' then
         raise lock_not_available using message = 'payments are now stored in the shards of orders';
     end if;
     return null;
@@ -40,8 +39,8 @@ end $$;
 
 -- Returns false while a restore point is being created or an in-place restore has been loaded.
 create function begin_payment_transfer(relay_lock bigint) returns boolean language plpgsql
--- Shorter than `deadlock_timeout`, so that this transaction gives way and not a customer's.
-set lock_timeout = '500ms' as $$
+-- Longer than `deadlock_timeout`, after which autovacuum gives way.
+set lock_timeout = '2s' as $$
 declare
     name text;
 begin
@@ -49,6 +48,9 @@ begin
     if exists (select from payment_transfer) then
         return true;
     end if;
+    -- This waits for vacuum without blocking a writer. The locks that do block writers are given up sooner.
+    lock table payments, payment_refunds, payment_addresses, provider_ledger, provider_webhooks in share update exclusive mode;
+    set local lock_timeout = '500ms';
     if to_regnamespace('shop_restored') is not null or not pg_try_advisory_xact_lock_shared(relay_lock) then
         return false;
     end if;

@@ -18,6 +18,7 @@ use uuid::Uuid;
 
 /// Between two checks for shards that have joined or left the shard map.
 const SHARD_MAP_INTERVAL: Duration = Duration::from_secs(1);
+const FOLLOW_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Where payments are stored. A running process sees these states only in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -87,10 +88,22 @@ impl Databases {
 
     /// The route for a request, whose reads must not return payments that are out of date.
     pub async fn current_route(&self) -> Result<Route<'_>, StoreError> {
-        if self.shards.is_some() && self.location() != Location::Shards {
+        if self.shards.is_some() && self.location() == Location::Central {
             self.read_progress().await?;
         }
         Ok(self.route())
+    }
+
+    /// Reads the location until the transfer has finished, from when on the process needs only the shards.
+    pub async fn follow(&self) {
+        while self.shards.is_some() {
+            match self.read_progress().await {
+                Ok(_) if self.location() == Location::Shards => return,
+                Ok(_) => {}
+                Err(error) => tracing::warn!("the location of the payments will be read again: {error}"),
+            }
+            tokio::time::sleep(FOLLOW_INTERVAL).await;
+        }
     }
 
     /// Reads the location again if a write was refused because the transfer has begun. Returns whether it has changed.
@@ -197,7 +210,8 @@ impl Route<'_> {
     /// have been copied: an order whose payment seemed to be missing would get a second one.
     pub async fn bring(self, selection: Selection<'_>) -> Result<(), StoreError> {
         if let (Some(shards), Location::InTransit { .. }) = (self.shards, self.location) {
-            let payments = copy::select(self.central, selection).await?;
+            // While that database is down, the events of old orders must not hold up those of new ones.
+            let payments = self.central.unless_away(copy::select(self.central, selection)).await?;
             copy::copy_missing(self.central, shards, payments).await?;
         }
         Ok(())
@@ -205,28 +219,61 @@ impl Route<'_> {
 
     /// Like [`Route::bring`], but orders that were placed after the transfer began do not need the database `payments`.
     pub async fn bring_orders(self, mut orders: Vec<Uuid>) -> Result<(), StoreError> {
-        let Location::InTransit { last_order } = self.location else {
-            return Ok(());
-        };
-        orders.retain(|order| *order <= last_order);
+        orders.retain(|order| self.may_be_central(*order));
         if orders.is_empty() {
             return Ok(());
         }
         self.bring(Selection::Orders(&orders)).await
     }
 
+    /// The same for payments that one shard is to have. Those that it has already do not need that database either.
+    pub async fn bring_to(self, shard: &Pool, payments: impl IntoIterator<Item = Subject>) -> Result<(), StoreError> {
+        let old = Vec::from_iter(payments.into_iter().filter(|it| self.may_be_central(it.order_id)));
+        if old.is_empty() {
+            return Ok(());
+        }
+        let missing = shard.unless_away(copy::missing_in(shard, &old)).await?;
+        self.bring_orders(missing).await
+    }
+
+    fn may_be_central(self, order: Uuid) -> bool {
+        matches!(self.location, Location::InTransit { last_order } if order <= last_order)
+    }
+
+    /// The customer under whose ID an order's payment is stored. That is the order's customer, unless a guest's payment was
+    /// created after the guest had been merged into an account. Resharding may then have parted the order and its payment.
+    pub async fn holder_of(self, order: Subject) -> Result<Uuid, StoreError> {
+        if self.all().len() == 1 {
+            return Ok(order.user_id);
+        }
+        let find = |pool: Pool| async move { pool.unless_away(payment::user_of_order(&pool, order.order_id)).await };
+        let own = self.of_user(order.user_id)?;
+        self.bring_to(&own, [order]).await?;
+        let found = match find(own).await? {
+            Some(user) => Some(user),
+            None => any_found(self.in_all(find).await)?,
+        };
+        Ok(found.unwrap_or(order.user_id))
+    }
+
     /// Finds a payment by its ID, which does not reveal its shard. Fails if a database that could have it does not answer.
     pub async fn locate(self, id: Uuid) -> Result<Option<(Pool, Subject)>, StoreError> {
         self.bring(Selection::Id(id)).await?;
         let answers = self.in_all(|pool| async move { payment::subject(&pool, id).await });
-        let mut outcome = Ok(None);
-        for answer in answers.await {
-            match answer {
-                Ok(Some(subject)) => return Ok(Some((self.of_user(subject.user_id)?, subject))),
-                Ok(None) => {}
-                Err(error) => outcome = Err(error),
-            }
-        }
-        outcome
+        let subject = any_found(answers.await)?;
+        subject.map(|it| Ok((self.of_user(it.user_id)?, it))).transpose()
     }
+}
+
+/// What one database has found. It is absent only if all of them have answered.
+fn any_found<T>(answers: Vec<Result<Option<T>, StoreError>>) -> Result<Option<T>, StoreError> {
+    let mut outcome = Ok(None);
+    for answer in answers {
+        match answer {
+            Ok(Some(found)) => return Ok(Some(found)),
+            Ok(None) => {}
+            Err(error) => outcome = Err(error),
+        }
+    }
+    outcome
 }

@@ -22,8 +22,10 @@ use tokio_util::sync::CancellationToken;
 
 pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<Router>> {
     async move {
-        let shards = config.storage.orders.map(|it| it.open(stop)).transpose()?;
+        let shards = config.storage.orders.map(|it| it.open(stop.clone())).transpose()?;
         let databases = Databases::new(config.storage.central.pool(), shards);
+        let following = databases.clone();
+        tokio::spawn(async move { stop.run_until_cancelled(following.follow()).await });
         Ok(router(AppState {
             databases: databases.clone(),
             verifier: config

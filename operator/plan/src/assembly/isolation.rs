@@ -172,7 +172,11 @@ mod tests {
 
     #[test]
     fn the_shards_admit_the_payment_service_only_if_they_store_payments() {
-        let admits = |spec| callers(spec, "demo-orders-0-pooler", 6433).contains("payment-work");
+        let admits = |spec| {
+            let all = planned(spec);
+            let policy = all.iter().find(|one| one["metadata"]["name"] == "demo-orders-0-pooler");
+            policy.unwrap().to_string().contains("payment-work")
+        };
         assert_eq!(["", "postgres: {paymentsDatabase: orders}"].map(admits), [false, true]);
     }
 

@@ -38,7 +38,7 @@ pub const IDENTITY_ANNOTATION: &str = "shop-operator.io/identity";
 /// On the pods of a service: for each external datastore that it uses, a digest of the settings and the version of the
 /// Secret that have passed the preflight check.
 pub const EXTERNAL_ANNOTATION: &str = "shop-operator.io/external";
-/// Marks a pod that follows the payments into the shards.
+/// Marks a pod that follows the payments into the shards. It has the value of the pod's `SHOP_PAYMENT_TRANSFER`.
 pub const PAYMENT_TRANSFER_ANNOTATION: &str = "shop-operator.io/payment-transfer";
 /// The label of nodes. Kubernetes 1.35 and later copies it to their pods.
 pub const ZONE_LABEL: &str = "topology.kubernetes.io/zone";

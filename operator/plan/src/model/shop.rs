@@ -57,7 +57,7 @@ pub struct ValidatedShop {
     pub restore: Option<shop_api::backup::RestoreStatus>,
     #[serde(skip)]
     pub restored_at: Option<jiff::Timestamp>,
-    /// As the status last told it.
+    /// As it was last recorded.
     #[serde(skip)]
     pub payment_transfer: Option<shop_api::transfer::TransferStatus>,
     /// See [`crate::passwords::Step`].

@@ -3,21 +3,38 @@
 //! that the status has recorded. See docs/decisions/payments-in-shards.md.
 
 use crate::arbiter::{Operation, Stage};
+use crate::component::postgres::Shard;
 use crate::component::service::{self, payment_reports};
 use crate::datastore::payment::Transfer;
 use crate::names::{self, ALL_IN_ONE};
 use crate::object::{ComponentId, Plan, Waiting};
 use crate::observed::{Observed, Seen};
 use crate::pod;
-use crate::shop::ValidatedShop;
+use crate::shop::{Bytes, ValidatedShop};
 use crate::template::annotation;
-use crate::validation::Problems;
+use crate::validation::{ImmutableShape, Problems};
 use k8s_openapi::api::core::v1::Pod;
+use shop_api::ShopDeployment;
 use shop_api::transfer::{TransferPhase, TransferStatus};
+use shop_contract::database::{ORDERS, PAYMENTS};
 use shop_contract::service::Uses;
 
 /// The label `name` of the pods that read or write payments.
 const USERS: [&str; 4] = ["payment", "payment-work", "reconciliation-work", ALL_IN_ONE];
+
+/// The state in the shop's status. The objects stand in for a status that is new or was lost.
+pub fn recorded(shop: &ShopDeployment, shape: &ImmutableShape) -> Option<TransferStatus> {
+    let prefix = format!("{}-{PAYMENTS}-", shop.metadata.name.as_deref().unwrap_or_default());
+    let in_status = shop.status.as_ref().and_then(|status| status.payment_transfer.clone());
+    let mut recorded = in_status.unwrap_or_else(|| TransferStatus {
+        source_in_use: !shape.may_transfer_payments && shape.stateful_sets.keys().any(|it| it.starts_with(&prefix)),
+        ..TransferStatus::default()
+    });
+    if shape.may_transfer_payments && !recorded.has_begun() {
+        (recorded.phase, recorded.message) = describe(Transfer::Preparing);
+    }
+    (recorded.has_begun() || shop.spec.postgres.has_payments_in_shards()).then_some(recorded)
+}
 
 pub fn check(shop: &ValidatedShop, problems: &mut Problems) {
     let has_begun = shop.payment_transfer.as_ref().is_some_and(TransferStatus::has_begun);
@@ -46,23 +63,29 @@ pub fn status(shop: &ValidatedShop, seen: &Observed) -> Option<TransferStatus> {
     }
     let reported = payment_reports::transfer(&shop.name, seen);
     let begun = shop.payment_transfer.clone().filter(TransferStatus::has_begun);
-    Some(match (reported, begun) {
-        // The workers also know of a transfer that a lost status has forgotten, or that a restore has taken back.
+    let (phase, message) = match (reported, begun) {
+        // The workers also know of a transfer that a recreated shop has forgotten, or that a restore has taken back.
         (Some(progress), _) if progress != Transfer::Preparing => describe(progress),
         (Some(progress), Some(_)) => describe(progress),
-        (None, Some(known)) => known,
+        (None, Some(known)) => (known.phase, known.message),
         (_, None) => match obstacle(shop, seen) {
-            Some(obstacle) => TransferStatus {
-                phase: TransferPhase::Waiting,
-                message: format!("the transfer of payments waits for {obstacle}"),
-            },
+            Some(obstacle) => (
+                TransferPhase::Waiting,
+                format!("the transfer of payments waits for {obstacle}"),
+            ),
             None => describe(Transfer::Preparing),
         },
+    };
+    let was_in_use = shop.payment_transfer.as_ref().is_some_and(|it| it.source_in_use);
+    Some(TransferStatus {
+        phase,
+        message,
+        source_in_use: was_in_use && phase != TransferPhase::Completed,
     })
 }
 
-fn describe(progress: Transfer) -> TransferStatus {
-    let (phase, message) = match progress {
+fn describe(progress: Transfer) -> (TransferPhase, String) {
+    match progress {
         Transfer::Preparing => (
             TransferPhase::Preparing,
             "the payment workers are creating their tables in the shards; if that lasts, their log says why".to_owned(),
@@ -76,8 +99,27 @@ fn describe(progress: Transfer) -> TransferStatus {
             format!("{percent} % of the payments have been found in their shards"),
         ),
         Transfer::Completed => (TransferPhase::Completed, "the shards have all payments".to_owned()),
+    }
+}
+
+/// A shard should have twice its share free, because shares differ and the copy also writes WAL. External servers, and
+/// those that do not answer, report no sizes.
+fn lack_of_space(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
+    let shards = |name: &str| {
+        let database = shop.datastores.databases.iter().find(|it| it.name == name)?;
+        Some(Shard::all_of(shop, database))
     };
-    TransferStatus { phase, message }
+    let (source, targets) = (shards(PAYMENTS)?, shards(ORDERS)?);
+    let bytes = source.first()?.view(seen).known()?.contents.as_ref()?.bytes;
+    let needed = Bytes((2 * bytes / targets.len().max(1) as u64).next_multiple_of(1 << 20));
+    let is_short = |shard: &&Shard| {
+        let free = shard.view(seen).known().and_then(|view| view.free_space);
+        free.is_some_and(|free| free < needed.0)
+    };
+    let short = targets.iter().find(is_short)?.label();
+    Some(format!(
+        "{needed} of free space on {short}: raise spec.postgres.orders.storage.size"
+    ))
 }
 
 /// A pod on a lost node does not count: if it returns, the database refuses its writes.
@@ -87,6 +129,9 @@ fn obstacle(shop: &ValidatedShop, seen: &Observed) -> Option<String> {
     }
     if let Some(other) = shop.blocker_of(&Operation::of_shop(Stage::PaymentTransfer)) {
         return Some(other.to_string());
+    }
+    if let Some(lack) = lack_of_space(shop, seen) {
+        return Some(lack);
     }
     let is_unprepared = |pod: &&Pod| {
         annotation(&pod.metadata, names::PAYMENT_TRANSFER_ANNOTATION).is_none()

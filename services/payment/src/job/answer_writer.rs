@@ -77,9 +77,9 @@ async fn write(
     done: &mut AfterCommit,
 ) -> Result<(), StoreError> {
     let route = databases.route();
-    let orders = Vec::from_iter(answers.iter().map(|answer| answer.subject.order_id));
-    route.bring_orders(orders).await?;
     for (pool, answers) in route.group(answers.to_vec(), |answer| answer.subject.user_id)? {
+        let subjects = Vec::from_iter(answers.iter().map(|answer| answer.subject));
+        route.bring_to(&pool, subjects).await?;
         apply(&pool, &answers, retry, done).await?;
     }
     Ok(())

@@ -8,7 +8,7 @@ use crate::job::calls::Calls;
 use crate::machine::{Input, Phase, State};
 use crate::provider::{Admission, Provider};
 use crate::store::changes::{write_locked, write_unlocked};
-use crate::store::payment::{self, Locked, Payment};
+use crate::store::payment::{self, Locked, Payment, Subject};
 use crate::store::{account, inbox, refund};
 use futures::future::join_all;
 use shop_contract::card::looks_like_card;
@@ -66,13 +66,14 @@ impl<P: Provider> Handler for PaymentHandler<P> {
 impl<P: Provider> PaymentHandler<P> {
     async fn apply_all(&self, inputs: &[PaymentInput], rare: &[&Message]) -> Result<(), HandleError> {
         let route = self.databases.route();
-        route
-            .bring_orders(inputs.iter().map(|input| input.order_id).collect())
-            .await?;
-        let groups = route.group(inputs.to_vec(), |input| input.user_id)?;
+        let mut inputs = inputs.to_vec();
+        for input in inputs.iter_mut().filter(|it| it.input == Input::Cancelled) {
+            input.user_id = route.holder_of(input.subject()).await?;
+        }
+        let groups = route.group(inputs, |input| input.user_id)?;
         let mut applying = Vec::new();
         for (pool, inputs) in &groups {
-            applying.push(self.apply_in(pool, inputs));
+            applying.push(self.apply_in(route, pool, inputs));
         }
         join_all(applying).await.into_iter().collect::<Result<(), _>>()?;
         for message in rare {
@@ -84,7 +85,9 @@ impl<P: Provider> PaymentHandler<P> {
         Ok(())
     }
 
-    async fn apply_in(&self, pool: &Pool, inputs: &[PaymentInput]) -> Result<(), HandleError> {
+    async fn apply_in(&self, route: Route<'_>, pool: &Pool, inputs: &[PaymentInput]) -> Result<(), HandleError> {
+        let subjects = Vec::from_iter(inputs.iter().map(PaymentInput::subject));
+        route.bring_to(pool, subjects).await?;
         let mut done = AfterCommit::default();
         let applied = apply(pool, inputs, self.calls.settings.retry.lease, &mut done).await;
         // The other events are not counted, because the metrics count only the provider's answers.
@@ -114,6 +117,13 @@ impl PaymentInput {
                 is_test: None,
             }),
             other => Err(HandleError::Poison(format!("`{other}` is not an event of payments"))),
+        }
+    }
+
+    fn subject(&self) -> Subject {
+        Subject {
+            order_id: self.order_id,
+            user_id: self.user_id,
         }
     }
 
@@ -165,8 +175,12 @@ impl PaymentInput {
 }
 
 async fn credit(route: Route<'_>, event: &CreditEvent) -> Result<(), HandleError> {
-    route.bring_orders(vec![event.order_id]).await?;
-    let pool = route.of_user(event.user_id)?;
+    let order = Subject {
+        order_id: event.order_id,
+        user_id: event.user_id,
+    };
+    let pool = route.of_user(route.holder_of(order).await?)?;
+    route.bring_to(&pool, [order]).await?;
     let mut transaction = unless_away(&pool, pool.begin()).await?;
     payment::lock_by_order(&mut transaction, &[event.order_id]).await?;
     refund::insert_credit(&mut transaction, event).await?;

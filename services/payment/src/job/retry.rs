@@ -48,7 +48,7 @@ async fn start_due<P: Provider>(
     }
     // All shards take their calls at the same time.
     let shards = u32::try_from(databases.route().all().len()).unwrap_or(u32::MAX);
-    let share = calls.provider.room_for_delayed().div_ceil(shards.max(1));
+    let share = calls.provider.room_for_delayed(shards.max(1));
     let (mut taken, room) = (0, BATCH.min(share.into()));
     if next.payment == earliest {
         let payments = payment::take_due(pool, lease, BATCH, room).await?;

@@ -58,15 +58,16 @@ impl Transfer {
     async fn round(&self) -> Result<Option<Duration>> {
         let progress = self.databases.read_progress().await?;
         self.metrics.show(progress.as_ref());
+        let is_owner = Alarm::new(wake::TRANSFER).is_owner();
         match progress {
-            None if self.may_begin && self.begin().await? => Ok(Some(Duration::ZERO)),
+            None if self.may_begin && is_owner && self.begin().await? => Ok(Some(Duration::ZERO)),
             Some(progress) if progress.is_finished => {
                 if !progress.is_emptied {
                     transfer::empty_when_due(&self.databases.central).await?;
                 }
                 Ok(None)
             }
-            Some(progress) if Alarm::new(wake::TRANSFER).is_owner() => {
+            Some(progress) if is_owner => {
                 // Resting as long as the step took leaves the databases at least half of the time.
                 let begun = Instant::now();
                 self.step(progress).await?;
@@ -102,7 +103,9 @@ impl Transfer {
             let unfinished = copy::select(central, Selection::Unfinished).await?;
             copy::copy_missing(central, shards, unfinished).await?;
             for shard in shards.all() {
-                shop_kit_wake::announce(wake::CALLS.in_shard(Some(shard.index)));
+                for job in [wake::CALLS, wake::STATEMENTS] {
+                    shop_kit_wake::announce(job.in_shard(Some(shard.index)));
+                }
             }
         }
         let selection = Selection::After {

@@ -102,8 +102,8 @@ pub trait Provider: Send + Sync + 'static {
         Admission::Now
     }
 
-    /// How many delayed payments or refunds the provider can take up now.
-    fn room_for_delayed(&self) -> u32 {
+    /// How many delayed payments or refunds the provider can take up now from one of so many databases.
+    fn room_for_delayed(&self, _databases: u32) -> u32 {
         u32::MAX
     }
 
@@ -163,8 +163,10 @@ impl Provider for Providers {
         }
     }
 
-    fn room_for_delayed(&self) -> u32 {
-        self.stripe.as_ref().map_or(u32::MAX, Stripe::room_for_delayed)
+    fn room_for_delayed(&self, databases: u32) -> u32 {
+        self.stripe
+            .as_ref()
+            .map_or(u32::MAX, |it| it.room_for_delayed(databases))
     }
 
     async fn run(&self, stop: &CancellationToken) {

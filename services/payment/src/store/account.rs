@@ -23,7 +23,10 @@ pub async fn apply(route: Route<'_>, event: &AccountEvent) -> Result<(), StoreEr
         let query = sqlx::query(
             "with merged as (update payments set user_id = $1 where user_id = any($2) returning id, order_id), \
              refunds as (update payment_refunds set user_id = $1 where payment_id = any(array(select id from merged))), \
-             addresses as (update payment_addresses set user_id = $1 where payment_id = any(array(select id from merged))) \
+             addresses as (update payment_addresses set user_id = $1 where payment_id = any(array(select id from merged))), \
+             keys as (delete from payment_idempotency where owner = any($2) returning *), \
+             kept as (insert into payment_idempotency \
+                 select $1, key, fingerprint, token, status, location, body, created_at from keys on conflict do nothing) \
              update provider_ledger set user_id = $1 where order_id = any(array(select order_id from merged))",
         );
         query.bind(event.user_id).bind(&event.guests)

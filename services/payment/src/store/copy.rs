@@ -66,7 +66,7 @@ pub enum Selection<'a> {
         before: Option<Uuid>,
         limit: i64,
     },
-    /// Those that are waiting for a call to the provider.
+    /// Those that are waiting for a call to the provider, and the first that are waiting for its statement.
     Unfinished,
     /// The next ones after an order, in the order of their orders, and without the operator's synthetic ones.
     After {
@@ -92,7 +92,9 @@ pub async fn select(central: &Pool, selection: Selection<'_>) -> Result<Vec<Subj
         }
         Selection::Unfinished => query(
             "state in ('authorizing', 'capturing', 'voiding') union select order_id, user_id from payments \
-             where id = any(array(select payment_id from payment_refunds where state = 'pending'))",
+             where id = any(array(select payment_id from payment_refunds where state = 'pending')) \
+             union (select order_id, user_id from payments where statement_due_at is not null \
+             order by statement_due_at limit 10000)",
         ),
         Selection::After { order, limit } => {
             let select = query("order_id > $1 and not synthetic order by order_id limit $2");
@@ -112,13 +114,19 @@ pub async fn copy_missing(central: &Pool, shards: &ShardedPool, payments: Vec<Su
     Ok(try_join_all(copies).await?.into_iter().sum())
 }
 
+/// The orders of those payments that a shard does not have.
+pub async fn missing_in(shard: &Pool, payments: &[Subject]) -> Result<Vec<Uuid>, StoreError> {
+    let mut orders = Vec::from_iter(payments.iter().map(|payment| payment.order_id));
+    let select = sqlx::query("select order_id from payments where order_id = any($1)").bind(&orders);
+    let present = HashSet::<Uuid>::from_iter(shard.fetch_all(select, |row| row.try_get(0)).await?);
+    orders.retain(|order| !present.contains(order));
+    Ok(orders)
+}
+
 async fn copy_to(shard: &Pool, central: &Pool, payments: &[Subject]) -> Result<i64, StoreError> {
     let mut copied = 0;
     for chunk in payments.chunks(CHUNK) {
-        let mut orders = Vec::from_iter(chunk.iter().map(|payment| payment.order_id));
-        let select = sqlx::query("select order_id from payments where order_id = any($1)").bind(&orders);
-        let present = HashSet::<Uuid>::from_iter(shard.fetch_all(select, |row| row.try_get(0)).await?);
-        orders.retain(|order| !present.contains(order));
+        let orders = missing_in(shard, chunk).await?;
         if orders.is_empty() {
             continue;
         }

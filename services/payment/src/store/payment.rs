@@ -115,6 +115,11 @@ pub async fn subject(pool: &Pool, id: Uuid) -> Result<Option<Subject>, StoreErro
     pool.fetch_optional(select.bind(id), read_subject).await
 }
 
+pub async fn user_of_order(pool: &Pool, order: Uuid) -> Result<Option<Uuid>, StoreError> {
+    let select = sqlx::query("select user_id from payments where order_id = $1");
+    pool.fetch_optional(select.bind(order), |row| row.try_get(0)).await
+}
+
 pub async fn lock_by_order(transaction: &mut Transaction, orders: &[Uuid]) -> Result<Locked, StoreError> {
     let select = format!("select {COLUMNS} from payments where order_id = any($1) order by order_id for update");
     let select = sqlx::query(AssertSqlSafe(select)).bind(orders);

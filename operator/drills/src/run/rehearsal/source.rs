@@ -101,7 +101,8 @@ fn pods(section: &Value) -> Value {
 
 fn databases(world: &World, claims: &[PersistentVolumeClaim]) -> Result<Value> {
     let written = &world.spec["postgres"];
-    let mut all = json!({"image": written["image"], "pods": pods(written)});
+    let mut all =
+        json!({"image": written["image"], "pods": pods(written), "paymentsDatabase": written["paymentsDatabase"]});
     for name in database::ALL {
         let shards = Vec::from_iter(world.shards.iter().filter(|it| it.database == name).map(|it| &it.name));
         let is_its =

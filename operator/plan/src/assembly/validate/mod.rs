@@ -41,6 +41,8 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     let has_sold = shop.status.as_ref().is_some_and(ShopDeploymentStatus::has_sold);
     let managed_by = shop.status.as_ref().and_then(|status| status.managed_by.clone());
     let tier = sizing::tier(&shop.spec.audience);
+    let payment_transfer = payment_transfer::recorded(shop, shape);
+    let is_source_in_use = payment_transfer.as_ref().is_some_and(|it| it.source_in_use);
     let context = Context {
         shop: &name,
         status: shop.status.as_ref(),
@@ -49,7 +51,9 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         shape,
         tier,
         sizes: sizing::sizes(tier),
-        demand: Demand::of(&shop.spec.audience).with_payments_in_shards(shop.spec.postgres.has_payments_in_shards()),
+        demand: Demand::of(&shop.spec.audience)
+            .with_payments_in_shards(shop.spec.postgres.has_payments_in_shards())
+            .with_payments_in_own_database(is_source_in_use),
     };
     let namespace = shop.metadata.namespace.as_deref().unwrap_or("default");
     let mut validated = ValidatedShop {
@@ -83,7 +87,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
             .status
             .as_ref()
             .and_then(|status| status.restored_at.as_ref()?.parse().ok()),
-        payment_transfer: shop.status.as_ref().and_then(|status| status.payment_transfer.clone()),
+        payment_transfer,
         password_step: Default::default(),
         awaiting_their_turn: Default::default(),
         now: inputs.now,

@@ -48,7 +48,9 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
         floor.memory_bytes = floor.memory_bytes.max(memory.map(|it| it.0));
     }
     let orders = floors.entry(ORDERS.into()).or_default();
-    orders.restored_shards = restored_shards::reported(shop, seen).or(orders.restored_shards);
+    let prefix = format!("{}-{ORDERS}-", shop.metadata.name.as_deref().unwrap_or_default());
+    let created = shape.stateful_sets.keys().filter(|it| it.starts_with(&prefix)).count();
+    orders.restored_shards = restored_shards::reported(shop, created, seen).or(orders.restored_shards);
     let before = tier(&accepted.spec.audience);
     if before <= tier(&shop.spec.audience) {
         return floors;

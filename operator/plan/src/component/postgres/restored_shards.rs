@@ -13,7 +13,8 @@ use std::collections::BTreeSet;
 const MESSAGE: &str = "the point needs spec.postgres.orders.shards: ";
 
 /// The number that all such members report, unless the spec sets another or customers have been assigned to shards.
-pub(super) fn reported(shop: &ShopDeployment, seen: &Observed) -> Option<u16> {
+/// It is never less than the `created` shards, whose claims would make a recreated shop look for customers in all of them.
+pub(super) fn reported(shop: &ShopDeployment, created: usize, seen: &Observed) -> Option<u16> {
     let was_published = shop.status.as_ref().and_then(|it| it.shard_map_generation) > Some(0);
     if shop.spec.restore_from.is_none() || was_published || !matches!(seen.shard_map, Seen::Absent) {
         return None;
@@ -23,7 +24,7 @@ pub(super) fn reported(shop: &ShopDeployment, seen: &Observed) -> Option<u16> {
     let mut numbers = BTreeSet::from_iter(members.filter_map(reported_by));
     let shards = numbers
         .pop_first()
-        .filter(|it| numbers.is_empty() && (1..=256).contains(it))?;
+        .filter(|it| numbers.is_empty() && (created.max(1)..=256).contains(&usize::from(*it)))?;
     let written = shop.spec.postgres.orders.shards;
     written.is_none_or(|it| it == shards).then_some(shards)
 }

@@ -90,10 +90,7 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
             vec![plain(env::REHEARSAL, "true")]
         }
         Uses::PaymentProvider => shop.spec.payment.iter().flat_map(stripe).collect(),
-        Uses::PaymentTransfer => match shop.payment_transfer.as_ref().is_some_and(|it| it.has_begun()) {
-            true => vec![plain(env::PAYMENT_TRANSFER, env::TRANSFER_START)],
-            false => vec![plain(env::PAYMENT_TRANSFER, env::TRANSFER_PREPARE)],
-        },
+        Uses::PaymentTransfer => vec![plain(env::PAYMENT_TRANSFER, transfer_mode(shop))],
         Uses::PaymentProviderName => Vec::from_iter(shop.spec.stripe().map(|_| plain(env::PAYMENT_PROVIDER, "stripe"))),
         Uses::Erasure => {
             let days = shop.spec.erasure.as_ref().and_then(|it| it.evidence_days);
@@ -105,6 +102,13 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
         Uses::Repairs => Vec::from_iter(number(env::REPAIRS_PER_HOUR, shop.spec.repairs_per_hour)),
         // Whatever is neither here nor an engine's fails a test.
         _ => Vec::new(),
+    }
+}
+
+pub fn transfer_mode(shop: &ValidatedShop) -> &'static str {
+    match shop.payment_transfer.as_ref().is_some_and(|it| it.has_begun()) {
+        true => env::TRANSFER_START,
+        false => env::TRANSFER_PREPARE,
     }
 }
 

@@ -43,8 +43,10 @@ pub fn pod(program: &Program<'_>, owner: &Owner<'_>, stamps: Option<&str>) -> Po
     pod.annotations
         .extend(stamps.map(|it| (names::EXTERNAL_ANNOTATION.into(), it.into())));
     if uses(program, Uses::PaymentTransfer) {
-        pod.annotations
-            .insert(names::PAYMENT_TRANSFER_ANNOTATION.into(), "true".into());
+        pod.annotations.insert(
+            names::PAYMENT_TRANSFER_ANNOTATION.into(),
+            environment::transfer_mode(shop).into(),
+        );
     }
     match service.built_in {
         Some(_) => pod.replaced_with_passwords(shop, &program.object()),

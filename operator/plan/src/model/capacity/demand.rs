@@ -59,6 +59,8 @@ pub struct Demand {
     pub products: f64,
     users: f64,
     payments_in_shards: bool,
+    /// During a transfer, the payments count in both databases.
+    payments_in_own_database: bool,
     /// The natural logarithm of a year's factor.
     growth: f64,
 }
@@ -95,6 +97,7 @@ impl Demand {
             mean,
             users,
             payments_in_shards: false,
+            payments_in_own_database: true,
             products: or(audience.products, PRODUCTS_PER_USER),
             growth: (f64::from(audience.growth_percent_per_year.unwrap_or_default()) / 100.0).ln_1p(),
         }
@@ -103,6 +106,14 @@ impl Demand {
     pub fn with_payments_in_shards(self, payments_in_shards: bool) -> Self {
         Self {
             payments_in_shards,
+            payments_in_own_database: !payments_in_shards,
+            ..self
+        }
+    }
+
+    pub fn with_payments_in_own_database(self, is_so: bool) -> Self {
+        Self {
+            payments_in_own_database: is_so || !self.payments_in_shards,
             ..self
         }
     }
@@ -115,7 +126,7 @@ impl Demand {
         }
         Some(match part.strip_prefix(ORDERS) {
             Some(suffix) => own.and(measured(&format!("{PAYMENTS}{suffix}")).unwrap_or_default()),
-            None if part.starts_with(PAYMENTS) => own.at_rest(),
+            None if part.starts_with(PAYMENTS) && !self.payments_in_own_database => own.at_rest(),
             None => own,
         })
     }
@@ -134,7 +145,7 @@ impl Demand {
         let measured = &MEASURED.bytes_per_order;
         match database {
             ORDERS if self.payments_in_shards => measured[ORDERS] + measured[PAYMENTS],
-            PAYMENTS if self.payments_in_shards => 0.0,
+            PAYMENTS if !self.payments_in_own_database => 0.0,
             _ => measured[database],
         }
     }

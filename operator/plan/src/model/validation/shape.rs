@@ -12,7 +12,7 @@ use crate::observed::{Observed, Seen};
 use crate::shop::Bytes;
 use crate::volume::CLAIM;
 use crate::{names, pod, quantity};
-use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, PersistentVolumeClaimSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use shop_api::moves::Layout;
@@ -33,6 +33,8 @@ pub struct ImmutableShape {
     pub bytes: BTreeMap<String, Option<u64>>,
     /// The free space on the volume of each PostgreSQL primary that has reported it, by its StatefulSet.
     pub free_percent: BTreeMap<String, u64>,
+    /// A Deployment allows its pods to begin the transfer of payments.
+    pub may_transfer_payments: bool,
     /// The datastores were asked.
     pub is_asked: bool,
     /// It was read from a cluster, and not made up for an offline plan.
@@ -97,6 +99,12 @@ impl ImmutableShape {
             moves: seen.moves.clone(),
             free_percent: views.clone().filter_map(free_percent).collect(),
             bytes: views.map(|(set, view)| (set.clone(), bytes(view))).collect(),
+            may_transfer_payments: seen
+                .deployments
+                .known()
+                .into_iter()
+                .flatten()
+                .any(may_transfer_payments),
             is_asked: seen.datastores.known().is_some(),
             is_live: !seen.is_offline(),
             is_encrypted: certificates::are_in_use(seen),
@@ -150,6 +158,12 @@ impl Shape {
             self.volume = Some(found);
         }
     }
+}
+
+fn may_transfer_payments(deployment: &Deployment) -> bool {
+    let pods = deployment.spec.as_ref().and_then(|it| it.template.metadata.as_ref());
+    let mode = pods.and_then(|it| crate::template::annotation(it, names::PAYMENT_TRANSFER_ANNOTATION));
+    mode == Some(shop_contract::env::TRANSFER_START)
 }
 
 fn all<T>(seen: &Seen<Vec<T>>) -> Result<&[T], String> {

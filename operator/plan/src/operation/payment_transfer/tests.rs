@@ -3,19 +3,22 @@ use crate::datastore::View;
 use crate::datastore::payment::Report;
 use crate::fixtures::{datastores, deployment, empty_world, inputs, shop_of, stranded, unknown_world};
 use crate::validate::validate;
-use crate::validation::ImmutableShape;
 use shop_api::ShopDeploymentStatus;
 
 const IN_SHARDS: &str = "postgres: {paymentsDatabase: orders}";
 
-fn recorded(phase: TransferPhase) -> Option<TransferStatus> {
+fn in_phase(phase: TransferPhase) -> Option<TransferStatus> {
     let message = "as before".into();
-    Some(TransferStatus { phase, message })
+    Some(TransferStatus {
+        phase,
+        message,
+        source_in_use: false,
+    })
 }
 
 fn shop_in(phase: TransferPhase) -> ValidatedShop {
     ValidatedShop {
-        payment_transfer: recorded(phase),
+        payment_transfer: in_phase(phase),
         ..shop_of(IN_SHARDS)
     }
 }
@@ -97,7 +100,7 @@ fn a_transfer_and_a_move_wait_for_each_other_only_before_they_begin() {
 
     let blocks_move = |phase| {
         let status = ShopDeploymentStatus {
-            payment_transfer: recorded(phase),
+            payment_transfer: in_phase(phase),
             ..ShopDeploymentStatus::default()
         };
         let running = crate::arbiter::in_status(&status);
@@ -112,7 +115,7 @@ fn a_transfer_and_a_move_wait_for_each_other_only_before_they_begin() {
 #[test]
 fn the_status_follows_the_workers_and_stays_while_they_are_silent() {
     let next = |phase, reports: &[Transfer]| status(&shop_in(phase), &reporting(reports));
-    assert_eq!(next(TransferPhase::Copying, &[]), recorded(TransferPhase::Copying));
+    assert_eq!(next(TransferPhase::Copying, &[]), in_phase(TransferPhase::Copying));
     let copying = next(TransferPhase::Preparing, &[Transfer::Preparing, Transfer::Copying(42)]);
     assert_eq!(copying.unwrap().message, "42 % of the payments are copied");
     let after_restore = next(TransferPhase::Completed, &[Transfer::Verifying(1)]);
@@ -129,7 +132,7 @@ fn the_status_follows_the_workers_and_stays_while_they_are_silent() {
 fn the_edit_can_be_reverted_only_while_the_transfer_waits() {
     let is_accepted = |phase| {
         let mut reverted = deployment("{}");
-        reverted.status.get_or_insert_default().payment_transfer = recorded(phase);
+        reverted.status.get_or_insert_default().payment_transfer = in_phase(phase);
         validate(&reverted, &inputs(), &ImmutableShape::default()).is_ok()
     };
     let phases = [
@@ -140,4 +143,61 @@ fn the_edit_can_be_reverted_only_while_the_transfer_waits() {
     assert_eq!(phases.map(is_accepted), [true, false, false]);
     let format = |spec| crate::accepted::format(&deployment(spec).spec).map(|(_, format)| format);
     assert_eq!([format("{}"), format(IN_SHARDS)], [None, Some("4".into())]);
+}
+
+#[test]
+fn a_deployment_remembers_a_transfer_that_the_status_has_forgotten() {
+    let shape = |phase| {
+        let template: serde_json::Value = serde_json::from_str(&template(&shop_in(phase), "demo-payment")).unwrap();
+        let live = serde_json::json!({"spec": {"selector": {}, "template": template}});
+        let seen = Observed {
+            deployments: Seen::Known(vec![serde_json::from_value(live).unwrap()]),
+            ..empty_world()
+        };
+        ImmutableShape::of(&seen).unwrap()
+    };
+    let can_revert = |phase| validate(&deployment("{}"), &inputs(), &shape(phase)).is_ok();
+    assert_eq!(
+        [TransferPhase::Waiting, TransferPhase::Completed].map(can_revert),
+        [true, false]
+    );
+}
+
+#[test]
+fn the_old_database_keeps_its_resources_until_the_transfer_has_completed() {
+    let audience = "audience: {dailyActiveUsers: 10M, ordersPerDay: 5M}";
+    let mut edited = deployment(&format!("{audience}\n{IN_SHARDS}"));
+    let (before, new) = (shop_of(audience), shop_of(&format!("{audience}\n{IN_SHARDS}")));
+    let poolers = |shop: &ValidatedShop| shop.database(PAYMENTS).pooler.replicas;
+    assert!(poolers(&new) < poolers(&before));
+    assert!(!status(&new, &empty_world()).unwrap().source_in_use);
+
+    let mut shape = ImmutableShape::default();
+    shape.stateful_sets.insert("demo-payments-0".into(), Default::default());
+    for (progress, expected) in [(Transfer::Copying(1), &before), (Transfer::Completed, &new)] {
+        let shop = validate(&edited, &inputs(), &shape).unwrap();
+        assert_eq!(poolers(&shop), poolers(&before));
+        edited.status.get_or_insert_default().payment_transfer = status(&shop, &reporting(&[progress]));
+        assert_eq!(
+            poolers(&validate(&edited, &inputs(), &shape).unwrap()),
+            poolers(expected)
+        );
+    }
+}
+
+#[test]
+fn the_transfer_waits_for_room_in_the_shards() {
+    let message = |free: u64| {
+        let mut seen = empty_world();
+        for name in ["demo-payments-0", "demo-orders-0"] {
+            let mut view = crate::datastore::postgres::View::healthy(name, 1, 0);
+            view.contents.get_or_insert_default().bytes = 4 << 30;
+            view.free_space = Some(free);
+            datastores(&mut seen).insert(name.into(), Seen::Known(View::Postgres(view)));
+        }
+        let shop = shop_of("postgres: {paymentsDatabase: orders, orders: {shards: 2}}");
+        status(&shop, &seen).unwrap().message
+    };
+    assert!(message(3 << 30).contains("waits for 4Gi of free space on orders-0"));
+    assert!(!message(5 << 30).contains("waits"));
 }

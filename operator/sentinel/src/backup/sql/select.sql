@@ -17,7 +17,8 @@ create schema shop_rows;
     select from pg_temp.ensure(to_regclass(quote_ident(:'table')) is not null, 'the point has no such table, but ' || (
         select string_agg(relname, ', ' order by left(relname, 3) <> left(:'table', 3), relname) from pg_class
         where relnamespace = 'public'::regnamespace and relkind in ('r', 'p') and not relispartition));
-    -- The operator's orders have been removed since, on purpose.
+    -- The operator's orders have been removed since, on purpose. The setting opens tables that a transfer has closed.
+    set shop.point = 'private copy';
     select format('delete from %I where synthetic', name)
     from unnest(array['orders', 'payments', 'provider_ledger']) as name where to_regclass(name) is not null \gexec
     create table shop_rows.:"table" as table :"table";

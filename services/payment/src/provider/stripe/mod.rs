@@ -79,8 +79,8 @@ impl Provider for Stripe {
         }
     }
 
-    fn room_for_delayed(&self) -> u32 {
-        self.api.pacer.room_for_delayed()
+    fn room_for_delayed(&self, databases: u32) -> u32 {
+        self.api.pacer.room_for_delayed(databases)
     }
 
     async fn run(&self, stop: &CancellationToken) {

@@ -90,6 +90,14 @@ async fn a_refund_that_is_repeated_after_the_transfer_began_is_made_once() {
         .in_shards("select distinct owner::text from payment_idempotency")
         .await;
     assert_eq!(owners, [order.user.to_string()]);
+
+    let merged = AccountEvent {
+        user_id: sharded.two.user_in(1),
+        guests: vec![order.user],
+        ..AccountEvent::default()
+    };
+    account::apply(shop.databases.route(), &merged).await.unwrap();
+    assert_eq!(refund(&shop, order.id, "same").await.body, first.body);
     worker.stop().await;
 }
 
@@ -141,5 +149,23 @@ async fn the_test_providers_webhooks_arrive_in_the_shard() {
         .in_shards("select distinct user_id::text from payment_webhooks")
         .await;
     assert_eq!(json!(received), json!([order.user]));
+    worker.stop().await;
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_cancellation_finds_a_payment_that_has_stayed_with_a_guest_in_another_shard() {
+    let sharded = Sharded::start().await;
+    let of_guest = sharded.order_in(0);
+    add_captured(&sharded.central, of_guest.id, of_guest.user).await;
+    let shop = sharded.begin().await;
+    let worker = shop.worker_with(shop.provider(), patient());
+    let of_account = Order {
+        user: sharded.two.user_in(1),
+        ..of_guest
+    };
+    worker.handle(&[of_account.cancelled()]).await;
+    assert_eq!(sharded.in_shards("select order_id::text from payments").await.len(), 1);
+    sharded.until(of_guest, "refunded").await;
     worker.stop().await;
 }

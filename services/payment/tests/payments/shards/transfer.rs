@@ -163,6 +163,31 @@ async fn the_transfer_gives_way_to_writers_restore_points_and_restores() {
     assert!(error.to_string().contains("lock timeout"), "{error}");
     writer.commit().await.unwrap();
 
+    // While the transfer waits for a vacuum, payments are written.
+    let mut vacuum = central.begin().await.unwrap();
+    vacuum
+        .execute("lock table payments in share update exclusive mode")
+        .await
+        .unwrap();
+    let waiting = "select mode from pg_locks where not granted and relation = 'payments'::regclass \
+        and database = (select oid from pg_database where datname = current_database())";
+    let awaited_lock = async {
+        loop {
+            if let Some(mode) = texts(central, waiting).await.pop() {
+                break mode;
+            }
+        }
+    };
+    let attempts = async { while transfer::begin(central).await.is_err() {} };
+    tokio::select! {
+        mode = awaited_lock => assert_eq!(mode, "ShareUpdateExclusiveLock"),
+        () = attempts => panic!("the transfer does not wait"),
+    }
+    run(central, "create schema shop_restored").await;
+    vacuum.commit().await.unwrap();
+    assert!(!sharded.transfer().begin().await.unwrap());
+    run(central, "drop schema shop_restored").await;
+
     let hold_events = async || {
         let mut restore_point = central.begin().await.unwrap();
         let lock = sqlx::query("select pg_advisory_xact_lock($1)").bind(RELAY_LOCK);
@@ -172,9 +197,6 @@ async fn the_transfer_gives_way_to_writers_restore_points_and_restores() {
     let restore_point = hold_events().await;
     assert!(!sharded.transfer().begin().await.unwrap());
     restore_point.commit().await.unwrap();
-    run(central, "create schema shop_restored").await;
-    assert!(!sharded.transfer().begin().await.unwrap());
-    run(central, "drop schema shop_restored").await;
 
     sharded.begin().await;
     let (restore_point, before) = (hold_events().await, transfer::read(central).await.unwrap());
@@ -186,9 +208,12 @@ async fn the_transfer_gives_way_to_writers_restore_points_and_restores() {
 
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
-async fn new_orders_need_neither_the_old_database_nor_another_shard() {
+async fn new_and_copied_payments_need_neither_the_old_database_nor_another_shard() {
     let sharded = Sharded::start().await;
+    let copied = sharded.order_in(0);
+    add_captured(&sharded.central, copied.id, copied.user).await;
     let shop = sharded.begin().await;
+    shown(&shop, copied, |payment| payment["status"] == "captured").await;
     let worker = shop.worker_with(shop.provider(), patient());
     sharded.central.close().await;
     sharded.shard(1).close().await;
@@ -197,5 +222,7 @@ async fn new_orders_need_neither_the_old_database_nor_another_shard() {
     let handled = worker.handler.handle(&batch).await;
     assert!(matches!(handled, Err(HandleError::Unavailable(_))), "{handled:?}");
     sharded.until(served, "captured").await;
+    worker.handle(&[copied.cancelled()]).await;
+    sharded.until(copied, "refunded").await;
     worker.stop().await;
 }

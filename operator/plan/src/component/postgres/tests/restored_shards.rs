@@ -33,13 +33,8 @@ fn expected_by_members(shop: &ValidatedShop) -> usize {
 }
 
 #[test]
-fn a_manifest_with_only_an_audience_restores_a_point_with_more_or_fewer_shards() {
-    for (postgres, shards) in [
-        ("{}", 16),
-        ("{}", 4),
-        ("{orders: {revision: 1}}", 64),
-        ("{orders: {revision: 1}}", 4),
-    ] {
+fn a_manifest_with_only_an_audience_restores_a_point_with_more_shards() {
+    for (postgres, shards) in [("{}", 16), ("{orders: {revision: 1}}", 64)] {
         let spec = restored(&format!("{LARGE}\npostgres: {postgres}"));
         let mut seen = refusing(&spec, shards);
         for _ in 0..2 {
@@ -81,6 +76,12 @@ fn the_message_changes_neither_written_shards_nor_a_shop_with_customers() {
     let mut seen = refusing(&restored(LARGE), 16);
     seen.shard_map = Seen::Known(even_map(&shop_of(LARGE)));
     assert_eq!(apply(&mut seen, &restored(LARGE)).orders().shards, 6);
+    assert_eq!(
+        apply(&mut refusing(&restored(LARGE), 4), &restored(LARGE))
+            .orders()
+            .shards,
+        6
+    );
     assert_eq!(apply(&mut refusing(LARGE, 16), LARGE).orders().shards, 6);
     assert_eq!(
         apply(&mut refusing(&restored(LARGE), 0), &restored(LARGE))

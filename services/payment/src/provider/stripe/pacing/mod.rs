@@ -67,8 +67,8 @@ impl Pacer {
         self.lock().queue.admit(Instant::now())
     }
 
-    pub fn room_for_delayed(&self) -> u32 {
-        self.lock().queue.room_for_delayed(Instant::now())
+    pub fn room_for_delayed(&self, databases: u32) -> u32 {
+        self.lock().queue.room_for_delayed(databases, Instant::now())
     }
 
     /// Never returns. An idle worker sends no statements, and a worker that cannot reach the database keeps its share.

@@ -145,11 +145,13 @@ impl<T> Queue<T> {
         is_admitted
     }
 
-    /// How many delayed payments or refunds may join the queue now without crowding out new payments.
-    pub fn room_for_delayed(&mut self, now: Instant) -> u32 {
+    /// How many delayed payments or refunds may join the queue now without crowding out new payments. The free room is
+    /// divided among the databases, which ask before the calls of any of them have joined. Saved tokens go to the first.
+    pub fn room_for_delayed(&mut self, databases: u32, now: Instant) -> u32 {
         self.advance(now);
         let free = SHORT_BACKLOG * self.own_rate() - self.backlog();
-        let room = (free.max(self.delayed_tokens) / CALLS_PER_PAYMENT).floor();
+        let share = ((free / CALLS_PER_PAYMENT).floor() / f64::from(databases)).ceil();
+        let room = share.max((self.delayed_tokens / CALLS_PER_PAYMENT).floor());
         self.delayed_tokens = (self.delayed_tokens - room * CALLS_PER_PAYMENT).max(0.0);
         room as u32
     }

@@ -59,7 +59,7 @@ fn simulate(workers: usize, configured: u32, limit: impl Fn(u32) -> u32, offered
         }
         if step % (STEPS_PER_SECOND / 2) == 0 {
             exchange(&mut queues, now);
-            for _ in 0..queues[0].room_for_delayed(now).min(delayed - run.delayed_taken) {
+            for _ in 0..queues[0].room_for_delayed(1, now).min(delayed - run.delayed_taken) {
                 run.delayed_taken += 1;
                 queues[0].push(Purpose::Create, Purpose::Create, now);
             }
