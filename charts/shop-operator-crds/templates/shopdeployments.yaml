@@ -3725,7 +3725,7 @@ spec:
                   external:
                     description: |-
                       Uses existing PostgreSQL servers for all three databases. Their provider is responsible for failover and backups.
-                      It must be chosen when the shop is created, and excludes the other fields of this section.
+                      It must be chosen when the shop is created, and excludes the other fields of this section except `paymentsDatabase`.
                     properties:
                       catalog:
                         description: The `catalog` database.
@@ -4226,7 +4226,9 @@ spec:
                         limits: {}
                         requests: {}
                       storage: {}
-                    description: Configures the `payments` database, which stores payments.
+                    description: >-
+                      Configures the `payments` database, which stores the records of reconciliation
+                      and, by default, the payments.
                     properties:
                       parameters:
                         additionalProperties:
@@ -4546,6 +4548,16 @@ spec:
                     - fieldPath: .synchronous
                       message: "needs replicas of at least 1: a commit waits for a standby"
                       rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
+                  paymentsDatabase:
+                    description: |-
+                      The database that stores payments: `payments`, which is the default and has one primary, or `orders`, where each
+                      payment is in its customer's shard. Changing it to `orders` transfers the existing payments while the shop stays
+                      available. That change cannot be reverted after the transfer has begun.
+                    enum:
+                    - payments
+                    - orders
+                    - null
+                    type: string
                   pods:
                     description: |-
                       Scheduling constraints, labels and annotations for all databases and their connection poolers, merged with
@@ -7263,6 +7275,26 @@ spec:
                       type: string
                   type: object
                 type: array
+              paymentTransfer:
+                description: >-
+                  The transfer of payments into the shards. It is absent unless
+                  `spec.postgres.paymentsDatabase` is `orders`.
+                properties:
+                  message:
+                    default: ""
+                    type: string
+                  phase:
+                    default: Waiting
+                    enum:
+                    - Waiting
+                    - Copying
+                    - Verifying
+                    - Completed
+                    - Preparing
+                    type: string
+                  sourceInUse:
+                    type: boolean
+                type: object
               policies:
                 description: The state of each traffic policy in `spec.policies`.
                 items:

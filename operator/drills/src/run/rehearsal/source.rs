@@ -178,3 +178,33 @@ async fn keys(
     keys.insert(ENCRYPTION_KEY.into(), key);
     Ok(keys)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use k8s_openapi::api::core::v1::Pod;
+    use serde_json::from_value;
+    use shop_plan::component::postgres::names::SCOPE_LABEL;
+    use shop_plan::component::postgres::records;
+
+    #[test]
+    fn the_copy_looks_for_payments_where_the_shop_has_them() {
+        let objects = database::ALL.map(|name| {
+            let labels = json!({names::NAME: format!("{name}-0"), SCOPE_LABEL: format!("demo-{name}-0")});
+            let metadata = json!({"name": format!("demo-{name}-0-0"), "labels": labels});
+            json!({"metadata": metadata, "status": {"capacity": {"storage": "1Gi"}}})
+        });
+        let (pods, claims): (Vec<Pod>, Vec<_>) =
+            (from_value(json!(objects)).unwrap(), from_value(json!(objects)).unwrap());
+        let world = World {
+            namespace: "shops".into(),
+            name: "demo".into(),
+            generation: None,
+            spec: json!({"postgres": {"paymentsDatabase": "orders"}}),
+            shards: records::read("demo", &Default::default(), &pods, &[]),
+            status: Default::default(),
+            pods,
+        };
+        assert_eq!(databases(&world, &claims).unwrap()["paymentsDatabase"], "orders");
+    }
+}

@@ -110,6 +110,11 @@ async fn payments_that_are_under_way_continue_in_their_shards_and_are_charged_on
     silent.handle(&[unanswered.placed(), unanswered.claimed()]).await;
     shop.until_none("select 4 - count(*) from provider_ledger").await;
     silent.crash().await;
+    // These fill the first batch, so that the unanswered payment is not copied merely because its turn has come.
+    let earlier = "insert into payments (id, order_id, user_id, state, amount_minor, currency, token, lines, synthetic) \
+         select gen_random_uuid(), ('01900000000070008000' || lpad(to_hex(n), 12, '0'))::uuid, gen_random_uuid(), 'declined', \
+         1, 'EUR', '', '[]', false from generate_series(1, 1000) as n";
+    run(&sharded.central, earlier).await;
     assert!(sharded.transfer().begin().await.unwrap());
 
     // This process has not heard of the transfer, and the shards have nothing yet.
