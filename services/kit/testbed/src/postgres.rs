@@ -55,6 +55,15 @@ impl Postgres {
         Self::start_with(None, &ARCHIVING).await
     }
 
+    /// The same, with the module `pg_stat_statements` loaded. It also counts the planning of statements.
+    pub async fn start_with_statement_statistics() -> Result<Self> {
+        let settings = [
+            "shared_preload_libraries=pg_stat_statements",
+            "pg_stat_statements.track_planning=on",
+        ];
+        Self::start_with(None, &settings.map(|it| ["-c", it]).concat()).await
+    }
+
     /// A streaming standby of this server. There can be only one.
     pub async fn standby(&self) -> Result<Self> {
         Self::start_with(Some(self), &ARCHIVING).await

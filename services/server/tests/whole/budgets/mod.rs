@@ -1,9 +1,11 @@
-//! Budgets for the database work of a checkout and of an idle shop. The tests count at the wire and assert no speed.
+//! Budgets for the database work of requests and of an idle shop. The tests count statements and buffers, and assert no speed.
 //! Run them with `--nocapture` to see the statements.
 
+mod buffers;
 mod checkout;
 mod customer;
 mod idle;
+mod large_tables;
 mod protocol;
 mod proxy;
 mod scaling;
