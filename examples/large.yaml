@@ -10,6 +10,7 @@ spec:
     peakRequestsPerSecond: 7k
     ordersPerDay: 5M
     products: 500M
+  failureDomain: Zone                       # needs nodes in three zones; see docs/zones.md
   postgres:
     paymentsDatabase: orders                # payments scale with the shards; see docs/payments-in-shards.md
   kafka: {}                                 # the event stream; its volumes follow from ordersPerDay

@@ -120,6 +120,7 @@ pub fn on_an_api_server(place: &Place, kubernetes: Kubernetes, step: &Step<'_>, 
         ("SHOP_ETCD", &list::ETCD),
         ("SHOP_KUBE_APISERVER", &list::API_SERVER),
         ("SHOP_KUBE_CONTROLLER_MANAGER", &list::CONTROLLER_MANAGER),
+        ("SHOP_KUBE_SCHEDULER", &list::SCHEDULER),
     ];
     let needed = [&servers.map(|(_, tool)| tool), list::CLIENTS].concat();
     tools::ensure_for(place, kubernetes, &needed, &place.log("tools"), &|text| step.say(text))?;

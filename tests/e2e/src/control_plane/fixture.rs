@@ -3,9 +3,12 @@
 
 use std::time::{Duration, Instant};
 
+use anyhow::Result;
 use serde_json::{Value, json};
+use tokio::sync::Mutex;
 
-use super::{ControlPlane, Operator};
+use super::process::log_tail;
+use super::{ControlPlane, Operator, servers};
 use crate::fixture::{Outcome, caught, finish};
 use crate::waiting::within;
 use crate::{Cluster, SOON, Shop};
@@ -44,6 +47,25 @@ pub async fn with_exclusive_operator(name: &str, change: Value, test: impl Async
         clean_up(&shop).await;
     };
     finish(begun, tested, caught(restore).await);
+}
+
+/// Starts a separate control plane with a scheduler, because nodes would affect the tests on the shared one. Only one
+/// such test runs at a time.
+pub async fn with_scheduler(test: impl AsyncFnOnce(Cluster, &mut Operator) -> Result<()>) -> Result<()> {
+    static TURN: Mutex<()> = Mutex::const_new(());
+    let _turn = TURN.lock().await;
+    let begun = Instant::now();
+    let mut control_plane = Box::pin(ControlPlane::start(&["persistentvolume-binder-controller"])).await?;
+    let _scheduler = servers::start_scheduler(&control_plane.folder)?;
+    let cluster = control_plane.connect().await?;
+    let tested = Box::pin(test(cluster, control_plane.operator.get_mut())).await;
+    if tested.is_err() {
+        control_plane.print_logs();
+        let log = control_plane.folder.log(servers::SCHEDULER);
+        println!("{}", log_tail(servers::SCHEDULER, &log));
+    }
+    finish(begun, Ok(()), Ok(()));
+    tested
 }
 
 async fn prepare(control_plane: &ControlPlane, name: &str, change: Value) -> Shop {

@@ -3,20 +3,22 @@
 //!
 //! All tests of a process share one control plane. It needs no root privileges, listens only on 127.0.0.1, and ends
 //! with the test process. It owns no async tasks or connections, so it does not depend on the runtime of any test.
+//! A test with simulated [`nodes`] gets another one, which also has kube-scheduler.
 //!
-//! `SHOP_ETCD`, `SHOP_KUBE_APISERVER` and `SHOP_KUBE_CONTROLLER_MANAGER` must contain the full paths of the binaries,
-//! and `kubectl` and `helm` must be on the `PATH`.
+//! `SHOP_ETCD`, `SHOP_KUBE_APISERVER`, `SHOP_KUBE_CONTROLLER_MANAGER` and `SHOP_KUBE_SCHEDULER` must contain the full
+//! paths of the binaries, and `kubectl` and `helm` must be on the `PATH`.
 
 mod credentials;
 mod fixture;
 mod folder;
 mod install;
+pub mod nodes;
 mod operator;
 mod process;
 mod servers;
 mod tools;
 
-pub use fixture::{with_exclusive_operator, with_namespace, with_tiny_shop};
+pub use fixture::{with_exclusive_operator, with_namespace, with_scheduler, with_tiny_shop};
 pub use operator::Operator;
 
 use std::sync::Arc;
@@ -52,14 +54,15 @@ pub async fn install_another(namespace: &str, values: &[&str]) -> Result<Operato
 
 impl ControlPlane {
     async fn shared() -> &'static Self {
-        let start = || async { Box::pin(Self::start()).await.map_err(|error| format!("{error:#}")) };
+        let start = || async { Box::pin(Self::start(&[])).await.map_err(|error| format!("{error:#}")) };
         match SHARED.get_or_init(start).await {
             Ok(control_plane) => control_plane,
             Err(error) => panic!("the control plane did not start: {error}"),
         }
     }
 
-    async fn start() -> Result<Self> {
+    /// `controllers` run in addition to those that every test needs.
+    async fn start(controllers: &[&str]) -> Result<Self> {
         let folder = Arc::new(Folder::create()?);
         let (etcd, etcd_url) = servers::start_etcd(&folder).await?;
         let [port] = free_ports::<1>()?;
@@ -67,7 +70,7 @@ impl ControlPlane {
         let mut api_server = servers::start_api_server(&folder, port, &etcd_url).await?;
         // The garbage collector discovers new kinds only every 30 seconds, so the CRDs must exist before it starts.
         install::crds(&folder, &mut api_server).await?;
-        let controller_manager = servers::start_controller_manager(&folder).await?;
+        let controller_manager = servers::start_controller_manager(&folder, controllers).await?;
         let container = install::chart(&folder, port, install::NAMESPACE, &[]).await?;
         let mut operator = Operator::new(folder.clone(), container);
         operator.start().await?;

@@ -1,9 +1,10 @@
-//! Starts etcd, kube-apiserver and kube-controller-manager. The flags work with Kubernetes 1.30 and later.
+//! Starts etcd, kube-apiserver, kube-controller-manager and kube-scheduler. The flags work with Kubernetes 1.30 and later.
 
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
 
 use anyhow::{Context, Result};
+use serde_json::json;
 use tokio::net::TcpStream;
 
 use super::credentials::{ADMIN_KUBECONFIG, CERTIFICATE, PRIVATE_KEY, PUBLIC_KEY, TOKENS};
@@ -12,6 +13,7 @@ use super::process::{Process, free_ports};
 use super::tools::kubectl;
 
 pub const CONTROLLER_MANAGER: &str = "kube-controller-manager";
+pub const SCHEDULER: &str = "kube-scheduler";
 
 const CONTROLLERS: [&str; 9] = [
     "clusterrole-aggregation-controller",
@@ -71,8 +73,8 @@ pub async fn start_api_server(folder: &Folder, port: u16, etcd_url: &str) -> Res
     Ok(server)
 }
 
-pub async fn start_controller_manager(folder: &Folder) -> Result<Process> {
-    let controllers = CONTROLLERS.join(",");
+pub async fn start_controller_manager(folder: &Folder, more: &[&str]) -> Result<Process> {
+    let controllers = [&CONTROLLERS, more].concat().join(",");
     let flags = [
         ("kubeconfig", ADMIN_KUBECONFIG),
         ("controllers", controllers.as_str()),
@@ -86,6 +88,20 @@ pub async fn start_controller_manager(folder: &Folder) -> Result<Process> {
     let probe = ["get", "serviceaccount", "default", "--namespace=default"];
     manager.wait_until(|| kubectl(folder, &probe)).await?;
     Ok(manager)
+}
+
+/// It has the default plugins, but tries a refused pod again sooner than usual.
+pub fn start_scheduler(folder: &Folder) -> Result<Process> {
+    let configuration = json!({
+        "apiVersion": "kubescheduler.config.k8s.io/v1",
+        "kind": "KubeSchedulerConfiguration",
+        "leaderElection": {"leaderElect": false},
+        "clientConnection": {"kubeconfig": ADMIN_KUBECONFIG, "qps": 200, "burst": 200},
+        "podMaxBackoffSeconds": 1,
+    });
+    folder.write("scheduler.json", &configuration.to_string())?;
+    let flags = [("config", "scheduler.json"), ("secure-port", "0")];
+    start(folder, SCHEDULER, "SHOP_KUBE_SCHEDULER", &flags)
 }
 
 /// Starts the binary whose path is in the environment variable `variable`.

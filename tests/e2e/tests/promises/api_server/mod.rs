@@ -1,4 +1,4 @@
-//! Tests that need only API objects. They run the operator against a real API server without nodes, which
+//! Tests that need only API objects. They run the operator against a real API server on which no pod starts, which
 //! `shop_e2e::control_plane` starts.
 
 mod allow_lists;
@@ -7,6 +7,7 @@ mod creation;
 mod foreign_objects;
 mod gitops;
 mod killed_operator;
+mod large_examples;
 mod mutating_admission;
 mod newer_records;
 mod refused_pods;
