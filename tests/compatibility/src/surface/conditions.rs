@@ -61,7 +61,15 @@ const FOREIGN: [&str; 22] = [
 ];
 
 /// The kinds in `status.operations`, which also look like reasons.
-const OPERATIONS: [&str; 6] = ["Drill", "Move", "PasswordRotation", "Restart", "Restore", "Upgrade"];
+const OPERATIONS: [&str; 7] = [
+    "Drill",
+    "Move",
+    "PasswordRotation",
+    "PaymentTransfer",
+    "Restart",
+    "Restore",
+    "Upgrade",
+];
 
 pub fn lines() -> Result<Lines> {
     let mut lines = Lines::from(TYPES.map(|name| format!("type {name}")));
