@@ -136,7 +136,7 @@ async fn long_outages_kills_lost_volumes_and_upgrades_cost_no_order_and_no_event
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn long_catalogues_and_busy_outboxes() {
-    minutes(40)
+    minutes(75)
         .with_tiny_shop("engines-size", spec(), |shop| async move {
             shop.comes_up().await;
             are_well(&shop, "the start", 1, &[]).await;

@@ -19,9 +19,14 @@ use shop_stories::{PASSWORD, Person, customer, log_in};
 use shop_workload::closed_loop::{ClosedLoop, Pace};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
+use tokio::sync::Mutex;
 use uuid::Uuid;
 
 const SEEDED: u32 = 100_000;
+/// While searches are slow, the load of a new index pauses for 90 % of the time.
+const PACED_REBUILD: Duration = Duration::from_secs(45 * 60);
+/// An access token lasts 15 minutes.
+const RENEW_TOKEN_AFTER: Duration = Duration::from_secs(10 * 60);
 
 struct Visitor {
     http: reqwest::Client,
@@ -70,7 +75,12 @@ impl Visitor {
     }
 }
 
-struct Merchant(Client);
+struct Merchant {
+    nobody: Person,
+    email: String,
+    /// The client with the latest token, and the time of that login.
+    session: Mutex<(Client, Instant)>,
+}
 
 impl Merchant {
     async fn of(shop: &Shop) -> Self {
@@ -79,13 +89,23 @@ impl Merchant {
         run_in_pod(shop, "user", &["grant", "--email", &email, "--role", "merchant"])
             .await
             .unwrap();
-        Self(log_in(&nobody, &email, PASSWORD).await.0)
+        let session = Mutex::new((log_in(&nobody, &email, PASSWORD).await.0, Instant::now()));
+        Self { nobody, email, session }
+    }
+
+    async fn client(&self) -> Client {
+        let mut session = self.session.lock().await;
+        if session.1.elapsed() > RENEW_TOKEN_AFTER {
+            *session = (log_in(&self.nobody, &self.email, PASSWORD).await.0, Instant::now());
+        }
+        session.0.clone()
     }
 
     async fn send(&self, method: Method, below: &str, body: Value) -> Value {
         let (path, key) = (format!("{PRODUCTS}{below}"), Uuid::now_v7());
+        let client = self.client().await;
         eventually(SOON, format!("{method} {path}"), || {
-            self.0.send::<Value>(method.clone(), path.clone(), &body, key)
+            client.send::<Value>(method.clone(), path.clone(), &body, key)
         })
         .await
     }
@@ -108,8 +128,18 @@ impl Merchant {
 
     /// Waits for one that is current and as wanted.
     async fn index(&self, what: &str, is_wanted: impl Fn(&SearchIndex) -> bool) -> SearchIndex {
-        eventually(TIMEOUT * 2, format!("the index {what}"), || async {
-            let index: SearchIndex = self.0.get(format!("{PRODUCTS}/search/index")).await?;
+        self.index_within(TIMEOUT * 2, what, is_wanted).await
+    }
+
+    async fn index_within(
+        &self,
+        deadline: Duration,
+        what: &str,
+        is_wanted: impl Fn(&SearchIndex) -> bool,
+    ) -> SearchIndex {
+        eventually(deadline, format!("the index {what}"), || async {
+            let client = self.client().await;
+            let index: SearchIndex = client.get(format!("{PRODUCTS}/search/index")).await?;
             ensure!(
                 index.state == SearchIndexState::Current && is_wanted(&index),
                 "{index:?}"
@@ -218,7 +248,7 @@ pub async fn finds(shop: &Shop) {
         .send(Method::PUT, "/search/synonyms", json!({"groups": [[word, synonym]]}))
         .await;
     visitor.finds(&synonym, &[newer, older]).await;
-    merchant.0.restock(older, 5).await.unwrap();
+    merchant.client().await.restock(older, 5).await.unwrap();
     visitor.finds(&word, &[older, newer]).await;
 
     finds_words_inside_others(&visitor, &merchant).await;
@@ -227,7 +257,7 @@ pub async fn finds(shop: &Shop) {
     merchant.change(newer, json!({"name": renamed})).await;
     visitor.finds(&renamed, &[newer]).await;
     for id in [older, newer] {
-        merchant.0.remove_product(id).await.unwrap();
+        merchant.client().await.remove_product(id).await.unwrap();
     }
     eventually(SOON, "what is removed is not counted", || async {
         let page = visitor.search(&format!("{word} or {renamed}"), "&facets=true").await?;
@@ -249,7 +279,7 @@ async fn finds_words_inside_others(visitor: &Visitor, merchant: &Merchant) {
         .finds(&format!("{word} -カップ -tasse -kräuterteetasse"), &[])
         .await;
     for id in [whole, compound, japanese] {
-        merchant.0.remove_product(id).await.unwrap();
+        merchant.client().await.remove_product(id).await.unwrap();
     }
 }
 
@@ -259,11 +289,12 @@ async fn answers_during_a_rebuild(visitor: &Visitor, merchant: &Merchant) {
     let old = merchant.index("is complete", |index| !index.rebuilding).await;
     merchant.send(Method::PUT, "/search/rebuild", json!({})).await;
     let added = merchant.create(&word, "en", "red").await;
-    merchant.0.remove_product(removed).await.unwrap();
+    merchant.client().await.remove_product(removed).await.unwrap();
     eventually(TIMEOUT, "another index is in use", || async {
         let answer = visitor.request(&word, "").send().await.expect("a search is answered");
         assert!(answer.status().is_success(), "{answer:?}");
-        let index: SearchIndex = merchant.0.get(format!("{PRODUCTS}/search/index")).await?;
+        let client = merchant.client().await;
+        let index: SearchIndex = client.get(format!("{PRODUCTS}/search/index")).await?;
         ensure!(
             !index.rebuilding && index.name != old.name && index.products >= Some(1_000),
             "{index:?}"
@@ -278,7 +309,7 @@ async fn answers_during_a_rebuild(visitor: &Visitor, merchant: &Merchant) {
         Ok(())
     })
     .await;
-    merchant.0.remove_product(added).await.unwrap();
+    merchant.client().await.remove_product(added).await.unwrap();
 }
 
 pub async fn at_size(shop: &Shop) {
@@ -296,14 +327,14 @@ pub async fn at_size(shop: &Shop) {
     open_loop::send("50 searches/s", 50, 30, search).await;
     print_time_until_searchable(&visitor, &merchant).await;
 
-    // A token would not last for all of it.
-    let merchant = Merchant::of(shop).await;
     let word = new_word();
     let load = ClosedLoop::until_stopped(Pace::Every(Duration::from_millis(500)));
     let rebuild = async {
         let begun = Instant::now();
         merchant.send(Method::PUT, "/search/rebuild", json!({})).await;
-        merchant.index("is another", |index| index.name != old.name).await;
+        merchant
+            .index_within(PACED_REBUILD, "is another", |index| index.name != old.name)
+            .await;
         println!("search: a rebuild took {:.0?}", begun.elapsed());
         load.stop();
     };
@@ -347,7 +378,6 @@ pub async fn at_size(shop: &Shop) {
     match change_mapping(shop).await {
         Ok(answer) => {
             assert!(answer.status().is_success(), "{answer:?}");
-            let merchant = Merchant::of(shop).await;
             merchant
                 .index("is set aside and replaced", |new| {
                     new.set_aside == index.name && new.products == index.products
