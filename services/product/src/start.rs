@@ -71,6 +71,7 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
             return Ok(());
         };
         let rebuilds = job::index::rebuilds(registry)?;
+        let connections = config.catalog.timeouts.connections;
         let follow = OptionFuture::from(
             stream
                 .as_ref()
@@ -81,7 +82,7 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
             rest,
             follow,
             job::index::write(&client, &pool, &rebuilds, &stop).boxed(),
-            job::index::load(&client, &pool, &reads, config.catalog.timeouts.connections, &stop).boxed()
+            job::index::load(&client, &pool, &reads, &rebuilds, connections, &stop).boxed()
         );
         Ok(())
     }

@@ -13,6 +13,8 @@ use uuid::Uuid;
 pub const JOB: Job = Job::new("product.index-load");
 /// The version of every loaded document. It is lower than that of any change, so a late load cannot undo a change.
 pub const LOADED_VERSION: i64 = 1;
+/// The changes that one transaction makes pending. After a restore, all changes of a long build can be left.
+const MOVED_CHANGES: usize = 1_000;
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The products after `loaded_through`, up to and including `last_id`.
@@ -45,16 +47,33 @@ pub async fn begin(pool: &Pool, holder: Uuid, progress: &Progress) -> Result<boo
     transaction.commit().await.map(|()| true)
 }
 
-/// Saves `progress`, in which the new index is live, and makes the changes that the index still lacks pending. Returns
+/// Makes the changes that the new index still lacks pending, and then saves `progress`, in which that index is live. Returns
 /// whether `holder` has the lease.
 pub async fn finish(pool: &Pool, holder: Uuid, progress: &Progress) -> Result<bool, StoreError> {
-    let Some(mut transaction) = replace_build(pool, holder, progress).await? else {
+    let mut from = Some(Uuid::nil());
+    while let Some(id) = from {
+        from = move_changes(pool, holder, id).await?;
+    }
+    let Some(transaction) = replace_build(pool, holder, progress).await? else {
         return Ok(false);
     };
-    let delete = sqlx::query("delete from product_search_changes returning product_id");
+    transaction.commit().await.map(|()| true)
+}
+
+/// Makes the next changes pending. Returns the ID to continue from, if there may be more.
+async fn move_changes(pool: &Pool, holder: Uuid, from: Uuid) -> Result<Option<Uuid>, StoreError> {
+    let mut transaction = pool.begin().await?;
+    let delete = sqlx::query(
+        "delete from product_search_changes where product_id = any(array( \
+             select product_id from product_search_changes where product_id >= $2 order by product_id limit $3)) \
+         and exists (select from product_search_index where holder = $1) returning product_id",
+    );
+    let delete = delete.bind(holder).bind(from).bind(MOVED_CHANGES as i64);
     let items: Vec<(Uuid, i32)> = transaction.fetch_all(delete, |row| Ok((row.try_get(0)?, 0))).await?;
     search::add_pending(&mut transaction, &items).await?;
-    transaction.commit().await.map(|()| true)
+    transaction.commit().await?;
+    let last = items.iter().map(|(id, _)| *id).max();
+    Ok(last.filter(|_| items.len() == MOVED_CHANGES))
 }
 
 async fn replace_build(pool: &Pool, holder: Uuid, progress: &Progress) -> Result<Option<Transaction>, StoreError> {

@@ -1,7 +1,8 @@
 //! What needs no running search engine: synonyms are kept, and PostgreSQL answers in its place.
 
 use crate::catalogue::{Answer, Catalogue};
-use serde_json::json;
+use futures::future::join_all;
+use serde_json::{Value, json};
 use shop_contract::api::Role;
 use shop_contract::degradation::DEGRADED;
 use shop_product::search::Position;
@@ -9,6 +10,7 @@ use shop_product::search::engine::new_name;
 use shop_product::store::search::{self, Index, Progress};
 use std::net::TcpListener;
 use std::time::Duration;
+use tokio::sync::{mpsc, watch};
 use uuid::Uuid;
 
 const SYNONYMS: &str = "/api/v1/products/search/synonyms";
@@ -84,6 +86,35 @@ async fn few_searches_wait_for_an_engine_that_hangs() {
     }
     let asked = listener.incoming().map_while(Result::ok).count();
     assert!((1..12).contains(&asked), "{asked}");
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn slow_suggestions_and_searches_that_postgres_overtakes_keep_no_search_from_the_engine() {
+    for slow in ["/suggestions?q=kettle", "?q=kettle"] {
+        let ((release, released), (note, mut requests)) = (watch::channel(false), mpsc::unbounded_channel());
+        let answer = move |axum::Json(request): axum::Json<Value>| {
+            let (mut released, _) = (released.clone(), note.send(request));
+            async move {
+                _ = released.wait_for(|is_released| *is_released).await;
+                axum::Json(json!({"hits": {"hits": []}}))
+            }
+        };
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let shop = Catalogue::with_engine(&format!("http://{}", listener.local_addr().unwrap())).await;
+        tokio::spawn(async { axum::serve(listener, axum::Router::new().fallback(answer)).await });
+        note_index(&shop).await;
+        let paths = ["a", "b", "c"].map(|letter| format!("{slow}{letter}"));
+        for answer in join_all(paths.iter().map(|path| get(&shop, path))).await {
+            assert_eq!(answer.headers[DEGRADED], "basic-search");
+        }
+        release.send(true).unwrap();
+        get(&shop, "?q=teapot").await;
+        let requests = Vec::from_iter(std::iter::from_fn(|| requests.try_recv().ok()));
+        let is_asked = requests.iter().any(|request| request.to_string().contains("teapot"));
+        assert!(is_asked, "after {slow}");
+        assert!(requests.iter().all(|request| request["stats"] == json!(["customers"])));
+    }
 }
 
 #[tokio::test]

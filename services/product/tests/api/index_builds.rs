@@ -15,13 +15,13 @@ use uuid::Uuid;
 const PREFIX: &str = "products-layout-";
 const INDEX: &str = "products-layout-1";
 const LEASE: Duration = Duration::from_secs(600);
-const HOLDER: Uuid = Uuid::from_u128(1);
+pub const HOLDER: Uuid = Uuid::from_u128(1);
 
 /// Adds the tables of other services that documents are made of, and products with the IDs 1 to `count`.
-async fn fill(pool: &Pool, count: u128) -> Vec<Uuid> {
+pub async fn fill(pool: &Pool, count: u128) -> Vec<Uuid> {
     let tables = "create table stock_slots (product_id uuid, on_hand integer, reserved integer); \
         create table recommendation_best_sellers (product_id uuid, quantity bigint); \
-        create table stock_movements_of_merchants (id bigint)";
+        create table stock_movements_of_merchants (id bigint, product_id uuid, kind text)";
     pool.execute(tables).await.unwrap();
     let ids = Vec::from_iter((1..=count).map(Uuid::from_u128));
     for id in &ids {
@@ -158,6 +158,21 @@ async fn a_change_during_a_build_is_kept_until_the_new_index_has_it() {
     assert!(search_build::finish(pool, HOLDER, &Progress::default()).await.unwrap());
     assert_eq!(search::due(pool, 10).await.unwrap().0, [products[0]]);
     assert!(changes().await.0.is_empty());
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn the_changes_that_a_restore_has_brought_back_become_pending_in_short_transactions() {
+    let pool = &database().await;
+    fill(pool, 0).await;
+    begin(pool).await;
+    let restore = "insert into product_search_changes select gen_random_uuid() from generate_series(1, 2500)";
+    pool.execute(restore).await.unwrap();
+    assert!(search_build::finish(pool, HOLDER, &Progress::default()).await.unwrap());
+    let by_transaction = sqlx::query("select count(*) from product_search_pending group by xmin::text order by 1");
+    let moved = pool.fetch_all(by_transaction, |row| row.try_get::<i64, _>(0)).await;
+    assert_eq!(moved.unwrap(), [500, 1_000, 1_000]);
+    assert!(search_build::changes(pool, 1).await.unwrap().0.is_empty());
 }
 
 #[tokio::test]

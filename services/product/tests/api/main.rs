@@ -10,6 +10,7 @@ mod events;
 mod facets;
 mod files;
 mod index_builds;
+mod index_workers;
 mod merchant;
 mod pictures;
 mod price;

@@ -1,14 +1,15 @@
 //! Begins a new index when one is needed, and switches searches to it when it is ready. See docs/decisions/search-builds.md.
 
 use super::Indexer;
+use super::failures::Failures;
 use super::indexes::in_use;
 use super::prepare::Preparation;
 use crate::search::engine::layout;
 use crate::store::search::{Index, Progress, Tasks};
 use crate::store::search_build;
 use anyhow::{Context, Result, ensure};
-use reqwest::Method;
-use serde_json::json;
+use reqwest::{Method, StatusCode};
+use serde_json::{Value, json};
 use shop_kit_backoff::Backoff;
 use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
@@ -24,6 +25,7 @@ const LAST_CATCH_UP: Duration = Duration::from_secs(4);
 pub(super) struct Builds {
     /// Has at most one task, which ends with this value.
     preparation: JoinSet<Result<()>>,
+    failed_preparations: Failures,
     failures: u32,
     paused_until: Option<Instant>,
     rebuilds_asked: i64,
@@ -41,6 +43,12 @@ impl Indexer<'_> {
             }
             return self.begin(tasks).await.inspect_err(|_| self.note_failed_build());
         };
+        if building.rebuilds_asked != tasks.rebuilds_asked {
+            tracing::info!("search index: {} is abandoned for another rebuild", building.name);
+            self.abandon_build();
+            // Deletes the index before the next one needs its room.
+            return self.check_indexes().await;
+        }
         let preparation = Preparation {
             client: self.client.clone(),
             pool: self.pool.clone(),
@@ -51,10 +59,14 @@ impl Indexer<'_> {
         if self.builds.preparation.is_empty() {
             self.builds.preparation.spawn(preparation.run());
         } else if let Some(prepared) = self.builds.preparation.try_join_next() {
-            prepared??;
-            let caught_up = tokio::time::timeout(LAST_CATCH_UP, preparation.catch_up()).await;
-            caught_up.context("the new index takes the last changes too slowly")??;
-            self.switch(&preparation.index).await?;
+            let switch = async {
+                prepared??;
+                let caught_up = tokio::time::timeout(LAST_CATCH_UP, preparation.catch_up()).await;
+                caught_up.context("the new index takes the last changes too slowly")??;
+                self.switch(&preparation.index).await
+            };
+            let switched = switch.await;
+            return switched.inspect_err(|_| self.builds.failed_preparations.note(self.rebuilds));
         }
         Ok(())
     }
@@ -69,9 +81,15 @@ impl Indexer<'_> {
         is_outdated && waits.all(|until| *until <= Instant::now())
     }
 
-    /// Also ends the preparation of the index.
+    /// Ends the preparation of the new index, and leaves the index to be deleted at once, because no search has used it.
+    pub(super) fn abandon_build(&mut self) {
+        (self.builds.preparation, self.builds.failed_preparations) = Default::default();
+        if let Some(building) = self.progress.building.take() {
+            self.left_over.insert(building.name, Instant::now());
+        }
+    }
+
     pub(super) fn note_failed_build(&mut self) {
-        self.builds.preparation = JoinSet::new();
         self.builds.failures += 1;
         self.builds.paused_until = Some(Instant::now() + PAUSE_AFTER_FAILURE.delay_after(self.builds.failures));
         self.rebuilds.with_label_values(&["failed"]).inc();
@@ -79,8 +97,7 @@ impl Indexer<'_> {
 
     async fn begin(&mut self, tasks: &Tasks) -> Result<()> {
         let (name, shards) = (layout::new_name(self.client.alias()), layout::shards(tasks.products));
-        let (path, definition) = (format!("{name}?timeout=10s"), layout::loading_definition(shards));
-        let made = self.client.send(Method::PUT, &path, &definition).await?;
+        let made = self.create(&name, shards).await?;
         ensure!(
             made["shards_acknowledged"] == true,
             "no member takes a new index: see whether their volumes are full"
@@ -95,6 +112,23 @@ impl Indexer<'_> {
         });
         let is_held = search_build::begin(self.pool, self.holder, &progress).await?;
         self.note_saved(is_held, progress)
+    }
+
+    /// An index is loaded faster without replicas. It has them from the start if no other index serves.
+    async fn create(&self, name: &str, shards: i64) -> Result<Value> {
+        let path = format!("{name}?timeout=10s");
+        if self.progress.live.is_some() {
+            let definition = layout::loading_definition(shards, false);
+            match self.client.send(Method::PUT, &path, &definition).await {
+                // A cluster with `cluster.routing.allocation.awareness.balance` requires a copy in each zone.
+                Err(error) if error.status == Some(StatusCode::BAD_REQUEST) => {
+                    tracing::info!("search index: {name} is refused without replicas: {error}");
+                }
+                made => return Ok(made?),
+            }
+        }
+        let definition = layout::loading_definition(shards, true);
+        Ok(self.client.send(Method::PUT, &path, &definition).await?)
     }
 
     async fn switch(&mut self, name: &str) -> Result<()> {

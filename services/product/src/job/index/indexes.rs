@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 
 /// An index is also red for a moment after its members have started.
 const RED_GRACE: Duration = Duration::from_secs(60);
-/// A new index has no replicas, so it is red whenever a member restarts. It can wait as long as another index serves.
-const RED_GRACE_OF_REBUILD: Duration = Duration::from_secs(900);
+/// A new index without replicas is red whenever a member restarts, and may hold hours of loading.
+const RED_GRACE_OF_BUILD: Duration = Duration::from_secs(900);
 /// A replaced index is kept for this long, which is much longer than a search that has begun on it may take.
 const DELETION_GRACE: Duration = Duration::from_secs(30);
 
@@ -46,10 +46,8 @@ impl Indexer<'_> {
                 .await?
         {
             tracing::warn!("search index: {} {flaw}; a new one is built", building.name);
-            self.progress.building = None;
+            self.abandon_build();
             self.note_failed_build();
-            // No search has used it.
-            self.left_over.insert(building.name, Instant::now());
         }
         self.remove_left_over(&found, in_use).await
     }
@@ -79,8 +77,7 @@ impl Indexer<'_> {
         health: &Value,
     ) -> Result<Option<&'static str>> {
         let has_live = self.progress.live.is_some();
-        let grace = if has_live { RED_GRACE_OF_REBUILD } else { RED_GRACE };
-        if let Some(flaw) = self.flaw(index, found, health, grace) {
+        if let Some(flaw) = self.flaw(index, found, health, RED_GRACE_OF_BUILD) {
             return Ok(Some(flaw));
         }
         let is_full = found.is_some_and(|it| it["settings"]["index"]["blocks"]["read_only_allow_delete"] == "true");

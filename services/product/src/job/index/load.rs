@@ -1,12 +1,14 @@
 //! Loads the products into a new index. Every worker runs several tasks, and each task leases one range of IDs at a time.
 
 use super::bulk::{self, BATCH};
+use super::failures::Failures;
 use super::pace::Pace;
 use crate::job::when_due::run_when_due;
 use crate::search::engine::{Client, layout};
 use crate::store::search_build::{self, JOB, Range};
 use anyhow::Result;
 use futures::future::join_all;
+use prometheus::IntCounterVec;
 use shop_kit_backoff::Backoff;
 use shop_kit_postgres::{Pool, Reads};
 use shop_kit_wake::Intervals;
@@ -29,11 +31,19 @@ const RETRY: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Returns after `stop`. The number of tasks follows from the worker's database `connections`.
-pub async fn load(client: &Client, pool: &Pool, reads: &Reads, connections: u32, stop: &CancellationToken) {
+pub async fn load(
+    client: &Client,
+    pool: &Pool,
+    reads: &Reads,
+    rebuilds: &IntCounterVec,
+    connections: u32,
+    stop: &CancellationToken,
+) {
     let loader = Loader {
         client,
         pool,
         reads,
+        rebuilds,
         prefix: layout::prefix(client.alias()),
         holder: Uuid::now_v7(),
     };
@@ -48,9 +58,17 @@ struct Loader<'a> {
     client: &'a Client,
     pool: &'a Pool,
     reads: &'a Reads,
+    rebuilds: &'a IntCounterVec,
     /// A worker loads only indexes that have the layout of its own release.
     prefix: String,
     holder: Uuid,
+}
+
+enum Step {
+    Loaded,
+    /// Nothing was loaded, but ranges may still be open.
+    Idle,
+    Finished,
 }
 
 impl Loader<'_> {
@@ -62,49 +80,54 @@ impl Loader<'_> {
         Ok(None)
     }
 
-    /// Returns when no range is open. After a failure, it continues with the range that it has.
+    /// Returns when no range is open. After a failure, it releases its range, which another worker may be able to load.
     async fn task(&self) {
-        let (mut range, mut pace, mut retry) = (None, Pace::default(), RETRY);
+        let (mut held, mut pace) = (None, Pace::default());
+        let (mut retry, mut failures) = (RETRY, Failures::default());
         loop {
-            match self.step(&mut range, &mut pace).await {
-                Ok(true) => retry.reset(),
-                Ok(false) => return,
+            match self.step(&mut held, &mut pace).await {
+                Ok(Step::Loaded) => (retry, failures) = (RETRY, Failures::default()),
+                Ok(Step::Idle) => {}
+                Ok(Step::Finished) => return,
                 Err(error) => {
                     tracing::warn!("search index: loading is delayed: {error:#}");
+                    failures.note(self.rebuilds);
+                    if let Some(range) = held.take() {
+                        // If this fails, the lease expires.
+                        let through = range.loaded_through;
+                        _ = search_build::advance(self.pool, self.holder, &range, through, Duration::ZERO).await;
+                    }
                     sleep(retry.next_delay()).await;
                 }
             }
         }
     }
 
-    /// Takes a range, or loads the next batch of the one that is `held`. Returns whether there may be more to do.
-    async fn step(&self, held: &mut Option<Range>, pace: &mut Pace) -> Result<bool> {
+    /// Takes a range, or loads the next batch of the one that is `held`.
+    async fn step(&self, held: &mut Option<Range>, pace: &mut Pace) -> Result<Step> {
         let (pool, holder, begun) = (self.pool, self.holder, Instant::now());
         let Some(range) = held else {
             *held = search_build::take_range(pool, &self.prefix, holder, RANGE, LEASE).await?;
-            if held.is_some() {
-                return Ok(true);
+            if let Some(range) = held {
+                // After a change of the endpoint, an old pod reaches a cluster in which a write would create the index.
+                self.client.get(&format!("{}/_alias", range.index)).await?;
+                return Ok(Step::Idle);
             }
             sleep(IDLE_PAUSE).await;
-            return Ok(search_build::has_open_ranges(pool, &self.prefix).await?);
+            let is_open = search_build::has_open_ranges(pool, &self.prefix).await?;
+            return Ok(if is_open { Step::Idle } else { Step::Finished });
         };
         let Some(batch) = search_build::batch(self.reads, pool, range, BATCH).await? else {
             *held = None;
-            return Ok(true);
+            return Ok(Step::Idle);
         };
-        let written = bulk::write(self.client, &range.index, batch.documents, false).await;
-        let through = if written.is_ok() {
-            batch.through
-        } else {
-            range.loaded_through
-        };
-        let is_held = search_build::advance(pool, holder, range, through, LEASE).await?;
-        range.loaded_through = through;
-        if !is_held || through == range.last_id {
+        bulk::write(self.client, &range.index, batch.documents, false).await?;
+        let is_held = search_build::advance(pool, holder, range, batch.through, LEASE).await?;
+        range.loaded_through = batch.through;
+        if !is_held || batch.through == range.last_id {
             *held = None;
         }
-        written?;
         pace.pause(self.client, begun.elapsed()).await;
-        Ok(true)
+        Ok(Step::Loaded)
     }
 }

@@ -5,6 +5,7 @@
 mod build;
 mod bulk;
 mod documents;
+mod failures;
 mod indexes;
 mod load;
 mod pace;

@@ -1,6 +1,6 @@
 //! Slows a build down while customers search, because both need the same processors.
 
-use crate::search::engine::Client;
+use crate::search::engine::{CUSTOMERS, Client};
 use reqwest::StatusCode;
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ const SLOWEST: u32 = 9;
 /// Keeps a pause well within the lease of a range.
 const LONGEST_PAUSE: Duration = Duration::from_secs(15);
 
-/// The engine's counters for the index in use.
+/// The engine's counters of the customers' searches in the index in use.
 #[derive(Clone, Copy, Default)]
 struct Searches {
     count: u64,
@@ -27,10 +27,15 @@ pub(super) struct Pace {
 impl Pace {
     /// Pauses after a batch that took `worked`.
     pub async fn pause(&mut self, client: &Client, worked: Duration) {
-        let path = format!("{}/_stats/search?filter_path=_all.total.search", client.alias());
+        let path = format!(
+            "{}/_stats/search?groups={CUSTOMERS}&filter_path=_all.total.search.groups",
+            client.alias()
+        );
         match client.get(&path).await {
             Ok(answer) => {
-                let counter = |name: &str| answer["_all"]["total"]["search"][name].as_u64().unwrap_or_default();
+                // The group is absent until a customer has searched.
+                let group = &answer["_all"]["total"]["search"]["groups"][CUSTOMERS];
+                let counter = |name: &str| group[name].as_u64().unwrap_or_default();
                 self.note(Searches {
                     count: counter("query_total"),
                     milliseconds: counter("query_time_in_millis"),

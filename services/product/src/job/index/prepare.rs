@@ -38,7 +38,9 @@ impl Preparation {
         client.send(Method::PUT, &path, &settings).await?;
         self.wait_for_replicas().await?;
         self.catch_up().await?;
-        engine::warm(client, &self.pool, index).await?;
+        if let Err(error) = engine::warm(client, &self.pool, index).await {
+            tracing::warn!("search index: {index} is not warmed up: {error:#}");
+        }
         self.catch_up().await
     }
 

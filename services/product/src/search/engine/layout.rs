@@ -99,14 +99,16 @@ pub fn is_outgrown(index_shards: i64, products: i64) -> bool {
     index_shards < MAX_SHARDS && products > index_shards * PRODUCTS_PER_SHARD * 3 / 2
 }
 
-/// A new index has neither replicas nor refreshes until it gets the [`serving_settings`].
-pub fn loading_definition(shards: i64) -> Value {
+/// A new index has no refreshes until it gets the [`serving_settings`].
+pub fn loading_definition(shards: i64, with_replicas: bool) -> Value {
     let mut definition = definition();
     let settings = &mut definition["settings"];
     settings["number_of_shards"] = json!(shards);
-    settings["number_of_replicas"] = json!(0);
-    settings["auto_expand_replicas"] = json!("false");
     settings["refresh_interval"] = json!("-1");
+    if !with_replicas {
+        settings["number_of_replicas"] = json!(0);
+        settings["auto_expand_replicas"] = json!("false");
+    }
     definition
 }
 

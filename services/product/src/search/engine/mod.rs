@@ -24,7 +24,7 @@ use reqwest::StatusCode;
 use serde_json::{Value, json};
 use shop_contract::api::product::{Facets, SearchIndex, SearchIndexState};
 use shop_kit_postgres::{Pool, StoreError};
-use shop_kit_telemetry::counters;
+use shop_kit_telemetry::{Scope, counters};
 use sqlx::Row;
 use sqlx::types::Json;
 use std::sync::Arc;
@@ -36,6 +36,8 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 const SEARCH_TIMEOUT: Duration = TIMEOUT.saturating_add(super::postgres::TIMEOUT);
 /// Suggestions are taken from so many products.
 const SAMPLE: u32 = 5_000;
+/// The group under which the engine's statistics count the searches and suggestions of customers.
+pub(crate) const CUSTOMERS: &str = "customers";
 
 /// Who has answered a search.
 pub enum Answer<T> {
@@ -47,7 +49,9 @@ pub struct Engine {
     client: Client,
     /// For its share of the connections.
     postgres: Arc<PostgresSearch>,
-    breaker: Breaker,
+    search_breaker: Breaker,
+    /// Suggestions have less time than searches, so their timeouts must not keep searches from the engine.
+    suggestion_breaker: Breaker,
     searches: IntCounterVec,
     duration: Histogram,
 }
@@ -61,7 +65,8 @@ impl Engine {
         Ok(Self {
             client,
             postgres,
-            breaker: Breaker::default(),
+            search_breaker: Breaker::default(),
+            suggestion_breaker: Breaker::default(),
             searches: counters(registry, "shop_searches_total", help, "answer", ["engine", "postgres"])?,
             duration,
         })
@@ -75,30 +80,33 @@ impl Engine {
 
     /// Runs `in_postgres` if the engine is unavailable or slow.
     pub async fn find<T>(
-        &self,
+        self: &Arc<Self>,
         query: &SearchQuery,
         with_facets: bool,
         in_postgres: impl Future<Output = Result<T, StoreError>>,
     ) -> Result<Answer<T>, StoreError> {
         let terms = words::terms(query.filter.text.as_deref().unwrap_or_default());
         let Some(context) = self
-            .admit(terms.iter().map(|term| term.text.to_owned()).collect())
+            .admit(
+                &self.search_breaker,
+                terms.iter().map(|term| term.text.to_owned()).collect(),
+            )
             .await?
         else {
             return Ok(Answer::Postgres(in_postgres.await));
         };
-        let in_engine = async {
-            let answer = self
-                .first_that_finds(context.readings(&terms), query, with_facets)
-                .await?;
-            Some((page::hits(&answer, query.sort)?, page::facets(&answer)))
-        };
-        let (mut hits, facets) = match hedge(in_engine, TIMEOUT, in_postgres).await {
+        let (engine, readings, asked) = (self.clone(), context.readings(&terms), query.clone());
+        let mut in_engine = Box::pin(async move {
+            let answer = engine.first_that_finds(readings, &asked, with_facets).await?;
+            Some((page::hits(&answer, asked.sort)?, page::facets(&answer)))
+        });
+        let (mut hits, facets) = match hedge(&mut in_engine, TIMEOUT, in_postgres).await {
             Winner::Engine(found) => found,
             Winner::Fallback(result) => return Ok(Answer::Postgres(result)),
             Winner::Overtaken(found) => {
                 tracing::warn!("PostgreSQL has answered a search before the search engine");
-                self.breaker.note(true);
+                // The search may just be cheap in PostgreSQL, so the engine's own outcome decides for the breaker.
+                tokio::spawn(Scope::current().run(in_engine));
                 return Ok(Answer::Postgres(Ok(found)));
             }
         };
@@ -116,7 +124,7 @@ impl Engine {
 
     /// The words alone choose their reading, so that it is the same with each filter and on each page.
     async fn first_that_finds(&self, readings: Vec<Value>, query: &SearchQuery, with_facets: bool) -> Option<Value> {
-        let deadline = Instant::now() + SEARCH_TIMEOUT;
+        let (breaker, deadline) = (&self.search_breaker, Instant::now() + SEARCH_TIMEOUT);
         let words_alone = Filter {
             text: query.filter.text.clone(),
             ..Filter::default()
@@ -124,22 +132,24 @@ impl Engine {
         let is_narrowed = query.after.is_some() || query.filter != words_alone;
         let mut answer = Value::Null;
         for reading in &readings {
-            answer = self.ask(&page::request(query, reading, with_facets), deadline).await?;
+            answer = self
+                .ask(breaker, page::request(query, reading, with_facets), deadline)
+                .await?;
             if entries(&answer["hits"]["hits"]).next().is_some() {
                 break;
             }
             let any = json!({"query": reading, "size": 0, "track_total_hits": 1});
-            if is_narrowed && self.ask(&any, deadline).await?["hits"]["total"]["value"] != 0 {
+            if is_narrowed && self.ask(breaker, any, deadline).await?["hits"]["total"]["value"] != 0 {
                 break;
             }
         }
-        self.breaker.note(false);
+        breaker.note(false);
         Some(answer)
     }
 
     /// The most frequent completions come first. If there are none, PostgreSQL suggests words that contain the last word.
     pub async fn suggest(&self, text: &str) -> Result<Option<Vec<String>>, StoreError> {
-        let Some(context) = self.admit(vec![text.to_owned()]).await? else {
+        let Some(context) = self.admit(&self.suggestion_breaker, vec![text.to_owned()]).await? else {
             return Ok(None);
         };
         let completions = self.complete(&context).await;
@@ -166,8 +176,10 @@ impl Engine {
         });
         let before = query::joined(before);
         let complete = |bucket: &Value| Some(format!("{before} {}", bucket["key"].as_str()?).trim_start().to_owned());
-        let answer = self.ask(&request, Instant::now() + TIMEOUT).await?;
-        self.breaker.note(false);
+        let answer = self
+            .ask(&self.suggestion_breaker, request, Instant::now() + TIMEOUT)
+            .await?;
+        self.suggestion_breaker.note(false);
         entries(&answer["aggregations"]["words"]["buckets"])
             .map(complete)
             .collect()
@@ -195,8 +207,8 @@ impl Engine {
         Ok(index)
     }
 
-    async fn admit(&self, terms: Vec<String>) -> Result<Option<Context>, StoreError> {
-        if !self.breaker.admits() {
+    async fn admit(&self, breaker: &Breaker, terms: Vec<String>) -> Result<Option<Context>, StoreError> {
+        if !breaker.admits() {
             return Ok(None);
         }
         let context = self
@@ -206,13 +218,14 @@ impl Engine {
         Ok(Some(context).filter(|context| state(self.client.alias(), context) == SearchIndexState::Current))
     }
 
-    async fn ask(&self, request: &Value, deadline: Instant) -> Option<Value> {
+    async fn ask(&self, breaker: &Breaker, mut request: Value, deadline: Instant) -> Option<Value> {
+        request["stats"] = json!([CUSTOMERS]);
         let limit = deadline.saturating_duration_since(Instant::now());
-        let answer = self.client.search(self.client.alias(), request, limit).await;
+        let answer = self.client.search(self.client.alias(), &request, limit).await;
         if let Err(error) = &answer {
             tracing::warn!("searching in PostgreSQL instead: {error}");
             // Else anybody could open it, with a search that the engine refuses.
-            self.breaker.note(error.status.is_none_or(|status| {
+            breaker.note(error.status.is_none_or(|status| {
                 status == StatusCode::TOO_MANY_REQUESTS || status == StatusCode::SERVICE_UNAVAILABLE
             }));
         }
