@@ -1,14 +1,10 @@
-//! The relay's side of the outbox: which rows wait, which are taken, which are done with.
+//! The relay's side of the outbox: which rows wait, and which are done with.
 
 use crate::Tables;
-use crate::lower_bound::LowerBound;
 use crate::replay::rows::IS_SCHEDULED;
-use crate::turns::OVERDUE;
-use shop_contract::database::RELAY_LOCK;
 use shop_kit_postgres::{Pool, StoreError, Transaction};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
-use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 /// Of a backlog, no more rows than this are counted, so that a long one costs no long statement.
@@ -19,8 +15,8 @@ const BATCH: i64 = 5_000;
 /// `operator/sentinel/src/backup/sql/events.sql` uses the same value. See docs/decisions/broker-refill.md.
 pub(crate) const EXPIRED: &str = "timestamptz 'epoch'";
 const PUBLISHED: &str = "published_at = now(), attempts = attempts + 1";
-/// Puts rows that RabbitMQ refused behind the others, by up to a minute each time. A replayed row becomes a new one.
-const POSTPONED: &str = "attempts = attempts + 1, published_at = null, \
+/// Puts rows that RabbitMQ refused behind the others, by up to a minute each time.
+const POSTPONED: &str = "attempts = attempts + 1, \
     retry_at = now() + least(60, power(2, least(attempts, 10))) * interval '1 second'";
 
 /// A row the relay has claimed.
@@ -39,89 +35,12 @@ pub(crate) struct Backlog {
     pub to_replay: i64,
 }
 
-/// A row that was read without a lock.
-pub(crate) struct Due {
-    pub row: Claimed,
-    pub is_overdue: bool,
-}
-
-/// Whether an event has been due for at least `time`. The partial index holds only unpublished events.
-pub(crate) async fn any_due_for(
-    pool: &Pool,
-    tables: &Tables,
-    bound: &mut LowerBound,
-    time: Duration,
-) -> Result<bool, StoreError> {
-    let statement = format!(
-        "select id from {} where published_at is null and id >= $1 and retry_at <= now() - $2 * interval '1 second' \
-         order by id limit 1",
-        tables.outbox
-    );
-    let poll = bound.begin(Instant::now());
-    let query = sqlx::query(AssertSqlSafe(statement))
-        .bind(poll.from)
-        .bind(time.as_secs_f64());
-    let first = pool.fetch_optional(query, |row| row.try_get::<Uuid, _>(0)).await;
-    bound.end(&poll, first.as_ref().copied(), Instant::now());
-    Ok(first?.is_some())
-}
-
-/// Reads the oldest due rows without locking them. Returns none while a restore point is made, so every row that it does
-/// return was committed before that point, or is published after all databases have it.
-pub(crate) async fn read_due(
-    pool: &Pool,
-    tables: &Tables,
-    bound: &mut LowerBound,
-    except: &[Uuid],
-    limit: i64,
-) -> Result<Vec<Due>, StoreError> {
-    let statement = format!(
-        "select id, kind, payload, retry_at <= now() - interval '{} milliseconds' as is_overdue from {} \
-         where published_at is null and id >= $1 and retry_at <= now() and id <> all($2) \
-         and (select pg_try_advisory_xact_lock_shared({RELAY_LOCK})) order by id limit {limit}",
-        OVERDUE.as_millis(),
-        tables.outbox
-    );
-    let read = |row: &PgRow| {
-        Ok(Due {
-            row: claimed(row)?,
-            is_overdue: row.try_get("is_overdue")?,
-        })
-    };
-    let poll = bound.begin(Instant::now());
-    let query = sqlx::query(AssertSqlSafe(statement)).bind(poll.from).bind(except);
-    let due = pool.fetch_all(query, read).await;
-    let first = due.as_ref().map(|due| due.first().map(|due| due.row.id));
-    bound.end(&poll, first, Instant::now());
-    due
-}
-
 pub(crate) fn claimed(row: &PgRow) -> sqlx::Result<Claimed> {
     Ok(Claimed {
         id: row.try_get("id")?,
         kind: row.try_get("kind")?,
         payload: row.try_get("payload")?,
     })
-}
-
-/// Locks the oldest due rows; another relay skips them. None while a restore point is made.
-pub(crate) async fn claim(
-    transaction: &mut Transaction,
-    tables: &Tables,
-    bound: &mut LowerBound,
-    limit: i64,
-) -> Result<Vec<Claimed>, StoreError> {
-    let statement = format!(
-        "select id, kind, payload from {} where published_at is null and id >= $1 and retry_at <= now() \
-         and (select pg_try_advisory_xact_lock_shared({RELAY_LOCK})) order by id limit $2 for update skip locked",
-        tables.outbox
-    );
-    let poll = bound.begin(Instant::now());
-    let query = sqlx::query(AssertSqlSafe(statement)).bind(poll.from).bind(limit);
-    let rows = transaction.fetch_all(query, claimed).await;
-    let first = rows.as_ref().map(|rows| rows.first().map(|row| row.id));
-    bound.end(&poll, first, Instant::now());
-    rows
 }
 
 pub(crate) async fn mark_published(
@@ -158,7 +77,7 @@ async fn change_unlocked_rows(pool: &Pool, tables: &Tables, change: &str, ids: &
     pool.execute(query).await.map(drop)
 }
 
-async fn change_rows(
+pub(crate) async fn change_rows(
     transaction: &mut Transaction,
     tables: &Tables,
     change: &str,

@@ -3,9 +3,10 @@
 
 use crate::stream::Stream;
 use lapin::options::ConfirmSelectOptions;
+use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
 use lapin::runtime::default_runtime;
 use lapin::uri::{AMQPAuthority, AMQPQueryString, AMQPScheme, AMQPUri, AMQPUserInfo};
-use lapin::{Channel, Connection, ConnectionProperties};
+use lapin::{Channel, Connection, ConnectionProperties, ErrorKind};
 use shop_contract::env;
 use shop_kit_config::{Env, HostPort, Secret};
 use shop_kit_tls::Tls;
@@ -41,6 +42,15 @@ pub(crate) async fn answered<T>(answer: impl Future<Output = lapin::Result<T>>) 
         .into())
     };
     tokio::time::timeout(ANSWER_TIMEOUT, answer).await.unwrap_or_else(late)
+}
+
+/// The answer to a passive declaration, or `None` if the queue or exchange is missing. RabbitMQ then closes the channel.
+pub(crate) fn found<T>(declared: lapin::Result<T>) -> lapin::Result<Option<T>> {
+    let missing = AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND);
+    declared.map(Some).or_else(|error| match error.kind() {
+        ErrorKind::ProtocolError(cause) if *cause.kind() == missing => Ok(None),
+        _ => Err(error),
+    })
 }
 
 /// Where RabbitMQ is. Cloning shares the turn of the nodes.

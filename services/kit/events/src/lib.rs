@@ -18,6 +18,7 @@ mod lower_bound;
 mod metrics;
 mod outbox;
 mod pace;
+mod poll;
 mod publisher;
 mod publishing;
 mod refill;

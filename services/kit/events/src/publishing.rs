@@ -8,7 +8,7 @@ use crate::refill::Refill;
 use crate::relay::{BATCH, relay_from};
 use crate::turns::{OVERDUE, Role, Turns};
 use crate::unmarked::{Outcome, Unmarked};
-use crate::{Broker, BrokerError, RelayError, Tables, backlog};
+use crate::{Broker, BrokerError, RelayError, Tables, poll};
 use lapin::{Channel, Connection};
 use shop_contract::event::EXCHANGE;
 use shop_kit_backoff::Backoff;
@@ -89,7 +89,7 @@ impl<'a> Publishing<'a> {
     async fn turn(&mut self, pool: &Pool) -> Result<usize, RelayError> {
         if self.turns.role() == Role::Backup {
             self.unmarked.mark(pool, self.tables).await?;
-            if !backlog::any_due_for(pool, self.tables, &mut self.bound, OVERDUE).await? {
+            if !poll::any_due_for(pool, self.tables, &mut self.bound, OVERDUE).await? {
                 self.disconnect().await;
                 return Ok(0);
             }
@@ -100,12 +100,11 @@ impl<'a> Publishing<'a> {
         let (published, refused) = self.relay(pool, &channel).await?;
         self.metrics.published.inc_by(published as u64);
         self.metrics.refused.inc_by(refused as u64);
-        if refused > 0 {
+        if refused > 0 || self.bound.is_descending() {
             self.turns.keep_polling();
         }
-        // A refill continues only when no further new events are waiting.
-        if published + refused < BATCH
-            && self.refill.is_scheduling()
+        // A refill does not wait for a backlog to drain, because the lost events belong to older orders.
+        if self.refill.is_scheduling()
             && let Some((connection, _)) = &self.link
         {
             self.refill.schedule_batch(connection, pool, self.tables).await?;
@@ -134,7 +133,7 @@ impl<'a> Publishing<'a> {
             expects_rows = true;
         }
         self.unmarked.mark(pool, self.tables).await?;
-        if !expects_rows && !backlog::any_due_for(pool, self.tables, &mut self.bound, Duration::ZERO).await? {
+        if !expects_rows && !poll::any_due_for(pool, self.tables, &mut self.bound, Duration::ZERO).await? {
             return Ok((0, 0));
         }
         relay_from(pool, self.tables, &mut self.bound, channel, CONFIRM_TIMEOUT).await

@@ -3,13 +3,12 @@
 //! queues that took the events. Consumers recognise events they have handled.
 //! See docs/decisions/broker-refill.md.
 
-use crate::broker::answered;
+use crate::broker::{answered, found};
 use crate::replay::rows::schedule;
 use crate::{BrokerError, RelayError, Tables};
 use lapin::options::{ExchangeDeclareOptions, QueueDeclareOptions};
-use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
 use lapin::types::FieldTable;
-use lapin::{Channel, Connection, ErrorKind, ExchangeKind};
+use lapin::{Channel, Connection, ExchangeKind};
 use shop_contract::event::{OUTBOX_MARK, QUEUES};
 use shop_kit_postgres::{Pool, Time};
 use sqlx::Row;
@@ -154,12 +153,7 @@ async fn declare_marker(connection: &Connection, marker: &str) -> lapin::Result<
 }
 
 fn exists<T>(declared: lapin::Result<T>) -> lapin::Result<bool> {
-    let Err(error) = declared else { return Ok(true) };
-    let missing = AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND);
-    match error.kind() {
-        ErrorKind::ProtocolError(cause) if *cause.kind() == missing => Ok(false),
-        _ => Err(error),
-    }
+    Ok(found(declared)?.is_some())
 }
 
 async fn answer<T>(marker: &str, asked: impl Future<Output = lapin::Result<T>>) -> Result<T, BrokerError> {

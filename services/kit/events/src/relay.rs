@@ -6,7 +6,7 @@ use crate::backlog::{self, Claimed};
 use crate::bundle::{Bundle, MOST, bundles};
 use crate::lower_bound::LowerBound;
 use crate::publisher::mandatory;
-use crate::{BrokerError, Tables, spans};
+use crate::{BrokerError, Tables, poll, spans};
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use lapin::{Channel, Confirmation, PublisherConfirm};
@@ -72,7 +72,7 @@ pub(crate) async fn relay_from(
 ) -> Result<(usize, usize), RelayError> {
     // A mark that a crash undoes is an event published twice, which its consumers recognise.
     let mut transaction = pool.begin_async_commit().await?;
-    let claimed = backlog::claim(&mut transaction, tables, bound, BATCH as i64).await?;
+    let claimed = poll::claim(&mut transaction, tables, bound, BATCH).await?;
     let published = publish_rows(channel, claimed, MOST, pool.shard(), timeout).await;
     backlog::mark_published(&mut transaction, tables, &published.confirmed).await?;
     backlog::postpone(&mut transaction, tables, &published.refused).await?;

@@ -8,7 +8,7 @@ use crate::refill::Refill;
 use crate::replay::Replay;
 use crate::turns::Turns;
 use crate::{Broker, EventMetrics, Tables, backlog};
-use shop_kit_postgres::{Pool, ShardedPool};
+use shop_kit_postgres::{Pool, ShardedPool, StoreError};
 use shop_kit_telemetry::Scope;
 use shop_kit_wake::{Alarm, Job};
 use std::collections::BTreeMap;
@@ -162,6 +162,10 @@ impl Relay {
             }
             let done = async {
                 let backlog = backlog::backlog(&pool, &self.tables).await;
+                if matches!(backlog, Err(StoreError::TimedOut { .. })) {
+                    // The replay reads another index, which a long snapshot need not have slowed down.
+                    self.scheduled.notify_one();
+                }
                 let backlog = backlog.inspect_err(|_| self.metrics.hide_backlog())?;
                 self.metrics.show(backlog);
                 if backlog.to_replay > 0 {

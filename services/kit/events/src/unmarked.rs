@@ -2,9 +2,10 @@
 //! remembers what RabbitMQ has confirmed, and marks those rows together a moment later. Rows that it fails to mark become
 //! overdue and are published again.
 
-use crate::backlog::{self, Due};
+use crate::backlog;
 use crate::bundle::MOST;
 use crate::lower_bound::LowerBound;
+use crate::poll::{self, Due};
 use crate::relay::{BATCH, publish_rows};
 use crate::{RelayError, Tables};
 use lapin::Channel;
@@ -40,7 +41,7 @@ impl Unmarked {
         channel: &Channel,
         timeout: Duration,
     ) -> Result<Outcome, RelayError> {
-        let due = backlog::read_due(pool, tables, bound, &self.ids, BATCH as i64).await?;
+        let due = poll::read_due(pool, tables, bound, &self.ids, BATCH).await?;
         if due.iter().any(|due| due.is_overdue) {
             return Ok(Outcome::Overdue);
         }

@@ -10,6 +10,7 @@ use crate::metrics::OutboxMetrics;
 use crate::publishing::{CONFIRM_TIMEOUT, RETRY};
 use crate::relay::{BATCH, publish_rows};
 use crate::{Broker, BrokerError, RelayError, Tables, backlog};
+use back_pressure::Batch;
 use futures::FutureExt;
 use lapin::{Channel, Connection};
 use shop_kit_backoff::Backoff;
@@ -25,13 +26,13 @@ use tokio_util::sync::CancellationToken;
 const EVENTS_PER_MESSAGE: usize = 16;
 /// The pauses while a queue is full.
 const PAUSES: Backoff = Backoff::new(Duration::from_millis(20), Duration::from_millis(500));
-/// How long a batch with events of open orders waits for a queue outside the saga.
-const URGENT_PATIENCE: Duration = Duration::from_secs(1);
 
 enum Step {
     Published,
-    /// A queue is full, or another relay has the rows.
+    /// A queue is full, another relay has the rows, or RabbitMQ has refused some of them.
     Held,
+    /// RabbitMQ has refused a whole batch that is not urgent.
+    Refused,
     Finished,
 }
 
@@ -42,6 +43,8 @@ pub(crate) struct Replay<'a> {
     /// Is notified when rows may have been scheduled.
     scheduled: &'a Notify,
     link: Option<(Connection, Channel)>,
+    /// The channel on which the lengths of queues are read.
+    probe: Option<Channel>,
     /// The key of the last batch. Reading on from there avoids the index entries that a long snapshot keeps.
     cursor: Option<Time>,
     held_since: Option<Instant>,
@@ -55,6 +58,7 @@ impl<'a> Replay<'a> {
             metrics,
             scheduled,
             link: None,
+            probe: None,
             cursor: None,
             held_since: None,
         }
@@ -72,6 +76,7 @@ impl<'a> Replay<'a> {
                         continue;
                     }
                     Ok(Step::Held) => pauses.next_delay(),
+                    Ok(Step::Refused) => retry.next_delay(),
                     Err(error) => {
                         self.failed(&pool, &error);
                         retry.next_delay()
@@ -97,19 +102,23 @@ impl<'a> Replay<'a> {
             self.held_since = None;
             return Ok(Step::Finished);
         };
-        let Some(channel) = self.connect(pool).await? else {
+        self.connect(pool).await?;
+        let Some((connection, channel)) = self.link.as_ref().filter(|(link, _)| !link.status().blocked()) else {
             return Ok(Step::Held);
         };
-        let kinds = BTreeSet::from_iter(next.iter().map(|row| row.kind.as_str()));
-        let saga_only = newest.is_urgent && self.held_since.is_some_and(|since| since.elapsed() >= URGENT_PATIENCE);
-        let full = back_pressure::full_queue(&channel, &kinds, saga_only).await;
+        // The wait begins before the queues are asked, so that it also ends for a queue that does not answer.
+        let batch = Batch {
+            kinds: BTreeSet::from_iter(next.iter().map(|row| row.kind.as_str())),
+            is_urgent: next.iter().any(|row| row.is_urgent),
+            waited: self.held_since.get_or_insert_with(Instant::now).elapsed(),
+        };
+        let full = back_pressure::full_queue(connection, &mut self.probe, &batch).await;
         let full = full.map_err(|error| BrokerError {
             at: "while reading the length of a queue".to_owned(),
             detail: error.to_string(),
         })?;
         if let Some(queue) = full {
             tracing::debug!(outbox = self.tables.outbox, queue, "the replay waits for a full queue");
-            self.held_since.get_or_insert_with(Instant::now);
             return Ok(Step::Held);
         }
         (self.cursor, self.held_since) = (Some(newest.key), None);
@@ -117,31 +126,27 @@ impl<'a> Replay<'a> {
         let ids = Vec::from_iter(next.iter().map(|row| row.id));
         let mut transaction = pool.begin_async_commit().await?;
         let claimed = rows::claim(&mut transaction, self.tables, &ids).await?;
-        let published = publish_rows(&channel, claimed, EVENTS_PER_MESSAGE, pool.shard(), CONFIRM_TIMEOUT).await;
+        let published = publish_rows(channel, claimed, EVENTS_PER_MESSAGE, pool.shard(), CONFIRM_TIMEOUT).await;
         backlog::mark_published(&mut transaction, self.tables, &published.confirmed).await?;
-        backlog::postpone(&mut transaction, self.tables, &published.refused).await?;
+        rows::postpone(&mut transaction, self.tables, &published.refused).await?;
         transaction.commit().await?;
         let (confirmed, refused) = published.counts()?;
         self.metrics.published.inc_by(confirmed as u64);
         self.metrics.refused.inc_by(refused as u64);
-        Ok(if confirmed + refused == 0 {
-            Step::Held
-        } else {
-            Step::Published
+        Ok(match (confirmed, refused) {
+            (1.., 0) => Step::Published,
+            (0, 1..) if !batch.is_urgent => Step::Refused,
+            _ => Step::Held,
         })
     }
 
-    /// `None` while RabbitMQ blocks publishers.
-    async fn connect(&mut self, pool: &Pool) -> Result<Option<Channel>, BrokerError> {
-        let link = match self.link.take().filter(|(_, channel)| channel.status().connected()) {
-            Some(link) => link,
-            None => {
-                let name = format!("replay {} {}", self.tables.outbox, pool.tier());
-                self.broker.open(&name).await?
-            }
-        };
-        let (connection, channel) = &*self.link.insert(link);
-        Ok((!connection.status().blocked()).then(|| channel.clone()))
+    async fn connect(&mut self, pool: &Pool) -> Result<(), BrokerError> {
+        self.link.take_if(|(_, channel)| !channel.status().connected());
+        if self.link.is_none() {
+            let name = format!("replay {} {}", self.tables.outbox, pool.tier());
+            (self.link, self.probe) = (Some(self.broker.open(&name).await?), None);
+        }
+        Ok(())
     }
 
     fn failed(&mut self, pool: &Pool, error: &RelayError) {
@@ -150,6 +155,7 @@ impl<'a> Replay<'a> {
         if matches!(error, RelayError::Broker(_)) {
             // A connection that RabbitMQ blocks cannot be closed.
             self.link.take_if(|(connection, _)| !connection.status().blocked());
+            self.probe = None;
         }
     }
 }

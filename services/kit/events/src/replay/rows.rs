@@ -3,7 +3,7 @@
 //! published events.
 
 use crate::Tables;
-use crate::backlog::{Claimed, EXPIRED, claimed};
+use crate::backlog::{Claimed, EXPIRED, change_rows, claimed};
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
@@ -12,6 +12,10 @@ use uuid::Uuid;
 pub(crate) const IS_SCHEDULED: &str = "published_at > timestamptz '2900-01-01 00:00+00'";
 /// New events wait for at most one statement that schedules this many rows.
 const SCHEDULED_AT_ONCE: i64 = 2_000;
+/// Moves a row back in the order of the replay, first by a minute, and then by as much as it has moved already, up to an
+/// hour. The row stays scheduled however often that happens.
+const MOVED_BACK: &str = "published_at = greatest(timestamptz '2901-01-01 00:00+00', published_at - least(interval '1 hour', \
+    greatest(interval '1 minute', created_at + interval '1000 years' - published_at)))";
 
 pub(super) struct Scheduled {
     pub id: Uuid,
@@ -76,4 +80,9 @@ pub(super) async fn claim(
     );
     let query = sqlx::query(AssertSqlSafe(statement)).bind(ids);
     transaction.fetch_all(query, claimed).await
+}
+
+/// Puts rows that RabbitMQ has refused behind older ones, which it may take.
+pub(super) async fn postpone(transaction: &mut Transaction, tables: &Tables, ids: &[Uuid]) -> Result<(), StoreError> {
+    change_rows(transaction, tables, MOVED_BACK, ids).await
 }
