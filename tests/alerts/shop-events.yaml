@@ -26,6 +26,32 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOutboxNotDraining.md
       - {eval_time: 25m, alertname: ShopOutboxNotDraining}
 
+  # The replay of `outbox` stalls for 80 minutes, during which another worker takes it over. The other one ends in time.
+  - name: ShopOutboxNotDraining during a replay
+    interval: 1m
+    input_series:
+      - series: shop_outbox_replay_waiting{namespace="shops", shop="demo", outbox="outbox", tier="postgres/orders/0", pod="a"}
+        values: 100000x29 stale
+      - series: shop_outbox_replay_waiting{namespace="shops", shop="demo", outbox="outbox", tier="postgres/orders/0", pod="b"}
+        values: _x30 100000x49 0x10
+      - series: shop_outbox_replay_waiting{namespace="shops", shop="demo", outbox="user_outbox", tier="postgres/users"}
+        values: 100000x50 0x40
+    alert_rule_test:
+      - {eval_time: 60m, alertname: ShopOutboxNotDraining}
+      - eval_time: 70m
+        alertname: ShopOutboxNotDraining
+        exp_alerts:
+          - exp_labels:
+              {namespace: shops, shop: demo, outbox: outbox, tier: postgres/orders/0, severity: warning}
+            exp_annotations:
+              summary: Events of shops/demo are not being published
+              description: >-
+                The oldest event in outbox of postgres/orders/0 has been waiting for 1h 0m 0s. Customers' orders or
+                emails are delayed.
+              dashboard_url: http://localhost:3000/d/shop-messages?var-namespace=shops&var-shop=demo
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopOutboxNotDraining.md
+      - {eval_time: 85m, alertname: ShopOutboxNotDraining}
+
   # In `other` dead letters lie still.
   - name: ShopQueueBacklog
     interval: 1m

@@ -832,10 +832,13 @@ groups:
 
   - name: shop-events
     rules:
-      # Events leave within a second, and refused ones are tried again at least once a minute. After RabbitMQ lost its
-      # data, those of the last hour are published again: they are old, but do not stay.
+      # Events leave within a second, and refused ones are tried again at least once a minute. After a restore, those of
+      # the last hour are published again: they are old, but do not stay. A replay has no age, and counts after an hour.
       - alert: ShopOutboxNotDraining
-        expr: max by (namespace, shop, outbox, tier) (shop_outbox_oldest_seconds) > 5 * 60
+        expr: |
+          max by (namespace, shop, outbox, tier) (shop_outbox_oldest_seconds) > 5 * 60
+          or 60 * 60 * group by (namespace, shop, outbox, tier) (shop_outbox_replay_waiting > 0)
+          and on (namespace, shop, outbox, tier) shop_outbox_replay_waiting offset 1h > 0
         for: 5m
         labels: {severity: warning}
         annotations:
