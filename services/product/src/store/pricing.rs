@@ -78,12 +78,13 @@ pub async fn remove_voucher(pool: &Pool, code: &str) -> Result<u64, StoreError> 
 }
 
 /// The numbers and IDs of vouchers that were removed at least 30 days ago. Until then, a restore of the table can bring
-/// a voucher back together with its uses.
+/// a voucher back together with its uses. Only the last removal of a voucher counts.
 pub async fn removed_vouchers(pool: &Pool, after: i64, limit: i64) -> Result<Vec<(i64, Uuid)>, StoreError> {
     let select = sqlx::query(
         "select number, id from product_removed_vouchers as removed \
          where number > $1 and removed_at < now() - interval '30 days' \
          and not exists (select from product_vouchers where code = removed.code and id = removed.id) \
+         and not exists (select from product_removed_vouchers where id = removed.id and number > removed.number) \
          order by number limit $2",
     );
     pool.fetch_all(select.bind(after).bind(limit), |row| {

@@ -53,6 +53,22 @@ async fn a_removed_voucher_is_listed_from_30_to_90_days_unless_it_was_restored()
 
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_voucher_that_is_removed_again_after_a_restore_is_listed_30_days_after_that() {
+    let shop = Catalogue::uncached().await;
+    let id = remove_new_voucher(&shop, "TWICE").await;
+    let wait = "update product_removed_vouchers set removed_at = removed_at - interval '31 days'";
+    let restore = "insert into product_vouchers select code, id, '{}' from product_removed_vouchers";
+    for statement in [restore, wait] {
+        shop.pool.execute(statement).await.unwrap();
+    }
+    assert_eq!(remove_new_voucher(&shop, "TWICE").await, id);
+    assert_eq!(shop.get(REMOVED).await, (200, json!({"items": []})));
+    shop.pool.execute(wait).await.unwrap();
+    assert_eq!(shop.get(REMOVED).await.1["items"], json!([id]));
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn past_prices_and_records_that_were_set_aside_are_kept_for_30_days() {
     let shop = Catalogue::uncached().await;
     let path = format!(
