@@ -6,6 +6,7 @@ use crate::store::offer::{self, Offered, Wanted};
 use futures::future::{Either, select};
 use prometheus::{IntCounterVec, Opts, Registry};
 use shop_kit_postgres::{Pool, StoreError};
+use sqlx::Row;
 use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -55,6 +56,8 @@ pub struct OfferSource {
     standby: Option<Pool>,
     limits: Limits,
     contact: Arc<Mutex<Contact>>,
+    /// The countries that had a market on the primary at the last heartbeat.
+    markets: Arc<Mutex<Option<Vec<String>>>>,
     standby_reads: IntCounterVec,
 }
 
@@ -86,6 +89,7 @@ impl OfferSource {
             standby,
             limits,
             contact: Arc::new(Mutex::new(Contact::now())),
+            markets: Arc::default(),
             standby_reads,
         })
     }
@@ -120,7 +124,7 @@ impl OfferSource {
         }
     }
 
-    /// Commits an empty transaction on the primary at an interval, until `stop`. Returns at once without a standby.
+    /// Sends a [heartbeat](Self::heartbeat) at an interval, until `stop`. Returns at once without a standby.
     pub async fn send_heartbeats(self, stop: CancellationToken) {
         if self.standby.is_none() {
             return;
@@ -128,16 +132,20 @@ impl OfferSource {
         let mut tick = tokio::time::interval(HEARTBEAT_INTERVAL);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         while stop.run_until_cancelled(tick.tick()).await.is_some() {
-            // A transaction with an ID writes a commit record. It changes no data, so it waits for no standby.
-            match self
-                .primary
-                .execute(sqlx::query("select pg_current_xact_id()::text"))
-                .await
-            {
-                Ok(_) => *self.contact() = Contact::now(),
-                Err(error) => tracing::debug!("heartbeat: {error}"),
+            if let Err(error) = self.heartbeat().await {
+                tracing::debug!("heartbeat: {error}");
             }
         }
+    }
+
+    /// Commits a transaction on the primary that only reads which countries have a market.
+    pub async fn heartbeat(&self) -> Result<(), StoreError> {
+        // A transaction with an ID writes a commit record. It changes no data, so it waits for no standby.
+        let select = sqlx::query("select pg_current_xact_id()::text, array(select country::text from product_markets)");
+        let markets = self.primary.fetch_one(select, |row| row.try_get(1)).await?;
+        *self.markets() = Some(markets);
+        *self.contact() = Contact::now();
+        Ok(())
     }
 
     async fn ask_primary(&self, wanted: Wanted<'_>) -> Result<Offered, StoreError> {
@@ -150,7 +158,7 @@ impl OfferSource {
         let (outcome, offered) = match timeout(STANDBY_TIMEOUT, offer::find(standby, wanted)).await {
             Ok(Ok(offered)) if !self.is_recent(&offered) => ("stale", None),
             // What the standby lacks may have been created a moment ago.
-            Ok(Ok(offered)) if !offered.has_all(wanted) => ("incomplete", None),
+            Ok(Ok(offered)) if !offered.has_all(wanted, self.markets().as_deref()) => ("incomplete", None),
             Ok(Ok(offered)) => ("used", Some(offered)),
             Ok(Err(error)) => {
                 tracing::debug!("prices from the standby: {error}");
@@ -167,6 +175,10 @@ impl OfferSource {
         offered
             .staleness
             .is_some_and(|staleness| self.limits.allow(staleness, silence))
+    }
+
+    fn markets(&self) -> MutexGuard<'_, Option<Vec<String>>> {
+        self.markets.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn contact(&self) -> MutexGuard<'_, Contact> {

@@ -25,6 +25,8 @@ pub struct Offered {
     pub products: Vec<CatalogProduct>,
     /// The market of the country, or else the market of all other countries.
     pub market: Option<Market>,
+    /// The country under which that market is stored.
+    pub market_country: Option<String>,
     pub voucher: Option<Voucher>,
     /// The age of the last commit that the server has replayed, or `None` if it has replayed none since it started. It
     /// has no meaning on a primary.
@@ -32,23 +34,32 @@ pub struct Offered {
 }
 
 impl Offered {
-    /// Whether every ID and the voucher were found. A shop need not have a market.
-    pub fn has_all(&self, wanted: Wanted<'_>) -> bool {
+    /// Whether every ID, the voucher and the right market were found. A country need not have a market, but only
+    /// `markets`, the countries that have one on the primary, can show that it has none.
+    pub fn has_all(&self, wanted: Wanted<'_>, markets: Option<&[String]>) -> bool {
+        let has_market = wanted.country.is_none_or(|country| {
+            let lacks = |country: &str| markets.is_some_and(|markets| markets.iter().all(|it| it != country));
+            match self.market_country.as_deref() {
+                Some(found) => found == country || lacks(country),
+                None => lacks(country) && lacks(OTHER_COUNTRIES),
+            }
+        });
         let has = |id: &Uuid| {
             let mut products = self.products.iter();
             products.any(|product| product.id == *id || product.variants.iter().any(|variant| variant.id == *id))
         };
-        wanted.ids.iter().all(has) && (wanted.voucher.is_none() || self.voucher.is_some())
+        has_market && wanted.ids.iter().all(has) && (wanted.voucher.is_none() || self.voucher.is_some())
     }
 }
 
 pub async fn find(pool: &Pool, Wanted { ids, country, voucher }: Wanted<'_>) -> Result<Offered, StoreError> {
     // `(select $1)` hides the number of IDs from the planner, which would otherwise plan every execution again.
     let select = format!(
-        "/* select products */ select market, voucher_id, code, terms, product.*, \
+        "/* select products */ select market, market_country, voucher_id, code, terms, product.*, \
              extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp())::double precision as staleness \
-         from (select (select {MARKET} from product_markets where $2 is not null and country in ($2, $3) \
-             order by country = $3 limit 1) as market) as market \
+         from (select) as one \
+         left join (select {MARKET} as market, country as market_country from product_markets \
+             where $2 is not null and country in ($2, $3) order by country = $3 limit 1) as market on true \
          left join (select id as voucher_id, code, terms from product_vouchers where code = $4) as voucher on true \
          left join (select {COLUMNS} from products where deleted_at is null and status <> 'draft' \
              and id = any((select $1) || array(select product_id from product_items where id = any((select $1)::uuid[]))) \
@@ -78,6 +89,7 @@ fn read(row: &PgRow) -> sqlx::Result<Offered> {
         staleness: staleness.map(|seconds| Duration::try_from_secs_f64(seconds).unwrap_or_default()),
         products: Vec::from_iter(id.map(|_| product::read(row)).transpose()?),
         market: market.map(|Json(market)| market),
+        market_country: row.try_get("market_country")?,
         voucher,
     })
 }

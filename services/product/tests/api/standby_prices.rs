@@ -3,6 +3,7 @@
 use crate::catalogue::{Catalogue, TIER, TIMEOUT};
 use prometheus::Registry;
 use serde_json::json;
+use shop_contract::api::pricing::OTHER_COUNTRIES;
 use shop_contract::shard_map::Address;
 use shop_kit_postgres::{DatabaseSettings, Pool};
 use shop_kit_testbed::Postgres;
@@ -122,7 +123,7 @@ async fn freezable(to: Address, freeze: CancellationToken) -> Address {
 }
 
 async fn price(source: &OfferSource, ids: &[Uuid], voucher: Option<&str>) -> Result<i64, String> {
-    let country = Some("DE");
+    let country = None;
     let found = source.find(Wanted { ids, country, voucher }).await;
     found
         .map(|found| found.products[0].price_minor)
@@ -216,4 +217,45 @@ async fn a_standby_is_used_only_without_the_primary_and_only_if_it_is_recent_and
     for refused in [unknown_product, unknown_voucher, stale, lagging] {
         assert_eq!(refused, Err(TIER.to_owned()));
     }
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn only_the_primary_can_say_that_a_country_has_no_market() {
+    let catalogue = Replicated::start().await;
+    let put_market = async |country: &str, tax: u32| {
+        let market = json!({"prices_include_tax": true, "tax_rate_ppm": tax, "shipping_methods": []});
+        let path = format!("/api/v1/markets/{country}");
+        let answer = catalogue.shop.send("PUT", &path, market).await;
+        assert_eq!(answer.status, 200, "{answer:?}");
+    };
+    put_market(OTHER_COUNTRIES, 0).await;
+    put_market("FR", 200_000).await;
+    let ids = &[catalogue.product_on_paused_standby().await];
+    put_market("DE", 190_000).await;
+    let never = Duration::from_secs(3_600);
+    let lenient = Limits {
+        max_lag: never,
+        max_staleness: never,
+        ..Limits::default()
+    };
+    let (informed, uninformed) = (catalogue.source(lenient), catalogue.source(lenient));
+    informed.heartbeat().await.unwrap();
+    catalogue.primary.shut_down(false).await.unwrap();
+
+    let market = async |source: &OfferSource, country: &str| {
+        let (country, voucher) = (Some(country), None);
+        let found = source.find(Wanted { ids, country, voucher }).await;
+        found.map_or("refused".to_owned(), |found| found.market_country.unwrap())
+    };
+    let found = tokio::join!(
+        market(&informed, "DE"),
+        market(&informed, "US"),
+        market(&uninformed, "US"),
+        market(&uninformed, "FR"),
+    );
+    assert_eq!(
+        <[String; 4]>::from(found),
+        ["refused", OTHER_COUNTRIES, "refused", "FR"]
+    );
 }
