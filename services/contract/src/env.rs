@@ -65,6 +65,8 @@ pub const KAFKA_PASSWORD: &str = "SHOP_KAFKA_PASSWORD";
 pub const KAFKA_MECHANISM: &str = "SHOP_KAFKA_MECHANISM";
 /// The text before each topic name; default none.
 pub const KAFKA_PREFIX: &str = "SHOP_KAFKA_PREFIX";
+/// The partitions of each topic; default [`crate::stream::PARTITIONS`].
+pub const KAFKA_PARTITIONS: &str = "SHOP_KAFKA_PARTITIONS";
 /// OpenSearch: a base URL; unset where PostgreSQL searches.
 pub const SEARCH_URL: &str = "SHOP_SEARCH_URL";
 /// For basic authentication at an external OpenSearch.

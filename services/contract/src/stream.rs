@@ -3,9 +3,11 @@
 use crate::bucket::bucket_of;
 use crate::event::USER_LOGGED_OUT;
 use serde_json::{Map, Value};
+use std::num::NonZeroU16;
 use uuid::Uuid;
 
-/// Of every topic. Another number would part a key from its past.
+/// Of every topic, unless the stream was created with more. A stream keeps its number, because another one would part a
+/// key from its past.
 pub const PARTITIONS: i32 = 3;
 /// The login of the built-in services.
 pub const USER: &str = "shop";
@@ -41,8 +43,8 @@ pub fn topic_of(kind: &str) -> Option<Topic> {
         .find(|topic| kind.starts_with(topic.prefix) && kind != USER_LOGGED_OUT)
 }
 
-pub fn partition_of(key: Uuid) -> i32 {
-    i32::from(bucket_of(key).0) % PARTITIONS
+pub fn partition_of(key: Uuid, partitions: NonZeroU16) -> i32 {
+    (bucket_of(key).0 % partitions).into()
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

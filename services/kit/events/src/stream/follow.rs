@@ -72,7 +72,7 @@ impl Stream {
             }
             .run()
         };
-        stop.run_until_cancelled(join_all(PartitionId::all(topics).into_iter().map(follow)))
+        stop.run_until_cancelled(join_all(PartitionId::all(self, topics).into_iter().map(follow)))
             .await;
     }
 }

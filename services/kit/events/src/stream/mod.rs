@@ -15,14 +15,17 @@ pub use sender::Sender;
 
 use crate::HandleError;
 use shop_contract::env;
+use shop_contract::stream::PARTITIONS;
 use shop_kit_backoff::Backoff;
 use shop_kit_config::{Env, HostPort, Secret};
 use shop_kit_postgres::StoreError;
 use shop_kit_tls::Tls;
 use std::fmt::Display;
+use std::num::NonZeroU16;
 use std::time::Duration;
 
 const RETRY: Backoff = Backoff::new(Duration::from_millis(400), Duration::from_secs(5));
+const DEFAULT_PARTITIONS: NonZeroU16 = NonZeroU16::new(PARTITIONS as u16).unwrap();
 
 /// Where Kafka is.
 #[derive(Clone, Debug)]
@@ -33,6 +36,8 @@ pub struct Stream {
     mechanism: String,
     /// The text before each topic name.
     prefix: String,
+    /// Of each topic.
+    partitions: NonZeroU16,
     tls: Option<Tls>,
     /// Seconds since 1970. Earlier records may tell of what a restore has undone.
     restored_at: i64,
@@ -54,12 +59,14 @@ impl Stream {
         }
         let (addresses, user) = (env.host_ports(env::KAFKA_ADDRESSES), env.text(env::KAFKA_USER));
         let (password, restored_at) = (env.secret(env::KAFKA_PASSWORD), env.parsed_or(env::TOKENS_SINCE, 0));
+        let partitions = env.parsed_or(env::KAFKA_PARTITIONS, DEFAULT_PARTITIONS);
         Some(Some(Self {
             addresses: addresses?,
             user: user?,
             password: password?,
             mechanism: env.optional(env::KAFKA_MECHANISM).unwrap_or_default(),
             prefix: env.optional(env::KAFKA_PREFIX).unwrap_or_default(),
+            partitions: partitions?,
             tls: Tls::for_datastore(env, "kafka"),
             restored_at: restored_at?,
         }))

@@ -9,7 +9,7 @@ use rskafka::chrono::DateTime;
 use rskafka::client::partition::{Compression, OffsetAt, PartitionClient, UnknownTopicHandling};
 use rskafka::client::{ClientBuilder, Credentials, SaslConfig, error};
 use rskafka::record::{Record, RecordAndOffset};
-use shop_contract::stream::{PARTITIONS, Topic};
+use shop_contract::stream::Topic;
 use shop_kit_postgres::Time;
 use std::collections::btree_map::{self, BTreeMap};
 use std::fmt;
@@ -61,15 +61,16 @@ impl Partitions {
 }
 
 impl PartitionId {
-    pub fn all(topics: &[Topic]) -> Vec<Self> {
-        let of = |topic: &'static str| (0..PARTITIONS).map(move |number| Self { topic, number });
+    pub fn all(stream: &Stream, topics: &[Topic]) -> Vec<Self> {
+        let of =
+            |topic: &'static str| (0..i32::from(stream.partitions.get())).map(move |number| Self { topic, number });
         topics.iter().flat_map(|topic| of(topic.name)).collect()
     }
 
-    pub fn of(topic: Topic, key: Uuid) -> Self {
+    pub fn of(stream: &Stream, topic: Topic, key: Uuid) -> Self {
         Self {
             topic: topic.name,
-            number: shop_contract::stream::partition_of(key),
+            number: shop_contract::stream::partition_of(key, stream.partitions),
         }
     }
 
@@ -221,5 +222,40 @@ fn fetched(RecordAndOffset { record, offset }: RecordAndOffset) -> Fetched {
         offset,
         written_at: record.timestamp.timestamp(),
         message,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shop_contract::bucket::bucket_of;
+    use shop_contract::env::{KAFKA_ADDRESSES, KAFKA_PARTITIONS, KAFKA_PASSWORD, KAFKA_USER};
+    use shop_contract::stream::ORDERS;
+    use shop_kit_config::Env;
+    use std::collections::BTreeSet;
+
+    fn stream(partitions: Option<&str>) -> Option<Stream> {
+        let login = [
+            (KAFKA_ADDRESSES, "kafka:9092"),
+            (KAFKA_USER, "shop"),
+            (KAFKA_PASSWORD, "secret"),
+        ];
+        let all = login.into_iter().chain(partitions.map(|it| (KAFKA_PARTITIONS, it)));
+        Stream::read(&Env::of(all.map(|(name, value)| (name, value.to_owned())))).flatten()
+    }
+
+    #[test]
+    fn readers_cover_exactly_the_partitions_that_are_written() {
+        for (given, count) in [(None, 3), (Some("12"), 12)] {
+            let stream = stream(given).unwrap();
+            let mut written = BTreeSet::new();
+            for key in (0..500).map(Uuid::from_u128) {
+                let id = PartitionId::of(&stream, ORDERS, key);
+                assert_eq!(id.number, i32::from(bucket_of(key).0) % count);
+                written.insert(id);
+            }
+            assert_eq!(Vec::from_iter(written), PartitionId::all(&stream, &[ORDERS]));
+        }
+        assert!(stream(Some("0")).is_none() && stream(Some("many")).is_none());
     }
 }

@@ -119,7 +119,7 @@ impl Relay<'_> {
         });
         let closed = events
             .iter()
-            .filter_map(Event::partition)
+            .filter_map(|event| event.partition(self.stream))
             .find(|id| !self.partitions.0.contains_key(id));
         if let Some(id) = closed {
             // The saga needs the connection to the database more.
@@ -163,7 +163,10 @@ impl Relay<'_> {
         let mut writes = Vec::new();
         for partition in self.partitions.0.values() {
             let (mut ids, mut records) = (Vec::new(), Vec::new());
-            for event in events.iter().filter(|event| event.partition() == Some(partition.id)) {
+            for event in events
+                .iter()
+                .filter(|event| event.partition(self.stream) == Some(partition.id))
+            {
                 ids.push(event.id);
                 records.extend(
                     event
@@ -196,7 +199,7 @@ impl Relay<'_> {
         let oldest = pool.fetch_optional(sqlx::query(AssertSqlSafe(oldest)), read).await?;
         let Some((partition, known)) = oldest.and_then(|it| {
             Some((
-                it.partition()?,
+                it.partition(self.stream)?,
                 Position {
                     offset: it.offset?,
                     id: it.id,
@@ -248,8 +251,10 @@ impl Relay<'_> {
 }
 
 impl Event {
-    fn partition(&self) -> Option<PartitionId> {
-        self.streamed.as_ref().map(|it| PartitionId::of(it.topic, it.key))
+    fn partition(&self, stream: &Stream) -> Option<PartitionId> {
+        self.streamed
+            .as_ref()
+            .map(|it| PartitionId::of(stream, it.topic, it.key))
     }
 }
 

@@ -20,7 +20,7 @@ pub struct Replay {
 impl Stream {
     pub async fn replay(&self, topics: &[Topic]) -> Result<Replay, StreamError> {
         let (mut open, mut all) = (Partitions::default(), Vec::new());
-        for id in PartitionId::all(topics) {
+        for id in PartitionId::all(self, topics) {
             all.push((id, open.open(self, id).await?.offsets().await?));
         }
         Ok(Replay {

@@ -49,13 +49,10 @@ impl Stream {
             let mut batches = BTreeMap::<PartitionId, Vec<Record>>::new();
             for (key, event) in events.drain(..) {
                 let at = Time::of_id(event.id).unwrap_or_else(Time::now);
-                batches.entry(PartitionId::of(topic, key)).or_default().push(record(
-                    key,
-                    event.id,
-                    event.kind,
-                    event.payload,
-                    at,
-                ));
+                batches
+                    .entry(PartitionId::of(&self, topic, key))
+                    .or_default()
+                    .push(record(key, event.id, event.kind, event.payload, at));
             }
             for (id, records) in batches {
                 let mut failures = Failures::default();
