@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
@@ -19,7 +20,8 @@ final class Admin {
 
     /** The problem, the blocker and the member may be null. */
     record Report(
-        boolean ready, boolean serves, String problem, String restartBlocker, Members.Member member, Map<String, Number> metrics
+        boolean ready, boolean serves, String problem, String restartBlocker, Members.Member member, Map<String, Number> metrics,
+        List<Integer> vacated
     ) {}
 
     private volatile Report report;
@@ -28,7 +30,7 @@ final class Admin {
 
     Admin() throws IOException {
         var starting = Main.NAME + " is starting";
-        report = new Report(false, false, starting, Members.names().size() == 1 ? null : starting, null, Map.of());
+        report = new Report(false, false, starting, Members.names().size() == 1 ? null : starting, null, Map.of(), List.of());
         var server = HttpServer.create(new InetSocketAddress(Main.BIND, PORT), 0);
         server.setExecutor(Executors.newCachedThreadPool());
         server.createContext("/", this::answer);
@@ -67,6 +69,7 @@ final class Admin {
             .field("problem", report.problem())
             .field("restartBlocker", stopping ? Main.NAME + " is stopping" : report.restartBlocker())
             .field("member", report.member() == null ? null : report.member().toJson())
+            .field("vacated", report.vacated())
             .endObject()
             .toString();
     }

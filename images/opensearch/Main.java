@@ -78,6 +78,7 @@ public final class Main {
             // Unique to the shop: an address that was a member's may pass to a pod of another shop.
             .put("cluster.name", Members.names().getFirst())
             .put("node.name", NAME)
+            .putList("node.roles", Members.ORDINAL < Members.MANAGERS ? List.of("cluster_manager", "data") : List.of("data"))
             .put("path.home", DATA.resolve("opensearch").toString())
             .put("network.bind_host", BIND)
             .put("network.publish_host", address.getHostAddress())

@@ -20,18 +20,36 @@ import org.opensearch.core.common.transport.TransportAddress;
 /** The members that the operator lists, and how to reach them. */
 final class Members {
     static final int TRANSPORT_PORT = 9300;
-    static final int ORDINAL = Integer.parseInt(Main.NAME.substring(Main.NAME.lastIndexOf('-') + 1));
+    static final int ORDINAL = ordinal(Main.NAME);
+    /** So many of the first members can be the cluster manager. The others only hold data. */
+    static final int MANAGERS = 3;
 
     private static List<String> names = List.of();
+    private static int staying;
     private static boolean unreadable;
+
+    static int ordinal(String pod) {
+        return Integer.parseInt(pod.substring(pod.lastIndexOf('-') + 1));
+    }
+
+    static String pod(int ordinal) {
+        return Main.NAME.substring(0, Main.NAME.lastIndexOf('-') + 1) + ordinal;
+    }
+
+    /** How many of the members that were last listed keep data. The others are about to be removed. */
+    static synchronized int staying() {
+        return staying;
+    }
 
     /** The current list, or the last one that could be read. */
     static synchronized List<String> names() {
         try (var file = Files.newInputStream(Main.CONFIG)) {
-            if (!(json(file).get("members") instanceof List<?> listed) || listed.isEmpty()) {
+            var config = json(file);
+            if (!(config.get("members") instanceof List<?> listed) || listed.isEmpty()) {
                 throw new IOException("no members");
             }
             names = listed.stream().map(String.class::cast).toList();
+            staying = config.get("staying") instanceof Number count ? count.intValue() : names.size();
             unreadable = false;
         } catch (IOException | RuntimeException error) {
             if (!unreadable) {
@@ -61,15 +79,15 @@ final class Members {
     }
 
     static List<TransportAddress> seeds() {
-        return others().stream()
+        return otherManagers().stream()
             .flatMap(name -> resolve(name).stream())
             .map(address -> new TransportAddress(address, TRANSPORT_PORT))
             .toList();
     }
 
-    private static List<String> others() {
+    private static List<String> otherManagers() {
         var listed = names();
-        return listed.stream().filter(name -> listed.indexOf(name) != ORDINAL).toList();
+        return listed.stream().limit(MANAGERS).filter(name -> listed.indexOf(name) != ORDINAL).toList();
     }
 
     /** Nothing unless that very member answers and has read its volume. */

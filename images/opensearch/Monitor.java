@@ -8,6 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -21,6 +24,7 @@ import org.opensearch.cluster.metadata.Metadata;
 import org.opensearch.cluster.routing.IndexShardRoutingTable;
 import org.opensearch.cluster.routing.allocation.DiskThresholdSettings;
 import org.opensearch.cluster.service.ClusterService;
+import org.opensearch.common.settings.Settings;
 import org.opensearch.core.action.ActionListener;
 import org.opensearch.discovery.Discovery;
 import org.opensearch.gateway.GatewayService;
@@ -35,7 +39,9 @@ final class Monitor {
     private static final String ALIAS = "products";
     /** The client asks for `auto_expand_replicas: 0-2`. */
     private static final int MAX_COPIES = 3;
+    private static final String EXCLUDED = "cluster.routing.allocation.exclude._name";
     private static final int CHECKS_PER_RETRY = 60;
+    private static final int CHECKS_PER_COUNT = 10;
 
     private final Node node;
     private final Coordinator coordinator;
@@ -43,6 +49,7 @@ final class Monitor {
     private final IndicesService indices;
     private final long lowWatermark;
     private long checks;
+    private volatile Long counted;
 
     Monitor(Node node) {
         this.node = node;
@@ -68,10 +75,14 @@ final class Monitor {
 
         if (state.nodes().getClusterManagerNode() == null || state.blocks().hasGlobalBlock(GatewayService.STATE_NOT_RECOVERED_BLOCK)) {
             var problem = foundOrExplain(names, self) + (lowSpace == null ? "" : "; " + lowSpace);
-            return new Report(false, false, problem, names.size() == 1 ? null : "there is no cluster manager", self, metrics);
+            return new Report(false, false, problem, names.size() == 1 ? null : "there is no cluster manager", self, metrics, List.of());
         }
         if (++checks % CHECKS_PER_RETRY == 0 && state.nodes().isLocalNodeElectedClusterManager()) {
             retryFailedShards(state);
+        }
+        var staying = Members.staying();
+        if (state.nodes().isLocalNodeElectedClusterManager()) {
+            exclude(state, staying, names.size());
         }
 
         var shards = shards(state);
@@ -80,14 +91,15 @@ final class Monitor {
         var missing = shards.stream().mapToInt(shard -> Math.max(0, copies - shard.activeShards().size())).sum();
         if (!shards.isEmpty()) {
             metrics.put("shop_engine_replicas_missing", missing);
-            documents(shards).ifPresent(count -> metrics.put("shop_search_documents", count));
+            documents(shards).or(() -> documentsOfCluster(state)).ifPresent(count -> metrics.put("shop_search_documents", count));
         }
         var searchable = !shards.isEmpty() && shards.stream().allMatch(shard -> shard.primaryShard().active());
         var outage = first(diskBlock(state), searchable ? null : "the index is being built");
         // An index that is lost anyway holds up no restart.
-        var fragile = first(absence(state, names.size()), searchable && missing > 0 ? "replicas of the index are missing" : null);
+        var fragile = first(absence(state, staying), searchable && missing > 0 ? "replicas of the index are missing" : null);
         var serves = searchable && shards.stream().noneMatch(shard -> readOnly(state, shard.shardId().getIndexName()));
-        return new Report(true, serves, first(outage, lowSpace, fragile), names.size() == 1 ? null : fragile, self, metrics);
+        var vacated = vacated(state, staying, names.size());
+        return new Report(true, serves, first(outage, lowSpace, fragile), names.size() == 1 ? null : fragile, self, metrics, vacated);
     }
 
     /** Founds the cluster if this is the first member and all are empty. Returns why there is no manager. */
@@ -105,8 +117,12 @@ final class Monitor {
             }
             return "the cluster is being founded";
         }
-        var voters = withData.stream().max(Comparator.comparingLong(Member::stateVersion)).orElseThrow().voters();
-        var possibleVotes = unknown + known.stream().filter(member -> voters.contains(member.id())).count();
+        // A member that only holds data does not store the voters.
+        var managers = known.stream().filter(member -> names.indexOf(member.name()) < Members.MANAGERS).toList();
+        var voters = managers.stream().filter(member -> !member.empty())
+            .max(Comparator.comparingLong(Member::stateVersion)).<List<?>>map(Member::voters).orElse(List.of());
+        var silent = Math.min(Members.MANAGERS, names.size()) - managers.size();
+        var possibleVotes = silent + managers.stream().filter(member -> voters.contains(member.id())).count();
         if (2 * possibleVotes <= voters.size()) {
             return "the majority of the volumes is lost: delete the volume claim and the pod of "
                 + String.join(" and ", withData.stream().map(Member::pod).toList())
@@ -122,6 +138,40 @@ final class Monitor {
             node.client().admin().cluster().prepareReroute().setRetryFailed(true).execute(
                 ActionListener.wrap(done -> LOG.info("retrying failed shards"), error -> LOG.warn("cannot retry failed shards", error)));
         }
+    }
+
+    /** The ordinals of the members that are in the cluster. */
+    private static Set<Integer> present(ClusterState state) {
+        return state.nodes().getNodes().values().stream().map(it -> Members.ordinal(it.getName())).collect(Collectors.toSet());
+    }
+
+    /** Has the shards moved off the members that leave. One that is no longer listed stays excluded until it has stopped. */
+    private void exclude(ClusterState state, int staying, int listed) {
+        var members = new TreeSet<>(present(state));
+        IntStream.range(0, listed).forEach(members::add);
+        var wanted = members.tailSet(Math.max(staying, Members.MANAGERS)).stream().map(Members::pod).collect(Collectors.joining(","));
+        if (!wanted.equals(excluded(state))) {
+            var settings = wanted.isEmpty() ? Settings.builder().putNull(EXCLUDED) : Settings.builder().put(EXCLUDED, wanted);
+            node.client().admin().cluster().prepareUpdateSettings().setPersistentSettings(settings).execute(ActionListener.wrap(
+                done -> LOG.info("members that get no shards: [{}]", wanted), error -> LOG.warn("cannot exclude members", error)));
+        }
+    }
+
+    /** The members that are about to be removed, hold no shard and get none. */
+    private static List<Integer> vacated(ClusterState state, int staying, int listed) {
+        var excluded = List.of(excluded(state).split(","));
+        var holding = new TreeSet<String>();
+        for (var node : state.getRoutingNodes()) {
+            if (node.size() > 0 && node.node() != null) {
+                holding.add(node.node().getName());
+            }
+        }
+        return IntStream.range(staying, listed).boxed()
+            .filter(member -> excluded.contains(Members.pod(member)) && !holding.contains(Members.pod(member))).toList();
+    }
+
+    private static String excluded(ClusterState state) {
+        return state.metadata().persistentSettings().get(EXCLUDED, "");
     }
 
     private static List<IndexShardRoutingTable> shards(ClusterState state) {
@@ -147,11 +197,11 @@ final class Monitor {
     }
 
     private static String absence(ClusterState state, int members) {
-        if (state.nodes().getSize() < members) {
+        if (!IntStream.range(0, members).allMatch(present(state)::contains)) {
             return "a member is missing from the cluster";
         }
         var voting = state.getLastCommittedConfiguration().getNodeIds().stream().filter(state.nodes()::nodeExists).count();
-        return voting < members ? "a member has no vote yet" : null;
+        return voting < Math.min(Members.MANAGERS, members) ? "a member has no vote yet" : null;
     }
 
     /** Known only to a member that has a copy of every shard. */
@@ -169,6 +219,18 @@ final class Monitor {
             }
         }
         return Optional.of(count);
+    }
+
+    /** The cluster manager asks the others in the background, and returns their last answer. */
+    private Optional<Long> documentsOfCluster(ClusterState state) {
+        if (!state.nodes().isLocalNodeElectedClusterManager() || state.nodes().getSize() <= MAX_COPIES) {
+            counted = null;
+        } else if (checks % CHECKS_PER_COUNT == 0) {
+            node.client().admin().indices().prepareStats(ALIAS).clear().setDocs(true).execute(ActionListener.wrap(
+                stats -> counted = stats.getFailedShards() == 0 ? stats.getPrimaries().getDocs().getCount() : null,
+                error -> counted = null));
+        }
+        return Optional.ofNullable(counted);
     }
 
     /** After the last collections, so that garbage does not count. */

@@ -1,5 +1,4 @@
 # Main.java adds what differs from member to member.
-node.roles: [cluster_manager, data]
 http.port: 9200
 http.max_content_length: 32mb
 transport.ssl.resolve_hostname: false

@@ -74,16 +74,30 @@ record Cluster(Config config, QuorumInfo quorum, Set<Integer> brokers, Map<Strin
     String weakness() {
         // By the leader's clock.
         long now = quorum.voters().stream().mapToLong(Cluster::caughtUpAt).max().orElse(0);
-        for (int member : members().toList()) {
+        for (int member = 0; member < config.staying(); member++) {
             var name = config.members().get(member).split("\\.")[0];
             if (!brokers.contains(member)) {
                 return name + " is not in the cluster";
             }
-            if (quorum.voters().stream().noneMatch(voter -> voter.replicaId() == member && now - caughtUpAt(voter) < VOTER_LAG_MILLIS)) {
+            if (member < Config.CONTROLLERS && !isCaughtUp(member, now)) {
                 return name + " has not caught up with the controller quorum";
             }
         }
         return replicasMissing() > 0 ? "replicas of some partitions are not in sync" : null;
+    }
+
+    /** The members that are about to be removed and hold no replica. */
+    List<Integer> vacated() {
+        return members().skip(config.staying())
+            .filter(member -> partitions().noneMatch(partition -> ids(partition.replicas()).contains(member))).toList();
+    }
+
+    boolean hasStayingBrokers() {
+        return members().limit(config.staying()).allMatch(brokers::contains);
+    }
+
+    private boolean isCaughtUp(int member, long now) {
+        return quorum.voters().stream().anyMatch(voter -> voter.replicaId() == member && now - caughtUpAt(voter) < VOTER_LAG_MILLIS);
     }
 
     private static long caughtUpAt(ReplicaState voter) {

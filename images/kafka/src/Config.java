@@ -8,8 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** What the operator asks for. The file changes while the member runs. */
-record Config(List<String> members, Broker broker, List<User> users, List<Topic> topics) {
+/**
+ * What the operator asks for. The file changes while the member runs.
+ *
+ * @param staying how many of the members keep data; the others are about to be removed
+ */
+record Config(List<String> members, Integer staying, Broker broker, List<User> users, List<Topic> topics) {
     record Broker(String passwordFile, String acceptedFile) {}
 
     record User(String name, String acceptedFile, List<String> read, List<String> write, boolean subscriber) {
@@ -23,7 +27,8 @@ record Config(List<String> members, Broker broker, List<User> users, List<Topic>
         }
     }
 
-    record Topic(String name, int partitions, Map<String, String> config) {
+    /** `replicas` has the members of each partition. Without it, the controllers hold all partitions. */
+    record Topic(String name, int partitions, List<List<Integer>> replicas, Map<String, String> config) {
         Topic {
             config = Objects.requireNonNullElse(config, Map.of());
         }
@@ -35,6 +40,9 @@ record Config(List<String> members, Broker broker, List<User> users, List<Topic>
     static final String TLS = System.getenv("SHOP_TLS");
     /** This member's ordinal, which is its node ID. */
     static final int ME = Integer.parseInt(System.getenv("HOSTNAME").replaceAll(".*-", ""));
+    /** So many of the first members are controllers. The others are only brokers. */
+    static final int CONTROLLERS = 3;
+    static final boolean IS_CONTROLLER = ME < CONTROLLERS;
 
     private static final Path FILE = Path.of(System.getProperty("shop.config", "/etc/shop/engine/config.json"));
     private static volatile Config current;
@@ -42,6 +50,7 @@ record Config(List<String> members, Broker broker, List<User> users, List<Topic>
     Config {
         Objects.requireNonNull(broker, "broker is missing");
         Objects.requireNonNull(topics, "topics is missing");
+        staying = Objects.requireNonNullElse(staying, members.size());
         if (members.size() <= ME) {
             throw new IllegalArgumentException("this member is not listed");
         }
@@ -61,6 +70,10 @@ record Config(List<String> members, Broker broker, List<User> users, List<Topic>
 
     String host() {
         return members.get(ME);
+    }
+
+    List<String> controllers() {
+        return members.subList(0, Math.min(CONTROLLERS, members.size()));
     }
 
     int replicationFactor() {

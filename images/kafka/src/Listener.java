@@ -1,6 +1,7 @@
 package shop.kafka;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.function.Function;
@@ -34,11 +35,15 @@ enum Listener {
 
     static Properties server(Config config) {
         var settings = common();
-        settings.put("listeners", each(listener -> listener + "://" + listener.at(Config.BIND)));
-        settings.put("advertised.listeners", each(listener -> listener + "://" + listener.at(config.host())));
-        settings.put("listener.security.protocol.map", each(listener -> listener + ":" + PROTOCOL));
+        var own = Arrays.stream(values()).filter(listener -> Config.IS_CONTROLLER || listener != CONTROLLERS).toList();
+        settings.put("process.roles", Config.IS_CONTROLLER ? "broker,controller" : "broker");
+        // A new controller becomes a voter, and first removes the voter that had its node ID.
+        settings.put("controller.quorum.auto.join.enable", String.valueOf(Config.IS_CONTROLLER));
+        settings.put("listeners", each(own, listener -> listener + "://" + listener.at(Config.BIND)));
+        settings.put("advertised.listeners", each(own, listener -> listener + "://" + listener.at(config.host())));
+        settings.put("listener.security.protocol.map", each(List.of(values()), listener -> listener + ":" + PROTOCOL));
         settings.put("controller.quorum.bootstrap.servers",
-            config.members().stream().map(CONTROLLERS::at).collect(Collectors.joining(",")));
+            config.controllers().stream().map(CONTROLLERS::at).collect(Collectors.joining(",")));
         settings.put("super.users", "User:" + Login.BROKER);
         for (var listener : values()) {
             var prefix = "listener.name." + listener.name().toLowerCase(Locale.ROOT);
@@ -64,7 +69,7 @@ enum Listener {
         return PlainLoginModule.class.getName() + " required listener=" + this + ";";
     }
 
-    private static String each(Function<Listener, String> entry) {
-        return Arrays.stream(values()).map(entry).collect(Collectors.joining(","));
+    private static String each(List<Listener> listeners, Function<Listener, String> entry) {
+        return listeners.stream().map(entry).collect(Collectors.joining(","));
     }
 }

@@ -3,6 +3,7 @@ package shop.kafka;
 import java.io.IOException;
 import java.security.Security;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
@@ -72,7 +73,7 @@ final class Member {
         var inside = peers.answers().values().stream().filter(peer -> peer.irreplaceable() != null).toList();
         // The others' answers may date from when our predecessor was still there.
         boolean tooEarly = System.nanoTime() - startedAt < PATIENCE.toNanos()
-            && inside.stream().anyMatch(peer -> peer.volume().voters().containsKey(Config.ME));
+            && inside.stream().anyMatch(peer -> !Config.IS_CONTROLLER || peer.volume().voters().containsKey(Config.ME));
         if (Config.ME == 0 && peers.allEmpty(config)) {
             volume = Volume.found(config);
             LOG.info("founded the cluster {}", volume.clusterId());
@@ -136,7 +137,8 @@ final class Member {
             LOG.warn("no answer from the cluster: {}", reason(error));
             var last = port.status();
             if (last.ready() && System.nanoTime() - answeredAt < PATIENCE.toNanos()) {
-                port.publish(new Status(Config.ME, true, last.serves(), last.problem(), blocker("the cluster does not answer"), null, volume, null));
+                port.publish(new Status(Config.ME, true, last.serves(), last.problem(), blocker("the cluster does not answer"), null, volume, null,
+                    List.of()));
             } else {
                 outside(first(Peers.ask(config).deadEnd(), "this member does not reach a majority of the members"));
             }
@@ -155,15 +157,17 @@ final class Member {
             outage = "some partitions have too few in-sync replicas to take writes";
         }
         // A drain goes on to the next member when this one is ready.
-        caughtUp |= outage == null && cluster.inSync(Config.ME) && volume.directoryId().equals(volume.voters().get(Config.ME));
+        boolean hasRole = !Config.IS_CONTROLLER || volume.directoryId().equals(volume.voters().get(Config.ME));
+        caughtUp |= outage == null && cluster.inSync(Config.ME) && hasRole;
         var weakness = first(outage, cluster.weakness());
         port.publish(new Status(Config.ME, caughtUp && cluster.brokers().contains(Config.ME), outage == null,
-            first(ownProblem(), refused, weakness), blocker(weakness), cluster.replicasMissing(), volume, cluster.irreplaceable()));
+            first(ownProblem(), refused, weakness), blocker(weakness), cluster.replicasMissing(), volume, cluster.irreplaceable(),
+            cluster.vacated()));
     }
 
     private void outside(String why) {
         caughtUp = false;
-        port.publish(new Status(Config.ME, false, false, first(ownProblem(), why), blocker(why), null, volume, null));
+        port.publish(new Status(Config.ME, false, false, first(ownProblem(), why), blocker(why), null, volume, null, List.of()));
     }
 
     private String ownProblem() {

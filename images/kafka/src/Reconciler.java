@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -16,6 +17,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -32,9 +34,10 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Makes ACLs, quotas and topics what the configuration says. */
 record Reconciler(Admin admin, Config config, Cluster cluster) {
     static final String MIN_IN_SYNC = "min.insync.replicas";
+    private static final String RETENTION_BYTES = "retention.bytes";
     private static final Map<String, Double> QUOTA = Map.of("consumer_byte_rate", 2.0 * 1024 * 1024, "request_percentage", 25.0);
     private static final Config.Topic OFFSETS =
-        new Config.Topic("__consumer_offsets", 3, Map.of("cleanup.policy", "compact", "segment.bytes", "8388608"));
+        new Config.Topic("__consumer_offsets", 3, null, Map.of("cleanup.policy", "compact", "segment.bytes", "8388608"));
 
     private interface Step {
         void run() throws ExecutionException, InterruptedException;
@@ -129,7 +132,9 @@ record Reconciler(Admin admin, Config config, Cluster cluster) {
             }
         }
         // Replicas can be given only to members that have joined once.
-        if (!missing.isEmpty() && cluster.voters().size() >= config.members().size()) {
+        boolean haveJoined = cluster.voters().size() >= config.controllers().size()
+            && (config.staying() <= Config.CONTROLLERS || cluster.hasStayingBrokers());
+        if (!missing.isEmpty() && haveJoined) {
             admin.createTopics(missing).all().get();
             Member.LOG.info("created the topics {}", missing.stream().map(NewTopic::name).toList());
         }
@@ -144,6 +149,11 @@ record Reconciler(Admin admin, Config config, Cluster cluster) {
             // Raised when that stops no writer, and never lowered.
             var wanted = settings(topic, !present.get(MIN_IN_SYNC).value().equals("1")
                 || cluster.topics().get(topic.name()).partitions().stream().allMatch(partition -> partition.isr().size() > 1));
+            // The room that further members add is there only when the partitions have moved to them.
+            if (topic.replicas() != null && !misplaced(topic.name()).isEmpty()) {
+                long limit = Long.parseLong(present.get(RETENTION_BYTES).value());
+                wanted.computeIfPresent(RETENTION_BYTES, (key, bytes) -> limit > 0 && limit < Long.parseLong(bytes) ? String.valueOf(limit) : bytes);
+            }
             var operations = new ArrayList<AlterConfigOp>();
             for (var entry : present.entries()) {
                 if (entry.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
@@ -173,24 +183,44 @@ record Reconciler(Admin admin, Config config, Cluster cluster) {
 
     private void reassign() throws ExecutionException, InterruptedException {
         // A member is away, or our list of members is not yet the newest.
-        if (cluster.brokers().size() != config.members().size() || !cluster.brokers().equals(cluster.voters().keySet())) {
+        if (!cluster.hasStayingBrokers() || cluster.voters().size() != config.controllers().size()) {
             return;
         }
         var moves = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
-        cluster.topics().forEach((name, topic) -> topic.partitions().forEach(partition -> {
-            var wanted = placement(name, partition.partition());
-            if (!Cluster.ids(partition.replicas()).containsAll(wanted)) {
-                moves.put(new TopicPartition(name, partition.partition()), Optional.of(new NewPartitionReassignment(wanted)));
+        var running = admin.listPartitionReassignments().reassignments().get();
+        // One that the operator no longer asks for may wait for a member that never returns.
+        running.forEach((partition, move) -> {
+            if (!placement(partition.topic(), partition.partition()).containsAll(move.addingReplicas())) {
+                moves.put(partition, Optional.empty());
             }
-        }));
+        });
+        for (var topic : running.isEmpty() ? new TreeSet<>(cluster.topics().keySet()) : Set.<String>of()) {
+            misplaced(topic).forEach(partition -> moves.put(
+                new TopicPartition(topic, partition), Optional.of(new NewPartitionReassignment(placement(topic, partition)))));
+            // A volume has room for the old and the new replicas of one topic, but not of all.
+            if (!moves.isEmpty() && config.members().size() > Config.CONTROLLERS) {
+                break;
+            }
+        }
         if (!moves.isEmpty()) {
             admin.alterPartitionReassignments(moves).all().get();
             Member.LOG.info("reassigning {} partitions", moves.size());
         }
     }
 
+    private List<Integer> misplaced(String topic) {
+        return cluster.topics().get(topic).partitions().stream()
+            .filter(partition -> !Cluster.ids(partition.replicas()).containsAll(placement(topic, partition.partition())))
+            .map(TopicPartitionInfo::partition).toList();
+    }
+
     private List<Integer> placement(String topic, int partition) {
+        for (var listed : config.topics()) {
+            if (listed.name().equals(topic) && listed.replicas() != null && partition < listed.replicas().size()) {
+                return listed.replicas().get(partition);
+            }
+        }
         return IntStream.range(0, config.replicationFactor())
-            .mapToObj(replica -> Math.floorMod((long) topic.hashCode() + partition + replica, config.members().size())).toList();
+            .mapToObj(replica -> Math.floorMod((long) topic.hashCode() + partition + replica, config.controllers().size())).toList();
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
  *
  * @param volume null while it is empty
  * @param irreplaceable the members that must not join with an empty volume; null while the cluster does not answer
+ * @param vacated the members that are about to be removed and hold no replica
  */
 record Status(int member, boolean ready, boolean serves, String problem, String restartBlocker, Integer replicasMissing,
-    Volume volume, List<Integer> irreplaceable) {}
+    Volume volume, List<Integer> irreplaceable, List<Integer> vacated) {}
