@@ -16,7 +16,7 @@ spec:
   kafka: {}                                 # the event stream; its volumes follow from ordersPerDay
   opensearch:                               # its volumes follow from products
     resources:
-      requests: {memory: 32Gi}              # what `plan` advises for this catalogue
+      requests: {memory: 32Gi}              # with this memory, three nodes hold the catalogue
   gateway:
     serviceType: LoadBalancer
     externalTrafficPolicy: Local

@@ -71,6 +71,14 @@ pub fn between(min: u32, max: u32) -> Rule {
     )
 }
 
+/// The size of a cluster that is either one server or has a majority to spare one.
+pub fn one_or_between(min: u32, max: u32) -> Rule {
+    rule(
+        format!("self == 1 || (self >= {min} && self <= {max})"),
+        format!("must be 1, or between {min} and {max}"),
+    )
+}
+
 /// Why a detection time is too short, and too long.
 pub const DETECTION_TOO_SHORT: &str =
     "must be at least 1s: probes run every 500ms, and each needs a network round trip and a disk write";

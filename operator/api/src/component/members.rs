@@ -26,13 +26,14 @@ pub struct Members {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
-    /// The number of nodes: 1 or 3. The default is chosen at creation: 3 for the size `medium` and above, and 1
-    /// otherwise. Increasing it does not restart any pods. It cannot be decreased.
+    /// The number of nodes: 1, or from 3 to 48. The default is chosen at creation from `spec.audience`: at least 3 for
+    /// the size `medium` and above, and 1 otherwise. Changing it does not restart any pods. It cannot be decreased
+    /// to 1.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("x-kubernetes-validations" = [rule::one_of(&[1, 3])]))]
+    #[schemars(extend("x-kubernetes-validations" = [rule::one_or_between(3, Members::MOST_NODES.into())]))]
     pub nodes: Option<u16>,
-    /// The persistent volume of each node. Every node holds a full copy of the data. The volume is retained when the
-    /// shop is deleted.
+    /// The persistent volume of each node. Up to three nodes each hold a full copy of the data, and more nodes share
+    /// three copies. The volume is retained when the shop is deleted.
     pub storage: Storage,
     /// The compute resources of each node. The Java heap is 40% of the memory limit. Unset values are derived from
     /// `spec.audience`. Changing them triggers a rolling restart.
@@ -43,4 +44,8 @@ pub struct Members {
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
+}
+
+impl Members {
+    pub const MOST_NODES: u16 = 48;
 }

@@ -3,12 +3,15 @@
 
 use crate::capacity::print::{bytes, duration, number};
 use crate::capacity::{Demand, Figure, YEARS};
+use crate::component::opensearch::INDEX_PER_MEMORY;
 use crate::component::postgres::size::LARGEST_SHARD;
 use crate::component::self_managed::Settings;
 use crate::component::{kafka, opensearch};
 use crate::datastore::postgres::Database;
+use crate::datastore::self_managed::pieces_per_node;
 use crate::shop::ValidatedShop;
 use crate::topology::sizing::{GI, LARGEST_VOLUME, volume};
+use shop_api::spec::Members;
 use shop_contract::database::ORDERS;
 
 const MI: f64 = (1 << 20) as f64;
@@ -22,12 +25,8 @@ const WRITES_PER_TRANSACTION: f64 = 2.0;
 const PAGES_PER_TRANSACTION: f64 = 4.0;
 /// The share of the pages that come from the disk although the working set fits into memory.
 const LEAST_MISSED: f64 = 0.05;
-/// The bytes of index that a search node serves well for each byte of its memory.
-const INDEX_PER_MEMORY: f64 = 30.0;
 /// The bytes of memory beyond which a search cluster usually gets more nodes instead.
 const LARGEST_SEARCH_NODE: f64 = (64 * GI) as f64;
-
-const THREE_NODES: &str = "three nodes are not enough, because each holds a full copy";
 
 #[derive(Default)]
 pub struct Estimates {
@@ -93,16 +92,27 @@ impl Estimates {
     }
 
     fn retention(&mut self, settings: &Settings, days: u16, demand: &Demand) {
-        let (size, needed) = (settings.storage.size, kafka::volume_for(demand, days));
+        let (size, needed) = (
+            settings.storage.size,
+            kafka::volume_for(demand, days) * settings.share(),
+        );
         let kept = duration(f64::from(days) * DAY * (size.0 as f64 / needed).min(1.0));
         let formula = format!(
-            "min({days} days, {size} × {:.2} % for shop.orders / streamed a day) (assumed)",
-            kafka::SHARE_OF_ORDERS * 100.0
+            "by peak orders at creation (assumed); of each topic, up to {} on each of {} nodes",
+            pieces_per_node(settings.pieces, settings.nodes),
+            settings.nodes
+        );
+        self.add("kafka partitions".into(), settings.pieces.to_string(), formula);
+        let formula = format!(
+            "min({days} days, {size} × {:.2} % for shop.orders / (streamed a day{})) (assumed)",
+            kafka::SHARE_OF_ORDERS * 100.0,
+            on_a_node(settings)
         );
         self.add("kafka retention".into(), kept.clone(), formula);
         if needed > size.0 as f64 {
             let way_out = if needed > LARGEST_VOLUME.0 as f64 {
-                format!("{THREE_NODES}: lower spec.kafka.retentionDays, or use spec.kafka.external")
+                let more = more_nodes(settings, "raise spec.kafka.nodes", "use spec.kafka.external");
+                format!("no volume is large enough: lower spec.kafka.retentionDays, or {more}")
             } else {
                 format!("raise spec.kafka.storage.size to {}", volume(needed as u64))
             };
@@ -114,13 +124,11 @@ impl Estimates {
 
     fn search_index(&mut self, settings: &Settings, demand: &Demand) {
         let (index, needed) = (demand.indexed(), opensearch::volume_for(demand));
-        let memory = index / INDEX_PER_MEMORY;
-        let formula = format!(
-            "search index × {}, for a rebuild and merges (assumed)",
-            number(needed / index)
-        );
+        let (factor, part) = (number(needed / index), on_a_node(settings));
+        let (needed, memory) = (needed * settings.share(), index * settings.share() / INDEX_PER_MEMORY);
+        let formula = format!("search index{part} × {factor}, for a rebuild and merges (assumed)");
         self.add("opensearch volume".into(), bytes(needed), formula);
-        let formula = format!("search index / {INDEX_PER_MEMORY} (assumed)");
+        let formula = format!("search index{part} / {INDEX_PER_MEMORY} (assumed)");
         self.add("opensearch memory".into(), bytes(memory), formula);
         let mut advise = |way_out: String| {
             let size = bytes(index);
@@ -128,7 +136,8 @@ impl Estimates {
                 .push(format!("the search index takes an estimated {size}; {way_out}"));
         };
         if memory > LARGEST_SEARCH_NODE {
-            return advise(format!("{THREE_NODES}: use spec.opensearch.external"));
+            let more = more_nodes(settings, "raise spec.opensearch.nodes", "use spec.opensearch.external");
+            return advise(format!("{} nodes are not enough: {more}", settings.nodes));
         }
         if needed > settings.storage.size.0 as f64 {
             advise(format!(
@@ -143,4 +152,18 @@ impl Estimates {
             ));
         }
     }
+}
+
+/// The factor in a formula for a node that holds less than a full copy.
+fn on_a_node(settings: &Settings) -> String {
+    match (pieces_per_node(settings.pieces, settings.nodes), settings.pieces) {
+        (held, all) if held < all => format!(" × {held}/{all} on a node"),
+        _ => String::new(),
+    }
+}
+
+/// `raise` if more nodes would each hold less.
+fn more_nodes<'a>(settings: &Settings, raise: &'a str, otherwise: &'a str) -> &'a str {
+    let [now, least] = [settings.nodes, Members::MOST_NODES].map(|nodes| pieces_per_node(settings.pieces, nodes));
+    if least < now { raise } else { otherwise }
 }

@@ -48,7 +48,8 @@ pub const AUTOSCALING_ANNOTATION: &str = "shop-operator.io/autoscaling";
 pub const REPLICAS_ANNOTATION: &str = "shop-operator.io/replicas";
 /// Annotation on a StatefulSet that was scaled down: the largest number of replicas that it has had.
 pub const FORMER_REPLICAS_ANNOTATION: &str = "shop-operator.io/former-replicas";
-/// Annotation on a StatefulSet whose primaries share the data, and on its volume claims: how many there are.
+/// Annotation on a StatefulSet whose primaries share the data, and on its volume claims: how many there are. For Kafka, the
+/// partitions of each topic if they are more than three.
 pub const SHARDS_ANNOTATION: &str = "shop-operator.io/shards";
 /// On a pod of RabbitMQ that can follow a change of the number of nodes. Those of earlier releases cannot.
 pub const RESIZABLE_ANNOTATION: &str = "shop-operator.io/resizable";

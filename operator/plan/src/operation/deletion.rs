@@ -8,8 +8,9 @@ mod tests;
 use super::{lost_volume, moves};
 use crate::component::postgres::{self, Database};
 use crate::component::workload_status::existing_replicas;
-use crate::component::{self, rabbitmq};
+use crate::component::{self, kafka, rabbitmq};
 use crate::datastore::View;
+use crate::datastore::self_managed::COPIES;
 use crate::names::{self, FORMER_REPLICAS_ANNOTATION, REPLICAS_ANNOTATION};
 use crate::object::{Body, ComponentId, Plan, Waiting};
 use crate::observed::Observed;
@@ -30,7 +31,9 @@ struct Claim<'a> {
 
 /// It must run after everything else that adds tasks.
 pub fn gate(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
-    record_scale_down(shop, seen, plan);
+    for name in [rabbitmq::object_name(&shop.name), kafka::ENGINE.object_name(&shop.name)] {
+        record_scale_down(name, seen, plan);
+    }
     for task in std::mem::take(&mut plan.tasks) {
         let (name, proof) = match &task {
             Task::DeleteVolume { claim, uid } => {
@@ -121,8 +124,9 @@ fn is_surplus(shop: &ValidatedShop, claim: &Claim<'_>, seen: &Observed, plan: &P
     match claim.engine {
         postgres::NAME => is_retired_by_move(shop, claim, seen),
         rabbitmq::NAME => has_left_broker(claim, seen),
+        kafka::NAME if claim.ordinal >= COPIES.into() => has_left_stream(claim, seen),
         _ if is_cache(claim) => Ok(()),
-        _ => Err("the operator never deletes the volumes of this datastore".into()),
+        _ => Err("the operator never deletes this volume".into()),
     }
 }
 
@@ -157,6 +161,17 @@ fn has_left_broker(claim: &Claim<'_>, seen: &Observed) -> Result<(), String> {
     stopped.or(leaderless).map_or(Ok(()), Err)
 }
 
+/// A replica on a member that is gone would not be in sync.
+fn has_left_stream(claim: &Claim<'_>, seen: &Observed) -> Result<(), String> {
+    if former_replicas(claim.stateful_set, seen) <= Some(claim.ordinal) {
+        return Err("this shop has no record of its node; delete its claim if you do not need its events".into());
+    }
+    let view = seen.datastore(claim.stateful_set, View::self_managed);
+    let view = view.known().filter(|it| !it.is_empty());
+    let mut members = view.ok_or("the members of Kafka do not answer")?.values();
+    members.find_map(|it| it.weakness()).map_or(Ok(()), Err)
+}
+
 /// The replicas of a planned StatefulSet when the shop is not suspended.
 fn replicas(body: &Value) -> Option<u32> {
     body["metadata"]["annotations"][REPLICAS_ANNOTATION]
@@ -176,10 +191,9 @@ fn former_replicas(stateful_set: &str, seen: &Observed) -> Option<u32> {
         .ok()
 }
 
-/// The write that scales the broker down also records that the claims of the removed pods were its own. The record
+/// The write that scales RabbitMQ or Kafka down also records that the claims of the removed pods were its own. The record
 /// ends with the last of these claims, so that it does not cover one that is restored later.
-fn record_scale_down(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
-    let name = rabbitmq::object_name(&shop.name);
+fn record_scale_down(name: String, seen: &Observed, plan: &mut Plan) {
     let present = existing_replicas(seen, &name);
     let is_left =
         |claim: &str| pod::ordinal(claim).is_some_and(|(set, it)| set == claim_of(&name) && Some(it) >= present);

@@ -1,17 +1,21 @@
 //! The event stream: Kafka with its topics, logins and rights, which its members take from one file. See docs/events.md.
 
+mod partitions;
+
 use super::fragment::env::{plain, secret};
 use super::fragment::passwords;
 use super::fragment::volume::PodVolumes;
-use super::self_managed::{Engine, Settings};
+use super::self_managed::{COPIES, Engine, Load, Settings};
 use crate::capacity::Demand;
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
+use crate::datastore::self_managed::pieces_per_node;
 use crate::health::Health;
 use crate::names::{self, key::ACCEPTED};
 use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Wave};
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
 use crate::task::SecretRef;
+use crate::topology::sizing::GI;
 use crate::validation::{Context, Problems};
 use crate::volume::Volume;
 use k8s_openapi::api::core::v1::EnvVar;
@@ -20,7 +24,7 @@ use shop_api::spec::Subscriber;
 use shop_contract::env;
 use shop_contract::port::{KAFKA, KAFKA_CONTROLLER, KAFKA_REPLICATION, KAFKA_SUBSCRIBERS};
 use shop_contract::service::Uses;
-use shop_contract::stream::{CLICKS, ORDERS, PARTITIONS, TOPICS, Topic, USER};
+use shop_contract::stream::{CLICKS, ORDERS, TOPICS, Topic, USER};
 
 pub const NAME: &str = "kafka";
 pub const ENGINE: Engine = Engine {
@@ -45,6 +49,8 @@ const RETENTION_DAYS: u16 = 30;
 const PERCENT_FOR_TOPICS: u64 = 55;
 /// The share of the volume that the topic `shop.orders` may fill.
 pub(crate) const SHARE_OF_ORDERS: f64 = (PERCENT_FOR_TOPICS * ORDERS.percent) as f64 / 10_000.0;
+/// A larger volume takes too long to refill, so a new cluster gets more nodes instead.
+const MOST_PER_NODE: f64 = (2048 * GI) as f64;
 const DAY_MS: u64 = 86_400_000;
 
 pub struct Kafka(pub Settings);
@@ -75,10 +81,16 @@ pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Set
             );
         }
     }
-    Some(ENGINE.validate(context, &spec.members, volume_for(&context.demand, days), problems))
+    let (bytes, orders) = (volume_for(&context.demand, days), context.demand.peak.checkouts);
+    let load = Load {
+        bytes,
+        nodes_per_copy: &|_| (bytes / MOST_PER_NODE).max(orders / partitions::ORDERS_PER_BROKER),
+        pieces: &|nodes| partitions::count(context, &ENGINE.object_name(context.shop), nodes),
+    };
+    Some(ENGINE.validate(context, &spec.members, &load, problems))
 }
 
-/// The bytes of a volume on which the topic `shop.orders` keeps its events for so many days.
+/// The bytes of a volume on which a full copy of the topic `shop.orders` keeps its events for so many days.
 pub(crate) fn volume_for(demand: &Demand, days: u16) -> f64 {
     (demand.streamed_a_day() * f64::from(days) / SHARE_OF_ORDERS).ceil()
 }
@@ -90,15 +102,22 @@ pub(crate) fn retention_days(shop: &ValidatedShop) -> u16 {
 
 /// In which a service finds it.
 pub(super) fn environment(shop: &ValidatedShop) -> Option<Vec<EnvVar>> {
-    shop.datastores.kafka.as_ref()?;
-    Some(vec![
+    let settings = shop.datastores.kafka.as_ref()?;
+    let mut all = vec![
         plain(
             env::KAFKA_ADDRESSES,
             names::address(&shop.namespace, &ENGINE.object_name(&shop.name), KAFKA),
         ),
         plain(env::KAFKA_USER, USER),
         secret(env::KAFKA_PASSWORD, &SecretRef::of(&shop.name, USER_PASSWORD)),
-    ])
+    ];
+    all.extend(more_partitions(settings).map(|count| plain(env::KAFKA_PARTITIONS, count)));
+    Some(all)
+}
+
+/// `None` for the default, which neither the services nor the StatefulSet state.
+fn more_partitions(settings: &Settings) -> Option<String> {
+    (settings.pieces != partitions::LEAST).then(|| settings.pieces.to_string())
 }
 
 impl Component for Kafka {
@@ -127,21 +146,23 @@ impl Component for Kafka {
                 how: Generator::Password { length: 32 },
             });
         }
+        let staying = ENGINE.nodes(shop, &self.0, seen).staying;
         // Volumes may not have grown yet.
         let sizes = ENGINE
-            .members(shop, &self.0)
+            .members(shop, staying)
             .into_iter()
             .filter_map(|pod| Some(Volume::of(seen, &pod)?.size()));
         let room = sizes.min().unwrap_or(self.0.storage.size);
         let config = json!({
             "broker": {"passwordFile": passwords::path(BROKER_PASSWORD), "acceptedFile": passwords::path(&of_brokers)},
             "users": users,
-            "topics": TOPICS.map(|it| topic(shop, it, room)),
+            "topics": Vec::from_iter((0..).zip(TOPICS).map(|(index, it)| topic(shop, index, it, self.0.pieces, staying, room))),
         });
         let volumes = PodVolumes::default()
             .passwords(shop, &[BROKER_PASSWORD, &of_brokers, &of_services])
             .whole_secret("subscribers", &name, SUBSCRIBERS_FOLDER);
-        let mut plan = ENGINE.plan(shop, &self.0, config, volumes, seen);
+        let noted = more_partitions(&self.0).map(|count| (names::SHARDS_ANNOTATION.to_owned(), count));
+        let mut plan = ENGINE.plan(shop, &self.0, config, volumes, noted.into_iter().collect(), seen);
         plan.objects.extend((!keys.is_empty()).then(|| Object {
             component: self.id(),
             wave: Wave::Prerequisites,
@@ -180,9 +201,9 @@ fn subscribers(shop: &ValidatedShop) -> impl Iterator<Item = &Subscriber> {
     shop.spec.kafka.iter().flat_map(|it| &it.subscribers)
 }
 
-fn topic(shop: &ValidatedShop, topic: Topic, volume: Bytes) -> Value {
+fn topic(shop: &ValidatedShop, index: u16, topic: Topic, count: u16, nodes: u16, volume: Bytes) -> Value {
     let days = retention_days(shop);
-    let bytes = volume.0 / 100 * PERCENT_FOR_TOPICS / 100 * topic.percent / PARTITIONS as u64;
+    let bytes = volume.0 / 100 * PERCENT_FOR_TOPICS / 100 * topic.percent / u64::from(pieces_per_node(count, nodes));
     let config = [
         ("retention.ms", u64::from(days) * DAY_MS),
         ("retention.bytes", bytes),
@@ -192,5 +213,9 @@ fn topic(shop: &ValidatedShop, topic: Topic, volume: Bytes) -> Value {
         ("flush.messages", if topic == CLICKS { 10_000 } else { 1 }),
     ];
     let config = Value::from_iter(config.map(|(name, value)| (name, value.to_string())));
-    json!({"name": topic.name, "partitions": PARTITIONS, "config": config})
+    let mut all = json!({"name": topic.name, "partitions": count, "config": config});
+    if nodes > COPIES {
+        all["replicas"] = json!(partitions::replicas(index, count, nodes));
+    }
+    all
 }

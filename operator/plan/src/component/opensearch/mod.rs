@@ -2,7 +2,7 @@
 
 use super::fragment::env::plain;
 use super::fragment::volume::PodVolumes;
-use super::self_managed::{Engine, Settings};
+use super::self_managed::{Engine, Load, Settings};
 use crate::capacity::Demand;
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::Health;
@@ -29,6 +29,12 @@ pub const ENGINE: Engine = Engine {
     while_away: "PostgreSQL answers searches",
 };
 
+/// Assumed: the bytes of index that a node serves well for each byte of its memory.
+pub(crate) const INDEX_PER_MEMORY: f64 = 30.0;
+/// The service `product` gives a new index one shard for so many, up to `MOST_SHARDS`.
+const PRODUCTS_PER_SHARD: f64 = 20e6;
+const MOST_SHARDS: f64 = 1024.0;
+
 pub struct OpenSearch(pub Settings);
 
 pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Settings> {
@@ -41,10 +47,21 @@ pub(crate) fn validate(context: &Context, problems: &mut Problems) -> Option<Set
         );
     }
     let is_own = spec.external.is_none();
-    is_own.then(|| ENGINE.validate(context, &spec.members, volume_for(&context.demand), problems))
+    let demand = &context.demand;
+    let shards = (demand.products / PRODUCTS_PER_SHARD).ceil().clamp(1.0, MOST_SHARDS);
+    let load = Load {
+        bytes: volume_for(demand),
+        // A node without a shard would add nothing.
+        nodes_per_copy: &|memory| {
+            let per_node = memory.0 as f64 * INDEX_PER_MEMORY / (demand.indexed() / shards);
+            shards / per_node.floor().max(1.0)
+        },
+        pieces: &|_| shards as u16,
+    };
+    is_own.then(|| ENGINE.validate(context, &spec.members, &load, problems))
 }
 
-/// The bytes of a volume with room for the index, for a second one during a rebuild, and for the merging of segments.
+/// The bytes of a volume with room for the whole index, for a second one during a rebuild, and for the merging of segments.
 pub(crate) fn volume_for(demand: &Demand) -> f64 {
     3.0 * demand.indexed()
 }
@@ -67,7 +84,7 @@ impl Component for OpenSearch {
     }
 
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
-        Ok(ENGINE.plan(shop, &self.0, json!({}), PodVolumes::default(), seen))
+        Ok(ENGINE.plan(shop, &self.0, json!({}), PodVolumes::default(), [].into(), seen))
     }
 
     fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {

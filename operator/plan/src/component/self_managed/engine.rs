@@ -79,6 +79,7 @@ impl contract::Engine for Engine {
                 names::pod(name, ordinal),
                 Status {
                     serves: true,
+                    vacated: Some(Vec::new()),
                     ..Status::default()
                 },
             )

@@ -3,6 +3,7 @@
 //! passes them.
 
 mod engine;
+mod nodes;
 mod settings;
 #[cfg(test)]
 mod tests;
@@ -15,9 +16,10 @@ use super::fragment::{env, security};
 use super::workload::{Pod, Stateful, stateful_set};
 use super::workload_status::stateless;
 use crate::contract::{Caller, ComponentPlan, Holder, Listener, Rollout};
-pub use crate::datastore::self_managed::{Settings, Status, View};
+pub use crate::datastore::self_managed::{COPIES, Settings, Status, View};
 use crate::health::{Health, State};
 use crate::names;
+use crate::object::Waiting;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 use crate::topology::placement;
@@ -25,8 +27,10 @@ use crate::volume::CLAIM;
 pub use engine::Engine;
 use k8s_openapi::api::core::v1::{Container, PodSpec};
 use serde_json::Value;
+pub(super) use settings::Load;
 use shop_contract::port::SERVICE_ADMIN;
 use shop_contract::probe::{LIVE, READY};
+use std::collections::BTreeMap;
 
 const DATA: &str = "/data";
 
@@ -49,27 +53,32 @@ impl Engine {
         self.object_name(&shop.name) + "-pods"
     }
 
-    pub(super) fn members(&self, shop: &ValidatedShop, settings: &Settings) -> Vec<String> {
-        (0..settings.nodes.into())
+    pub(super) fn members(&self, shop: &ValidatedShop, count: u16) -> Vec<String> {
+        (0..count.into())
             .map(|ordinal| names::pod(&self.object_name(&shop.name), ordinal))
             .collect()
     }
 
-    /// `config` and `volumes` are what only this engine has.
+    /// `config`, `volumes` and the `annotations` of its StatefulSet are what only this engine has.
     pub(super) fn plan(
         &self,
         shop: &ValidatedShop,
         settings: &Settings,
         mut config: Value,
         volumes: PodVolumes,
+        annotations: BTreeMap<String, String>,
         seen: &Observed,
     ) -> ComponentPlan {
         let (owner, name, pods_service) = (self.owner(shop), self.object_name(&shop.name), self.pods_service(shop));
+        let nodes = self.nodes(shop, settings, seen);
         let (members, domain) = (
-            self.members(shop, settings),
+            self.members(shop, nodes.count),
             names::host(&shop.namespace, &pods_service),
         );
         config["members"] = members.iter().map(|pod| format!("{pod}.{domain}")).collect();
+        if nodes.staying < nodes.count {
+            config["staying"] = nodes.staying.into();
+        }
         let of_service = |all: &[(&str, u16)]| all.iter().map(|(name, number)| port(name, *number)).collect();
         let mut objects = vec![
             owner.account(&name),
@@ -93,14 +102,14 @@ impl Engine {
         let blocker = told
             .map(|why| format!("{name}: {why}"))
             .or(silent.map(|pod| format!("pod {pod} does not answer")));
-        let has_spare = settings.nodes > 1;
+        let has_spare = nodes.count > 1;
         objects.extend(has_spare.then(|| owner.budget_of(&name, (told.is_none() || !self.keeps_data).into())));
         let wanted = Stateful {
             name: &name,
             pods_service,
-            replicas: settings.nodes.into(),
+            replicas: nodes.count.into(),
             storage: &settings.storage,
-            annotations: [].into(),
+            annotations,
         };
         objects.push(stateful_set(&owner, &wanted, self.pod(&owner, settings, volumes), seen));
         let rollout = Rollout {
@@ -119,6 +128,11 @@ impl Engine {
         ComponentPlan {
             objects,
             rollouts: vec![rollout],
+            tasks: nodes.tasks,
+            waiting: Vec::from_iter(nodes.waiting.map(|reason| Waiting {
+                component: self.name.into(),
+                reason,
+            })),
             ..ComponentPlan::default()
         }
     }
@@ -192,7 +206,13 @@ impl Engine {
 
     pub(super) fn health(&self, shop: &ValidatedShop, settings: &Settings, seen: &Observed) -> Health {
         let name = self.object_name(&shop.name);
-        let pods = stateless(seen, self.name, self.name, &name, settings.nodes.into());
+        let pods = stateless(
+            seen,
+            self.name,
+            self.name,
+            &name,
+            self.nodes(shop, settings, seen).count.into(),
+        );
         let view = self.view(shop, seen);
         let told = Vec::from_iter(view.known().into_iter().flat_map(|view| view.iter()));
         let serves = pods.serves() && told.iter().any(|(_, it)| it.serves);

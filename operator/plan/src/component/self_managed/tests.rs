@@ -1,3 +1,5 @@
+mod sizes;
+
 use super::*;
 use crate::component::{self, kafka};
 use crate::datastore;
@@ -110,6 +112,9 @@ fn what_could_not_run_is_refused() {
     for (spec, field) in [
         ("opensearch: {}", "spec.opensearch"),
         ("kafka: {nodes: 1}", "spec.kafka.nodes"),
+        ("kafka: {nodes: 0}", "spec.kafka.nodes"),
+        ("kafka: {nodes: 2}", "spec.kafka.nodes"),
+        ("{kafka: {}, opensearch: {nodes: 49}}", "spec.opensearch.nodes"),
         (
             "kafka: {resources: {limits: {memory: 256Mi}}}",
             "spec.kafka.resources.limits.memory",

@@ -184,18 +184,21 @@ fn guidelines_are_advice_and_no_need() {
             "for an estimated 4 days instead of 30 days; raise spec.kafka.storage.size to 15Gi",
         ),
         (
-            "{audience: {dailyActiveUsers: 10M, ordersPerDay: 5M}, kafka: {retentionDays: 3650}, opensearch: {}}",
-            "three nodes are not enough, because each holds a full copy: lower spec.kafka.retentionDays",
+            "{audience: {dailyActiveUsers: 10M, ordersPerDay: 5M}, kafka: {retentionDays: 3650, nodes: 3}, opensearch: {}}",
+            "no volume is large enough: lower spec.kafka.retentionDays, or raise spec.kafka.nodes",
         ),
         (
             "{audience: {products: 1M}, kafka: {}, opensearch: {storage: {size: 2Gi}}}",
             "takes an estimated 1.9 GiB; raise spec.opensearch.storage.size to 6Gi",
         ),
         (
-            "{audience: {products: 1200M}, kafka: {}, opensearch: {}}",
-            "three nodes are not enough, because each holds a full copy: use spec.opensearch.external",
+            "{audience: {products: 1200M}, kafka: {}, opensearch: {nodes: 3}}",
+            "3 nodes are not enough: raise spec.opensearch.nodes",
         ),
-        (DESIGN, "raise the memory in spec.opensearch.resources to 32Gi"),
+        (
+            "{audience: {dailyActiveUsers: 10M, products: 500M}, kafka: {}, opensearch: {nodes: 3}}",
+            "raise the memory in spec.opensearch.resources to 32Gi",
+        ),
         (
             DESIGN,
             "catalog holds 7.1 TiB after 2 years, so a new standby takes an estimated 21 h and a restore 10 h",

@@ -9,12 +9,34 @@ use std::collections::BTreeMap;
 pub struct Settings {
     pub image: String,
     pub nodes: u16,
+    /// Among how many pieces the nodes divide the data: the partitions of a topic, or the shards of the index.
+    #[serde(skip)]
+    pub pieces: u16,
     pub storage: Storage,
     pub resources: ResourceRequirements,
     /// The memory limit of a node.
     #[serde(skip)]
     pub memory: Bytes,
     pub heap_mib: u64,
+}
+
+/// The most copies of a partition or a shard. So many of the first members also have the votes.
+pub const COPIES: u16 = 3;
+
+/// How many copies of pieces the fullest of so many nodes holds.
+pub fn pieces_per_node(pieces: u16, nodes: u16) -> u16 {
+    (pieces * COPIES.min(nodes)).div_ceil(nodes)
+}
+
+impl Settings {
+    /// The share of one copy of the data that the fullest node holds.
+    pub fn share(&self) -> f64 {
+        share(self.pieces, self.nodes)
+    }
+}
+
+pub fn share(pieces: u16, nodes: u16) -> f64 {
+    f64::from(pieces_per_node(pieces, nodes)) / f64::from(pieces)
 }
 
 /// By pod, of those that answer.
@@ -27,4 +49,19 @@ pub struct Status {
     pub serves: bool,
     pub problem: Option<String>,
     pub restart_blocker: Option<String>,
+    /// The ordinals of the members that were asked to leave and hold no data. `None` from an image that cannot run more
+    /// than three members.
+    pub vacated: Option<Vec<u16>>,
+}
+
+impl Status {
+    /// Why some data are not known to have all their copies.
+    pub fn weakness(&self) -> Option<String> {
+        let outage = || {
+            self.problem
+                .clone()
+                .unwrap_or_else(|| "the cluster does not serve".into())
+        };
+        self.restart_blocker.clone().or_else(|| (!self.serves).then(outage))
+    }
 }
