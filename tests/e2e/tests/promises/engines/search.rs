@@ -237,7 +237,8 @@ pub async fn finds(shop: &Shop) {
     );
     assert_eq!(ids(&visitor.page(&word, "&attributes=colour:red").await), [older]);
     let suggested: Suggestions = merchant
-        .0
+        .client()
+        .await
         .get(format!("{PRODUCTS}/suggestions?q={}", &word[..8]))
         .await
         .unwrap();
