@@ -1267,14 +1267,15 @@ spec:
                     type: string
                   nodes:
                     description: |-
-                      The number of nodes: 1 or 3. The default is chosen at creation: 3 for the size `medium` and above, and 1
-                      otherwise. Increasing it does not restart any pods. It cannot be decreased.
+                      The number of nodes: 1, or from 3 to 48. The default is chosen at creation from `spec.audience`: at least 3 for
+                      the size `medium` and above, and 1 otherwise. Changing it does not restart any pods. It cannot be decreased
+                      to 1.
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
                     x-kubernetes-validations:
-                    - message: must be one of 1, 3
-                      rule: self in [1, 3]
+                    - message: must be 1, or between 3 and 48
+                      rule: self == 1 || (self >= 3 && self <= 48)
                   pods:
                     description: |-
                       Scheduling constraints, labels and annotations for the pods of this component, merged with `spec.pods`. Changing
@@ -1494,8 +1495,8 @@ spec:
                   storage:
                     default: {}
                     description: |-
-                      The persistent volume of each node. Every node holds a full copy of the data. The volume is retained when the
-                      shop is deleted.
+                      The persistent volume of each node. Up to three nodes each hold a full copy of the data, and more nodes share
+                      three copies. The volume is retained when the shop is deleted.
                     properties:
                       className:
                         description: >-
@@ -2405,13 +2406,13 @@ spec:
                     minLength: 1
                     type: string
                   nodes:
-                    description: "The number of nodes: 1 or 3."
+                    description: "The number of nodes: 1, or from 3 to 48."
                     maximum: 65535.0
                     minimum: 0.0
                     type: integer
                     x-kubernetes-validations:
-                    - message: must be one of 1, 3
-                      rule: self in [1, 3]
+                    - message: must be 1, or between 3 and 48
+                      rule: self == 1 || (self >= 3 && self <= 48)
                   pods:
                     description: >-
                       Scheduling constraints, labels and annotations for the pods of this component,
