@@ -150,7 +150,7 @@ record Reconciler(Admin admin, Config config, Cluster cluster) {
             var wanted = settings(topic, !present.get(MIN_IN_SYNC).value().equals("1")
                 || cluster.topics().get(topic.name()).partitions().stream().allMatch(partition -> partition.isr().size() > 1));
             // The room that further members add is there only when the partitions have moved to them.
-            if (topic.replicas() != null && !misplaced(topic.name()).isEmpty()) {
+            if (topic.replicas() != null && !isSettled(topic.name())) {
                 long limit = Long.parseLong(present.get(RETENTION_BYTES).value());
                 wanted.computeIfPresent(RETENTION_BYTES, (key, bytes) -> limit > 0 && limit < Long.parseLong(bytes) ? String.valueOf(limit) : bytes);
             }
@@ -206,6 +206,12 @@ record Reconciler(Admin admin, Config config, Cluster cluster) {
             admin.alterPartitionReassignments(moves).all().get();
             Member.LOG.info("reassigning {} partitions", moves.size());
         }
+    }
+
+    /** While a partition moves, it lists both its old and its new replicas. */
+    private boolean isSettled(String topic) {
+        return cluster.topics().get(topic).partitions().stream()
+            .allMatch(partition -> Set.copyOf(Cluster.ids(partition.replicas())).equals(Set.copyOf(placement(topic, partition.partition()))));
     }
 
     private List<Integer> misplaced(String topic) {

@@ -3,16 +3,17 @@
 //!
 //! The claim is only given up while the others serve and have the data. See docs/decisions/scheduling.md.
 
-use crate::component;
 use crate::component::workload_status::existing_replicas;
+use crate::component::{self, kafka};
 use crate::contract::Rollout;
 use crate::health::Health;
 use crate::object::ComponentId;
 use crate::observed::Observed;
-use crate::pod;
 use crate::task::Task;
 use crate::volume::Volume;
+use crate::{names, pod};
 use k8s_openapi::api::core::v1::Pod;
+use kube::ResourceExt;
 
 pub fn replace(id: &ComponentId, rollouts: &[Rollout], health: &Health, seen: &Observed) -> Vec<Task> {
     // A cache may need the lost members to serve again.
@@ -42,7 +43,10 @@ pub(super) fn others_have_the_data(stateful_set: &str, seen: &Observed) -> bool 
     let lost = pods.iter().filter_map(|pod| task(pod, seen)).count();
     let ready = pods.iter().filter(|pod| pod::is_ready(pod));
     let well = ready.filter_map(|pod| lasting_volume(pod, seen)).count();
-    lost <= well && u32::try_from(lost + well).ok() == existing_replicas(seen, stateful_set)
+    // A broker has only some of the partitions, so two of them can have the only current copies of one.
+    let is_broker = |pod: &&Pod| pod.labels().get(names::COMPONENT).is_some_and(|it| it == kafka::NAME);
+    let spare = if pods.iter().any(is_broker) { well.min(1) } else { well };
+    lost <= spare && u32::try_from(lost + well).ok() == existing_replicas(seen, stateful_set)
 }
 
 fn lasting_volume<'a>(pod: &Pod, seen: &'a Observed) -> Option<Volume<'a>> {

@@ -53,7 +53,9 @@ impl Engine {
             );
         }
         // The engines do not know the zones, so only three nodes are sure to have a copy in each.
-        let stays_least = least_nodes == 1 || context.spec.overcommit || context.spec.spans_zones();
+        // An image that the user names may be of a release in which every node votes.
+        let stays_least =
+            least_nodes == 1 || context.spec.overcommit || context.spec.spans_zones() || spec.image.is_some();
         let per_copy = (load.nodes_per_copy)(limit).ceil() as u16;
         let for_audience = per_copy.saturating_mul(COPIES).clamp(COPIES, Members::MOST_NODES);
         let sized_nodes = if stays_least { least_nodes } else { for_audience };

@@ -50,7 +50,12 @@ fn claim(engine: &str, ordinal: u16, annotations: &Value) -> k8s_openapi::api::c
     let name = format!("data-demo-{engine}-{ordinal}");
     let labels = json!({names::INSTANCE: "demo", names::COMPONENT: engine});
     let metadata = json!({"name": name, "uid": name, "labels": labels, "annotations": annotations});
-    serde_json::from_value(json!({"metadata": metadata, "status": {"phase": "Bound"}})).unwrap()
+    let size = json!({"storage": "2Gi"});
+    let (spec, status) = (
+        json!({"resources": {"requests": size}}),
+        json!({"phase": "Bound", "capacity": size}),
+    );
+    serde_json::from_value(json!({"metadata": metadata, "spec": spec, "status": status})).unwrap()
 }
 
 /// Kafka's nodes and partitions, and the nodes of OpenSearch.
@@ -71,6 +76,7 @@ fn a_new_shop_gets_nodes_and_partitions_for_its_audience() {
             [3, 12, 15],
         ),
         (HUGE, "", [6, 24, 9]),
+        (HUGE, "image: 'engine:0.1.0'", [3, 24, 3]),
         (&format!("{HUGE}, failureDomain: Zone"), "", [3, 24, 3]),
     ] {
         assert_eq!(sizes(&shop_of(&both(audience, section))), expected, "{audience}");
@@ -194,4 +200,25 @@ fn the_volume_of_a_removed_broker_is_deleted_only_with_proof() {
     assert!(is_deleted(record.as_str(), None));
     assert!(!is_deleted(None, None));
     assert!(!is_deleted(record.as_str(), Some("replicas are not in sync")));
+}
+
+#[test]
+fn only_one_broker_at_a_time_gives_up_a_lost_volume() {
+    let spec = both("audience: {}", "nodes: 6");
+    let replaced = |lost: u16| {
+        let mut seen = world(&spec);
+        let mut pods = Vec::from_iter((0..6).map(|it| pod("demo", "kafka", "kafka", &format!("demo-kafka-{it}"))));
+        for ordinal in 6 - lost..6 {
+            let pending =
+                json!({"conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}]});
+            pods[usize::from(ordinal)].status = serde_json::from_value(pending).unwrap();
+            let uid = format!("data-demo-kafka-{ordinal}");
+            seen.claims_without_node.insert(uid, "gone".into());
+        }
+        seen.pods = Seen::Known(pods);
+        seen.claims = Seen::Known((0..6).map(|it| claim("kafka", it, &json!({}))).collect());
+        let tasks = plan(&shop_in(&spec, &seen), &seen).unwrap().tasks;
+        tasks.iter().any(|it| matches!(it, Task::ReplaceVolume { .. }))
+    };
+    assert_eq!([1, 2, 3].map(replaced), [true, false, false]);
 }
