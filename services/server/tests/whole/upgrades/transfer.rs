@@ -78,10 +78,12 @@ async fn customers_are_charged_once_while_the_worker_that_began_the_transfer_is_
     };
     let transfer = async {
         ten_more_orders().await?;
-        let mut environment = shop.environment.clone();
+        // Only the job's owner begins the transfer, so this worker is told that it is the only one.
+        let (mut environment, wake) = (shop.environment.clone(), free_wake_address()?.to_string());
         environment.extend([
             (PAYMENT_TRANSFER, TRANSFER_START.to_owned()),
-            (env::LISTEN_WAKE, free_wake_address()?.to_string()),
+            (env::WORKERS, wake.clone()),
+            (env::LISTEN_WAKE, wake),
         ]);
         let worker = Process::spawn(SERVER, &["work", "payment"], environment, output).await?;
         wait_for(&central, HAS_BEGUN).await?;
