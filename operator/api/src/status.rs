@@ -78,6 +78,9 @@ pub struct ShopDeploymentStatus {
     /// The transfer of payments into the shards. It is absent unless `spec.postgres.paymentsDatabase` is `orders`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payment_transfer: Option<crate::transfer::TransferStatus>,
+    /// The transfer of the stock into its own database. It is absent unless `spec.postgres.inventory` is set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stock_transfer: Option<crate::transfer::TransferStatus>,
     /// The long-running operations that are in progress, are waiting or were refused.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub operations: Vec<crate::operation::OperationStatus>,

@@ -1,19 +1,19 @@
-//! The status of the transfer of payments into the shards. See docs/payments-in-shards.md.
+//! The status of a transfer of data into other databases. See docs/payments-in-shards.md and docs/stock-database.md.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The state of the transfer of payments into the shards of `orders`.
+/// The state of an online transfer of payments or stock into shards.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct TransferStatus {
-    /// The phase of the transfer. In `Waiting`, no data has changed and the edit can be reverted. In `Preparing`, the
-    /// shards get their tables. From `Copying` on, payments are written only to the shards. `Verifying` checks that none
-    /// is missing there, and `Completed` means that the shards have all payments.
+    /// The phase of the transfer. In `Waiting`, no data has changed. In `Preparing`, the shards get their tables. From
+    /// `Copying` on, the data is written only to the shards. `Verifying` checks that nothing is missing there, and
+    /// `Completed` means that the shards have all of it.
     pub phase: TransferPhase,
     /// A human-readable description of the progress, or of what the transfer waits for.
     pub message: String,
-    /// True until the transfer of an existing shop has completed. The database `payments` keeps its derived resources
+    /// True until the transfer of an existing shop has completed. The former database keeps its derived resources
     /// meanwhile.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub source_in_use: bool,

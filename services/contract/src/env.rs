@@ -45,6 +45,12 @@ pub const PAYMENTS_USER: &str = "SHOP_PAYMENTS_USER";
 pub const PAYMENTS_PASSWORD: &str = "SHOP_PAYMENTS_PASSWORD";
 /// Set if payments are to be stored in the shards of `orders`: [`TRANSFER_PREPARE`] or [`TRANSFER_START`].
 pub const PAYMENT_TRANSFER: &str = "SHOP_PAYMENT_TRANSFER";
+/// The `inventory` database: its shard map as JSON, and the role and password of every shard.
+pub const INVENTORY_SHARDS: &str = "SHOP_INVENTORY_SHARDS";
+pub const INVENTORY_USER: &str = "SHOP_INVENTORY_USER";
+pub const INVENTORY_PASSWORD: &str = "SHOP_INVENTORY_PASSWORD";
+/// With that database: [`TRANSFER_PREPARE`], which is the default, or [`TRANSFER_START`].
+pub const STOCK_TRANSFER: &str = "SHOP_STOCK_TRANSFER";
 /// Redis: `host:port`, comma-separated seeds; `cluster` or `single`.
 pub const REDIS_ADDRESSES: &str = "SHOP_REDIS_ADDRESSES";
 pub const REDIS_MODE: &str = "SHOP_REDIS_MODE";
@@ -156,7 +162,7 @@ pub fn external(datastore: &str) -> String {
 /// See [`external`].
 pub const PLAINTEXT: &str = "plaintext";
 
-/// The process can reach the shards, and uses them for payments as soon as another process has started the transfer.
+/// The process can reach the shards, and uses them as soon as another process has started the transfer.
 pub const TRANSFER_PREPARE: &str = "prepare";
-/// Every process that uses payments has been prepared, so a worker may start the transfer.
+/// Every process that uses the data has been prepared, so a worker may start the transfer.
 pub const TRANSFER_START: &str = "start";

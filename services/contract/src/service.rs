@@ -19,6 +19,10 @@ pub enum Uses {
     Payments,
     /// The service follows the payments into the shards of `orders`.
     PaymentTransfer,
+    /// The database `inventory`.
+    Stock,
+    /// The service follows the stock into that database.
+    StockTransfer,
     Redis,
     RabbitMq,
     TokenSeed,
@@ -160,19 +164,60 @@ const RECONCILIATION_OF_SHARDS: BuiltIn = BuiltIn {
     ..RECONCILIATION
 };
 
-/// The services of [`ALL`] as a shop runs them. Only a shop that stores payments in its shards admits `payment` there.
-pub fn all(has_payments_in_shards: bool) -> &'static [BuiltIn] {
-    match has_payments_in_shards {
-        false => ALL,
-        true => &[
-            USER,
-            PRODUCT,
-            ORDER,
-            INVENTORY,
-            PAYMENT_IN_SHARDS,
-            RECOMMENDATION,
-            RECONCILIATION_OF_SHARDS,
-        ],
+const INVENTORY_WITH_DATABASE: BuiltIn = BuiltIn {
+    uses: &[
+        Uses::Catalog,
+        Uses::Stock,
+        Uses::StockTransfer,
+        Uses::RabbitMq,
+        Uses::Stream,
+        Uses::TokenPublicKey,
+    ],
+    ..INVENTORY
+};
+const RECONCILIATION_OF_STOCK: BuiltIn = BuiltIn {
+    uses: &[
+        Uses::Orders,
+        Uses::Catalog,
+        Uses::Payments,
+        Uses::Stock,
+        Uses::StockTransfer,
+        Uses::TokenPublicKey,
+        Uses::Repairs,
+    ],
+    ..RECONCILIATION
+};
+const RECONCILIATION_OF_BOTH: BuiltIn = BuiltIn {
+    uses: &[
+        Uses::Orders,
+        Uses::Catalog,
+        Uses::Payments,
+        Uses::PaymentTransfer,
+        Uses::Stock,
+        Uses::StockTransfer,
+        Uses::TokenPublicKey,
+        Uses::Repairs,
+    ],
+    ..RECONCILIATION
+};
+
+/// Where a shop stores the data that has a choice of databases.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Placement {
+    pub has_payments_in_shards: bool,
+    pub has_stock_database: bool,
+}
+
+/// The services of [`ALL`] as a shop runs them. A service is admitted only to the databases that the shop has chosen for it.
+pub fn all(placement: Placement) -> &'static [BuiltIn] {
+    const fn with(inventory: BuiltIn, payment: BuiltIn, reconciliation: BuiltIn) -> [BuiltIn; 7] {
+        [USER, PRODUCT, ORDER, inventory, payment, RECOMMENDATION, reconciliation]
+    }
+    match (placement.has_payments_in_shards, placement.has_stock_database) {
+        (false, false) => ALL,
+        (true, false) => &const { with(INVENTORY, PAYMENT_IN_SHARDS, RECONCILIATION_OF_SHARDS) },
+        (false, true) => &const { with(INVENTORY_WITH_DATABASE, PAYMENT, RECONCILIATION_OF_STOCK) },
+        (true, true) => &const { with(INVENTORY_WITH_DATABASE, PAYMENT_IN_SHARDS, RECONCILIATION_OF_BOTH) },
     }
 }
 
@@ -195,15 +240,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn payments_in_shards_take_nothing_away_from_a_service() {
-        assert_eq!(all(true).len(), ALL.len());
-        for (usual, with_shards) in ALL.iter().zip(all(true)) {
-            assert_eq!(usual.name, with_shards.name);
-            assert!(usual.uses.iter().all(|used| with_shards.uses.contains(used)));
-            assert_eq!(
-                usual.uses.contains(&Uses::Payments),
-                with_shards.uses.contains(&Uses::PaymentTransfer)
-            );
+    fn a_placement_adds_its_databases_and_takes_nothing_away() {
+        for (has_payments_in_shards, has_stock_database) in [(true, false), (false, true), (true, true)] {
+            let placement = Placement {
+                has_payments_in_shards,
+                has_stock_database,
+            };
+            assert_eq!(all(placement).len(), ALL.len());
+            for (usual, placed) in ALL.iter().zip(all(placement)) {
+                assert_eq!(usual.name, placed.name);
+                assert!(usual.uses.iter().all(|used| placed.uses.contains(used)));
+                let pays = has_payments_in_shards && usual.uses.contains(&Uses::Payments);
+                assert_eq!(placed.uses.contains(&Uses::PaymentTransfer), pays);
+                let stocks = has_stock_database && [INVENTORY.name, RECONCILIATION.name].contains(&usual.name);
+                assert_eq!(placed.uses.contains(&Uses::Stock), stocks);
+                assert_eq!(placed.uses.contains(&Uses::StockTransfer), stocks);
+            }
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::quantity::Quantity;
 use crate::rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use shop_contract::service::Placement;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -26,7 +27,7 @@ pub struct Postgres {
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// Configures the `catalog` database, which stores products and stock and has a read-heavy workload.
+    /// Configures the `catalog` database, which stores products and, by default, the stock. Its workload is read-heavy.
     pub catalog: Database,
     /// Configures the `orders` database, which stores customers and their orders and is sharded by customer ID.
     pub orders: ShardedDatabase,
@@ -37,6 +38,11 @@ pub struct Postgres {
     /// available. That change cannot be reverted after the transfer has begun.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payments_database: Option<PaymentsDatabase>,
+    /// Gives the stock its own database, `inventory`, which is sharded by product. Checkouts then write nothing to
+    /// `catalog`. Adding the section transfers the existing stock while the shop stays available. It cannot be removed
+    /// after the database has been created.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inventory: Option<StockDatabase>,
     /// Configures moves. A move is an online migration of a database to new servers. It starts when the database's
     /// `shards`, `version`, `revision` or `storage.className` changes, or when its `storage.size` is reduced. Reverting
     /// that change, or removing the changed field, undoes a move that has not completed. Changing these settings does
@@ -59,6 +65,13 @@ pub enum PaymentsDatabase {
 impl Postgres {
     pub fn has_payments_in_shards(&self) -> bool {
         self.payments_database == Some(PaymentsDatabase::Orders)
+    }
+
+    pub fn placement(&self) -> Placement {
+        Placement {
+            has_payments_in_shards: self.has_payments_in_shards(),
+            has_stock_database: self.inventory.is_some(),
+        }
     }
 }
 
@@ -151,6 +164,20 @@ pub struct ShardedDatabase {
     /// or decrease the number by a factor of at most 4.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 256)]))]
+    pub shards: Option<u16>,
+    #[serde(flatten)]
+    pub database: Database,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+#[schemars(extend("x-kubernetes-validations" = [rule::synchronous_needs_a_standby()]))]
+pub struct StockDatabase {
+    /// The number of shards, each with its own primary, from 1 to 32. The default is derived from `spec.audience` when
+    /// the database is created. Changing it starts online resharding (see `spec.postgres.moves`). One change can
+    /// increase or decrease the number by a factor of at most 4.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("x-kubernetes-validations" = [rule::between(1, 32)]))]
     pub shards: Option<u16>,
     #[serde(flatten)]
     pub database: Database,

@@ -103,7 +103,7 @@ fn peers(shop: &ValidatedShop, own: &str, caller: &Caller) -> Vec<Value> {
 /// process runs beside the separate ones.
 fn programs(shop: &ValidatedShop, is_wanted: impl Fn(&BuiltIn) -> bool) -> Vec<String> {
     let mut programs = vec![ALL_IN_ONE.to_owned()];
-    let all = shop_contract::service::all(shop.spec.postgres.has_payments_in_shards());
+    let all = shop_contract::service::all(shop.spec.postgres.placement());
     for BuiltIn { name, workers, .. } in all.iter().filter(|service| is_wanted(service)) {
         programs.push((*name).to_owned());
         programs.extend(workers.iter().map(|worker| format!("{name}-{worker}")));

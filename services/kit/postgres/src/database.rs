@@ -3,9 +3,12 @@
 
 use crate::migrate::UNREACHABLE;
 use crate::routes::Routes;
-use crate::{DatabaseSettings, OrdersSettings, Pool, Shard, ShardedPool, ShardsError, StoreError};
+use crate::{
+    Credentials, DatabaseSettings, OrdersSettings, Pool, Shard, ShardedPool, ShardsError, StockSettings, StoreError,
+};
 use crate::{migrate, migrate_shards};
 use shop_contract::bucket::Bucket;
+use shop_contract::database::{INVENTORY, ORDERS};
 use shop_contract::shard_map::ShardMap;
 use sqlx::migrate::Migrator;
 use tokio::time::Instant;
@@ -51,7 +54,7 @@ impl OrdersSettings {
         let pool = |shard: shop_contract::shard_map::Shard| Shard {
             index: shard.index,
             pool: Pool::lazy(
-                &shard_tier(shard.index),
+                &shard_tier(&self.credentials, shard.index),
                 &shard.primary,
                 &self.credentials,
                 self.timeouts,
@@ -61,12 +64,35 @@ impl OrdersSettings {
     }
 }
 
-/// What a shard of `orders` is called in errors and logs.
-pub(crate) fn shard_tier(index: u16) -> String {
-    format!("postgres/orders/{index}")
+impl StockSettings {
+    /// Must be called inside a runtime.
+    pub fn open(&self) -> ShardedPool {
+        ShardedPool::of_map(self.map.clone(), &self.credentials, self.timeouts)
+    }
+
+    /// Like [`OrdersSettings::migrate`].
+    pub async fn migrate(
+        &self,
+        migrator: fn() -> Migrator,
+        table: &'static str,
+        deadline: Instant,
+    ) -> Result<(), ShardsError> {
+        migrate_shards(self, migrator, table, UNREACHABLE, deadline).await
+    }
+}
+
+/// What a shard is called in errors and logs.
+pub(crate) fn shard_tier(credentials: &Credentials, index: u16) -> String {
+    let database = if credentials.database == INVENTORY {
+        INVENTORY
+    } else {
+        ORDERS
+    };
+    format!("postgres/{database}/{index}")
 }
 
 /// The reverse.
 pub(crate) fn shard_of_tier(tier: &str) -> Option<u16> {
-    tier.strip_prefix("postgres/orders/")?.parse().ok()
+    let index = tier.strip_prefix("postgres/orders/");
+    index.or_else(|| tier.strip_prefix("postgres/inventory/"))?.parse().ok()
 }

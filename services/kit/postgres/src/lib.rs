@@ -33,7 +33,7 @@ pub use pool::Pool;
 pub use purge::purge;
 pub use query::{parsed, parsed_optional};
 pub use reads::Reads;
-pub use settings::{Credentials, DatabaseSettings, OrdersSettings, Timeouts};
+pub use settings::{Credentials, DatabaseSettings, OrdersSettings, ShardSettings, StockSettings, Timeouts};
 pub use sharded::{Shard, ShardedPool};
 pub use span::traceparent;
 pub use time::Time;

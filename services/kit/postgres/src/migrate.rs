@@ -4,7 +4,7 @@
 
 use crate::database::shard_tier;
 use crate::migration_session::{Attempt, attempt};
-use crate::{Credentials, OrdersSettings, ShardedPool, ShardsError, StoreError, Timeouts};
+use crate::{Credentials, ShardSettings, ShardsError, StoreError, Timeouts};
 use shop_contract::gate::Note;
 use shop_contract::shard_map::{Address, Shard};
 use sqlx::migrate::Migrator;
@@ -83,11 +83,11 @@ fn successors(note: Note) -> Vec<Address> {
     shards.filter(overlaps).map(|shard| shard.primary).collect()
 }
 
-/// Migrates every shard of `orders`, all of them at the same time. Once one is done, this waits for the others for as
+/// Migrates every shard, all of them at the same time. Once one is done, this waits for the others for as
 /// long as `unreachable` and then succeeds without them: a shard that is lost must keep no pod from serving the
 /// customers of another. [`migrate_remaining`] sees to those left out.
 pub async fn migrate_shards(
-    settings: &OrdersSettings,
+    settings: &impl ShardSettings,
     migrator: fn() -> Migrator,
     table: &'static str,
     unreachable: Duration,
@@ -113,7 +113,7 @@ pub async fn migrate_shards(
 
 /// In a worker: migrates what [`migrate_shards`] left out, as soon as it answers. Ends when nothing is left.
 pub async fn migrate_remaining(
-    settings: OrdersSettings,
+    settings: impl ShardSettings,
     migrator: fn() -> Migrator,
     table: &'static str,
     stop: CancellationToken,
@@ -146,17 +146,17 @@ struct Outcome {
 }
 
 async fn migrate_all(
-    settings: &OrdersSettings,
+    settings: &impl ShardSettings,
     migrator: fn() -> Migrator,
     table: &'static str,
     deadline: Instant,
 ) -> Result<Outcome, ShardsError> {
-    let map = ShardedPool::read_map(&settings.shard_map)?;
+    let map = settings.map()?;
     let mut running = tokio::task::JoinSet::new();
     for shard in map.shards {
-        let (credentials, timeouts) = (settings.credentials.clone(), settings.timeouts);
+        let (credentials, timeouts) = (settings.credentials().clone(), settings.timeouts());
         running.spawn(async move {
-            let (tier, at) = (shard_tier(shard.index), &shard.primary);
+            let (tier, at) = (shard_tier(&credentials, shard.index), &shard.primary);
             migrate(&tier, at, &credentials, timeouts, migrator(), table, deadline).await
         });
     }

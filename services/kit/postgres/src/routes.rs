@@ -79,7 +79,10 @@ impl Routes {
             tracing::info!(database, generation = map.generation, shards, "shard map taken");
         }
         let pools = map.shards.iter().map(|shard| {
-            let tier = self.tier.clone().unwrap_or_else(|| shard_tier(shard.index));
+            let tier = self
+                .tier
+                .clone()
+                .unwrap_or_else(|| shard_tier(&self.credentials, shard.index));
             let mut known = table.pools.values();
             let pool = match known.find(|(at, pool)| *at == shard.pooler && **pool.tier() == tier) {
                 Some((_, pool)) => pool.clone(),

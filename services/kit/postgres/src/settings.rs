@@ -1,11 +1,15 @@
 //! Where the databases are and how long to wait for them, read from the environment the operator sets.
 
-use shop_contract::shard_map::{Address, FILE, MOUNT_PATH};
+use crate::{ShardedPool, ShardsError};
+use shop_contract::shard_map::{Address, FILE, MOUNT_PATH, ShardMap};
 use shop_contract::{database, env};
 use shop_kit_config::{Env, Secret};
 use shop_kit_tls::Tls;
 use std::path::PathBuf;
 use std::time::Duration;
+
+/// The name of the database `inventory` on a server that the operator does not run.
+const INVENTORY_DATABASE: &str = "SHOP_INVENTORY_DATABASE";
 
 /// A role of a database.
 #[derive(Clone, Debug)]
@@ -45,6 +49,49 @@ pub struct OrdersSettings {
     pub credentials: Credentials,
     pub shard_map: PathBuf,
     pub timeouts: Timeouts,
+}
+
+/// The database `inventory`. Its map comes with the environment, and a move replaces it through the closed servers' notes.
+#[derive(Clone, Debug)]
+pub struct StockSettings {
+    pub credentials: Credentials,
+    pub map: ShardMap,
+    pub timeouts: Timeouts,
+}
+
+/// What migrations need to know of a database with shards.
+pub trait ShardSettings: Send + Sync {
+    fn map(&self) -> Result<ShardMap, ShardsError>;
+    fn credentials(&self) -> &Credentials;
+    fn timeouts(&self) -> Timeouts;
+}
+
+impl ShardSettings for OrdersSettings {
+    fn map(&self) -> Result<ShardMap, ShardsError> {
+        ShardedPool::read_map(&self.shard_map)
+    }
+
+    fn credentials(&self) -> &Credentials {
+        &self.credentials
+    }
+
+    fn timeouts(&self) -> Timeouts {
+        self.timeouts
+    }
+}
+
+impl ShardSettings for StockSettings {
+    fn map(&self) -> Result<ShardMap, ShardsError> {
+        Ok(self.map.clone())
+    }
+
+    fn credentials(&self) -> &Credentials {
+        &self.credentials
+    }
+
+    fn timeouts(&self) -> Timeouts {
+        self.timeouts
+    }
 }
 
 impl Default for Timeouts {
@@ -127,11 +174,29 @@ impl OrdersSettings {
     }
 }
 
+impl StockSettings {
+    /// `None` is a problem, and `Some(None)` is a shop that keeps its stock in the catalogue.
+    pub fn read(env: &Env) -> Option<Option<Self>> {
+        let Some(map) = env.optional(env::INVENTORY_SHARDS) else {
+            return Some(None);
+        };
+        let map = ShardMap::parse(&map).inspect_err(|error| env.problem(env::INVENTORY_SHARDS, error.to_string()));
+        let credentials = credentials(env, (database::INVENTORY, env::INVENTORY_USER, env::INVENTORY_PASSWORD));
+        let timeouts = Timeouts::read(env);
+        Some(Some(Self {
+            credentials: credentials?,
+            map: map.ok()?,
+            timeouts: timeouts?,
+        }))
+    }
+}
+
 fn credentials(env: &Env, (database, user, password): (&str, &str, &str)) -> Option<Credentials> {
     let (user, password) = (env.text(user), env.secret(password));
     let name = match database {
         database::CATALOG => env::CATALOG_DATABASE,
         database::ORDERS => env::ORDERS_DATABASE,
+        database::INVENTORY => INVENTORY_DATABASE,
         _ => env::PAYMENTS_DATABASE,
     };
     let external = env.optional(&env::external(database));

@@ -1,9 +1,9 @@
-//! The shards of `orders`. In: the shard map's file, read again whenever it changes. Out: the shard of a customer.
+//! The shards of `orders` or `inventory`. In: the shard map's file, read again whenever it changes. Out: the shard of a customer.
 //! Never goes back to a lower generation; a map that cannot be read leaves the last good one in force.
 
 use crate::map_file::{MapFile, POLL};
 use crate::routes::{Purpose, Routes};
-use crate::{OrdersSettings, Pool, ShardsError, StoreError};
+use crate::{Credentials, OrdersSettings, Pool, ShardsError, StoreError, Timeouts};
 use shop_contract::bucket::{Bucket, bucket_of, bucket_of_key};
 use shop_contract::shard_map::ShardMap;
 use shop_kit_telemetry::Scope;
@@ -37,6 +37,12 @@ impl ShardedPool {
         Ok(this)
     }
 
+    pub(crate) fn of_map(map: ShardMap, credentials: &Credentials, timeouts: Timeouts) -> Self {
+        Self {
+            routes: Routes::new(map, None, credentials, timeouts),
+        }
+    }
+
     /// The map's primary addresses, for migrations.
     pub fn read_map(path: &Path) -> Result<ShardMap, ShardsError> {
         MapFile::new(path).read()
@@ -55,9 +61,26 @@ impl ShardedPool {
         items: impl IntoIterator<Item = T>,
         user_of: impl Fn(&T) -> Uuid,
     ) -> Result<Vec<(Shard, Vec<T>)>, StoreError> {
+        self.group(items, |item| self.of_user(user_of(item)))
+    }
+
+    /// The same for any other ID, such as a product's.
+    pub fn group_by_id<T>(
+        &self,
+        items: impl IntoIterator<Item = T>,
+        id_of: impl Fn(&T) -> Uuid,
+    ) -> Result<Vec<(Shard, Vec<T>)>, StoreError> {
+        self.group(items, |item| self.of_key(id_of(item).as_bytes()))
+    }
+
+    fn group<T>(
+        &self,
+        items: impl IntoIterator<Item = T>,
+        shard_of: impl Fn(&T) -> Result<Shard, StoreError>,
+    ) -> Result<Vec<(Shard, Vec<T>)>, StoreError> {
         let mut groups: BTreeMap<u16, (Shard, Vec<T>)> = BTreeMap::new();
         for item in items {
-            let mut shard = self.of_user(user_of(&item))?;
+            let mut shard = shard_of(&item)?;
             // A move may part them.
             shard.pool.purpose = Purpose::Shard(self.routes.clone(), shard.index);
             let (_, group) = groups.entry(shard.index).or_insert_with(|| (shard, Vec::new()));
@@ -124,7 +147,6 @@ impl ShardedPool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Credentials, Timeouts};
     use shop_contract::shard_map::Address;
     use shop_kit_config::Secret;
     use std::time::{Duration, Instant};

@@ -11,8 +11,13 @@ use shop_contract::port;
 use shop_contract::service::{self, ALL, BuiltIn, Uses};
 use std::sync::LazyLock;
 
-static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| unite(service::all(false)));
-static WITH_PAYMENTS_IN_SHARDS: LazyLock<BuiltIn> = LazyLock::new(|| unite(service::all(true)));
+static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| unite(service::ALL));
+static WITH_PAYMENTS_IN_SHARDS: LazyLock<BuiltIn> = LazyLock::new(|| {
+    unite(service::all(service::Placement {
+        has_payments_in_shards: true,
+        has_stock_database: false,
+    }))
+});
 
 /// Its workers run inside it.
 fn unite(services: &[BuiltIn]) -> BuiltIn {

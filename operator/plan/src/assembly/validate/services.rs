@@ -39,7 +39,7 @@ pub fn services(context: &Context, problems: &mut Problems) -> Vec<Service> {
 fn built_in_services(context: &Context, problems: &mut Problems) -> Vec<Service> {
     let unwritten = spec::Service::default();
     let spec_of = |known: &BuiltIn| context.spec.services.get(known.name).unwrap_or(&unwritten);
-    let all = service::all(context.spec.postgres.has_payments_in_shards()).iter();
+    let all = service::all(context.spec.postgres.placement()).iter();
     all.map(|known| built_in(context, known, spec_of(known), problems))
         .collect()
 }

@@ -118,9 +118,12 @@ pub fn clients(service: &Service, database: &str) -> u32 {
 
 /// In one process every service and every worker still has a pool of its own.
 fn pools_of_all(wanted: Uses, has_payments_in_shards: bool) -> u32 {
-    let using = service::all(has_payments_in_shards)
-        .iter()
-        .filter(|known| known.uses.contains(&wanted));
+    let using = service::all(service::Placement {
+        has_payments_in_shards,
+        has_stock_database: false,
+    })
+    .iter()
+    .filter(|known| known.uses.contains(&wanted));
     let pools = using.map(|known| 1 + known.workers.len()).sum::<usize>();
     u32::try_from(pools).unwrap_or(u32::MAX)
 }

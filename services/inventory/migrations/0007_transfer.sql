@@ -1,0 +1,53 @@
+-- The transfer of the stock into the database `inventory`. See docs/decisions/stock-database.md.
+
+-- Has one row from the moment at which the stock in this database becomes read-only.
+create table stock_transfer (
+    single boolean primary key default true check (single),
+    -- No later order has a reservation in this database.
+    last_order uuid not null,
+    -- The rows of one pass. It is an estimate during the first.
+    total bigint not null,
+    -- The first pass copies, and each later one verifies.
+    pass integer not null default 1,
+    -- The table that is being read, and the key after which it continues.
+    step integer not null default 0,
+    position uuid not null default '00000000-0000-0000-0000-000000000000',
+    -- The rows that this pass has read, and those of them that a shard lacked.
+    checked bigint not null default 0,
+    copied bigint not null default 0,
+    begun_at timestamptz not null default now(),
+    finished_at timestamptz,
+    emptied_at timestamptz
+);
+
+create function refuse_transferred_stock() returns trigger language plpgsql as $$
+begin
+    if current_setting('application_name') <> 'shop-migration' then
+        raise lock_not_available using message = 'the stock is now stored in the database inventory';
+    end if;
+    return null;
+end $$;
+
+-- Returns false if the transfer has to wait for a restore point or a restore. Every transaction that changes the stock writes
+-- to `stock_slots`, so one trigger ends them all, and creating it waits for those that are open.
+create function begin_stock_transfer(relay_lock bigint) returns boolean
+-- Longer than `deadlock_timeout`, after which autovacuum gives way.
+set lock_timeout = '2s'
+language plpgsql as $$
+begin
+    lock table stock_transfer in share row exclusive mode;
+    if exists (select from stock_transfer) then return true; end if;
+    -- This waits for vacuum without blocking a writer. The lock that does block writers is given up sooner.
+    lock table stock_slots in share update exclusive mode;
+    set local lock_timeout = '500ms';
+    if to_regnamespace('shop_restored') is not null or not pg_try_advisory_xact_lock_shared(relay_lock) then
+        return false;
+    end if;
+    create trigger stock_transferred before insert or update or delete on stock_slots
+        for each statement execute function refuse_transferred_stock();
+    insert into stock_transfer (last_order, total) values (
+        coalesce((select order_id from inventory_reservations order by order_id desc limit 1), '00000000-0000-0000-0000-000000000000'),
+        (select sum(greatest(reltuples, 0)) from pg_class where relkind = 'r' and relnamespace = 'public'::regnamespace
+            and relname ~ '^(stock_(slots|changes|movements_.*)|inventory_reservations)$'));
+    return true;
+end $$;
