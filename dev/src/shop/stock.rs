@@ -11,7 +11,7 @@ pub fn seed(kube: &Kube, products: u32, quantity: u32) -> Result<()> {
     let service = if demo::is_one_process(kube)? {
         "all-in-one"
     } else {
-        "product"
+        "inventory"
     };
     let pod = format!("deployment/{}-{service}", demo::NAME);
     let (products, quantity) = (products.to_string(), quantity.to_string());

@@ -7,6 +7,7 @@ use anyhow::{Context, bail};
 use prometheus::Registry;
 use shop_contract::shard_map::Address;
 use shop_inventory::batcher::{BatchMetrics, BatchSettings, ReservationBatcher};
+use shop_inventory::databases::Databases;
 use shop_inventory::decide::Outcome;
 use shop_inventory::reservation::Line;
 use shop_inventory::store::reserve::Request;
@@ -107,7 +108,11 @@ async fn round(pools: &[Pool; 2], variant: &Variant) -> anyhow::Result<f64> {
     slot::seed(&pools[0], &[product], UNITS, variant.slots).await?;
     let batcher = |pool: &Pool| {
         let metrics = BatchMetrics::new(&Registry::new())?;
-        anyhow::Ok(ReservationBatcher::start(pool.clone(), variant.settings, metrics))
+        anyhow::Ok(ReservationBatcher::new(
+            Databases::new(pool.clone(), None),
+            variant.settings,
+            metrics,
+        ))
     };
     let batchers = [batcher(&pools[0])?, batcher(&pools[1])?];
     let mut clients = JoinSet::new();

@@ -9,7 +9,7 @@ create table stock_transfer (
     total bigint not null,
     -- The first pass copies, and each later one verifies.
     pass integer not null default 1,
-    -- The table that is being read, and the key after which it continues.
+    -- The table that is being read, and the key at which it continues.
     step integer not null default 0,
     position uuid not null default '00000000-0000-0000-0000-000000000000',
     -- The rows that this pass has read, and those of them that a shard lacked.
@@ -48,6 +48,23 @@ begin
     insert into stock_transfer (last_order, total) values (
         coalesce((select order_id from inventory_reservations order by order_id desc limit 1), '00000000-0000-0000-0000-000000000000'),
         (select sum(greatest(reltuples, 0)) from pg_class where relkind = 'r' and relnamespace = 'public'::regnamespace
-            and relname ~ '^(stock_(slots|changes|movements_.*)|inventory_reservations)$'));
+            and relname ~ '^(stock_(slots|balances|changes|movements_.*)|inventory_reservations)$'));
     return true;
+end $$;
+
+-- Does nothing until seven days after the transfer has finished, which is as long as an ended reservation is kept. It also waits
+-- while the database is being moved.
+create function empty_transferred_stock() returns void
+set lock_timeout = '500ms'
+language plpgsql as $$
+declare
+    part regclass;
+begin
+    update stock_transfer set emptied_at = now()
+        where emptied_at is null and finished_at < now() - interval '7 days' and to_regnamespace('shop_move') is null;
+    if not found then return; end if;
+    for part in select relid from pg_partition_tree('stock_movements') where isleaf loop
+        execute format('drop trigger if exists stock_movements_kept on %s', part);
+    end loop;
+    truncate stock_slots, inventory_reservations, stock_movements, stock_balances, stock_changes, stock_counts, inventory_idempotency;
 end $$;

@@ -1,27 +1,62 @@
 //! The settings of `inventory`, read from the environment the operator sets.
 
+use crate::databases::Databases;
+use shop_contract::env;
 use shop_kit_config::Env;
 use shop_kit_events::Broker;
-use shop_kit_postgres::DatabaseSettings;
+use shop_kit_postgres::{DatabaseSettings, StockSettings};
 use shop_kit_token::Verifier;
 
 #[derive(Clone)]
-pub struct ApiConfig {
+pub struct Storage {
     pub catalog: DatabaseSettings,
+    /// Only in a shop that has the database `inventory`.
+    pub shards: Option<StockSettings>,
+    pub may_begin_transfer: bool,
+}
+
+#[derive(Clone)]
+pub struct ApiConfig {
+    pub storage: Storage,
     pub verifier: Verifier,
 }
 
 #[derive(Clone)]
 pub struct WorkConfig {
-    pub catalog: DatabaseSettings,
+    pub storage: Storage,
     pub broker: Broker,
+}
+
+impl Storage {
+    pub fn read(env: &Env) -> Option<Self> {
+        let (catalog, shards) = (DatabaseSettings::catalog(env), StockSettings::read(env));
+        let may_begin_transfer = match env.optional(env::STOCK_TRANSFER).as_deref() {
+            None | Some(env::TRANSFER_PREPARE) => false,
+            Some(env::TRANSFER_START) => true,
+            Some(other) => {
+                let allowed = format!("{} or {}", env::TRANSFER_PREPARE, env::TRANSFER_START);
+                env.problem(env::STOCK_TRANSFER, format!("is `{other}`: must be {allowed}"));
+                return None;
+            }
+        };
+        Some(Self {
+            catalog: catalog?,
+            shards: shards?,
+            may_begin_transfer,
+        })
+    }
+
+    /// Must be called inside a runtime.
+    pub fn open(&self) -> Databases {
+        Databases::new(self.catalog.pool(), self.shards.as_ref().map(StockSettings::open))
+    }
 }
 
 impl ApiConfig {
     pub fn read(env: &Env) -> Option<Self> {
-        let (catalog, verifier) = (DatabaseSettings::catalog(env), Verifier::read(env));
+        let (storage, verifier) = (Storage::read(env), Verifier::read(env));
         Some(Self {
-            catalog: catalog?,
+            storage: storage?,
             verifier: verifier?,
         })
     }
@@ -29,9 +64,9 @@ impl ApiConfig {
 
 impl WorkConfig {
     pub fn read(env: &Env) -> Option<Self> {
-        let (catalog, broker) = (DatabaseSettings::catalog(env), Broker::read(env));
+        let (storage, broker) = (Storage::read(env), Broker::read(env));
         Some(Self {
-            catalog: catalog?,
+            storage: storage?,
             broker: broker?,
         })
     }

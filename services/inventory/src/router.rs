@@ -1,22 +1,22 @@
 //! The routes of this service, what their handlers share, and the OpenAPI description.
 
 use crate::batcher::ReservationBatcher;
+use crate::databases::Databases;
 use crate::http::{change, count, reservation, stock};
 use axum::Router;
 use axum::extract::FromRef;
 use axum::routing::{delete, post};
 use shop_contract::api::{RESERVATIONS, STOCK};
 use shop_kit_http::openapi::{Document, document};
-use shop_kit_postgres::{Pool, Reads};
+use shop_kit_postgres::Reads;
 use shop_kit_token::Verifier;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 #[derive(Clone, FromRef)]
 pub struct AppState {
-    /// The primary.
-    pub pool: Pool,
-    /// For customers' reads, which may lag behind.
+    pub databases: Databases,
+    /// For customers' reads of the catalogue, which may lag behind.
     pub reads: Reads,
     pub batcher: ReservationBatcher,
     pub verifier: Verifier,

@@ -110,7 +110,7 @@ impl Checkout {
                 Err(error) => Failure::certain(error),
             };
             if !self.synthetic && failure.error.kind != OUT_OF_STOCK {
-                self.release_unless_placed(shard, id, ticket, voucher, failure.certain);
+                self.release_unless_placed(shard, id, lines.to_vec(), ticket, voucher, failure.certain);
             }
             return Err(failure.error);
         }
@@ -234,6 +234,7 @@ impl Checkout {
         &self,
         shard: &Shard,
         order: Uuid,
+        lines: Vec<OrderLine>,
         ticket: Option<Arc<Ticket>>,
         voucher: Option<VoucherLimit>,
         certain: bool,
@@ -241,7 +242,7 @@ impl Checkout {
         let (shard, stock, request) = (shard.clone(), self.state.stock.clone(), self.request.clone());
         tokio::spawn(Scope::current().run(async move {
             let release = || async {
-                let is_released = stock.release(order, &request).await;
+                let is_released = stock.release(order, &lines, &request).await;
                 match &voucher {
                     Some(voucher) => voucher.give_back(order).await.is_ok() && is_released,
                     None => is_released,

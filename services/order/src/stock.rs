@@ -55,8 +55,9 @@ impl Stock {
     }
 
     /// False when inventory could not do it. An order that was placed all the same is sold what is free when it is paid.
-    pub async fn release(&self, order: Uuid, request: &RequestId) -> bool {
-        let answer = self.inventory.delete(&format!("{RESERVATIONS}/{order}"), request).await;
+    pub async fn release(&self, order: Uuid, lines: &[OrderLine], request: &RequestId) -> bool {
+        let path = format!("{RESERVATIONS}/{order}?products={}", crate::lines::ids(lines));
+        let answer = self.inventory.delete(&path, request).await;
         // A conflict: it is sold.
         answer.is_ok_and(|response| response.status.is_success() || response.status == StatusCode::CONFLICT)
     }

@@ -282,14 +282,18 @@ async fn recheck_history() -> anyhow::Result<()> {
 }
 
 async fn fill(seed: Seed) -> anyhow::Result<()> {
-    let (own, catalog) = settings(DatabaseSettings::catalog)?;
+    let (own, storage) = settings(shop_inventory::config::Storage::read)?;
     logs(&own)?;
-    let pool = catalog.pool();
+    let databases = storage.open();
+    anyhow::ensure!(
+        storage.shards.is_some() || databases.read_progress().await?.is_none(),
+        "this shop's stock is stored in the database inventory: run the command in a pod of inventory"
+    );
     if seed.product.is_empty() {
-        shop_product::job::seed::seed(&pool, seed.products).await?;
-        seed_catalogue(&pool, seed.quantity).await?;
+        shop_product::job::seed::seed(&databases.catalog, seed.products).await?;
+        seed_catalogue(&databases.route().await?, seed.quantity).await?;
     } else {
-        set_products(&pool, &seed.product, seed.quantity).await?;
+        set_products(&databases.route().await?, &seed.product, seed.quantity).await?;
     }
     Ok(())
 }

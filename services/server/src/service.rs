@@ -61,7 +61,7 @@ pub static ALL: [Service; 7] = [
     service!("user", shop_user, OrdersSettings::read),
     service!("product", shop_product, DatabaseSettings::catalog),
     service!("order", shop_order, OrdersSettings::read),
-    service!("inventory", shop_inventory, DatabaseSettings::catalog),
+    service!("inventory", shop_inventory, shop_inventory::config::Storage::read),
     service!("payment", shop_payment, shop_payment::config::Storage::read),
     service!("recommendation", shop_recommendation, DatabaseSettings::catalog),
     service!("reconciliation", shop_reconciliation, DatabaseSettings::payments),

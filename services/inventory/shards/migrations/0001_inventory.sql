@@ -242,7 +242,7 @@ create index inventory_outbox_due on inventory_outbox (id) where published_at is
 create index inventory_outbox_done on inventory_outbox (published_at) where published_at is not null;
 create index inventory_outbox_unstreamed on inventory_outbox (position, id) where stream_offset is null;
 
--- `event_id` combines the IDs of the event and of the product, so an entry stays true whichever shards are merged.
+-- An entry says that the reply to an event has been written, which stays true in whichever shard a move puts it.
 create table inventory_inbox (
     consumer text not null,
     event_id uuid not null,

@@ -1,9 +1,11 @@
 //! A worker of the batcher: takes a batch from the queue, reserves for it with one statement, and executes the orders that
 //! this leaves.
 
-use super::{Answer, BatchMetrics, Waiting};
+use super::BatchMetrics;
+use super::queue::{Answer, Waiting};
 use crate::decide::{Command, Outcome};
-use crate::store::execute::execute;
+use crate::reservation::Line;
+use crate::store::execute::{PartCommand, execute};
 use crate::store::reserve::{Request, reserve};
 use shop_kit_postgres::{Pool, StoreError};
 use std::sync::Arc;
@@ -45,7 +47,7 @@ impl Worker {
         let outcomes = match reserve(&self.pool, &requests).await {
             Ok(outcomes) => outcomes,
             // A repeated request learns whether this one was committed.
-            Err(error) if error.is_unavailable() => return self.fail(batch, &error),
+            Err(error) if error.is_unavailable() => return fail(batch, &error),
             // Such as an order that two processes reserve for at the same time. Nothing was written.
             Err(error) => {
                 tracing::info!(
@@ -58,7 +60,7 @@ impl Worker {
         let mut contended = Vec::new();
         for (waiting, outcome) in batch.into_iter().zip(outcomes) {
             match outcome {
-                Some(outcome) => self.answer(waiting, Ok(outcome)),
+                Some(outcome) => answer(waiting, Ok(vec![outcome])),
                 None => contended.push(waiting),
             }
         }
@@ -69,36 +71,48 @@ impl Worker {
 
     async fn execute(&self, batch: Vec<Waiting>) {
         self.metrics.count("contended", batch.len());
-        let command = |waiting: &Waiting| Command::Reserve {
-            order: waiting.request.order,
-            lines: waiting.request.lines.clone(),
+        let commands = Vec::from_iter(batch.iter().map(|waiting| self.commands(&waiting.request)));
+        let counts = Vec::from_iter(commands.iter().map(Vec::len));
+        let commands = Vec::from_iter(commands.into_iter().flatten());
+        let mut outcomes = match execute(&self.pool, &commands).await {
+            Ok(outcomes) => outcomes.into_iter(),
+            Err(error) => return fail(batch, &error),
         };
-        let commands: Vec<Command> = batch.iter().map(command).collect();
-        match execute(&self.pool, &commands).await {
-            Ok(outcomes) => {
-                for (waiting, outcome) in batch.into_iter().zip(outcomes) {
-                    self.answer(waiting, Ok(outcome));
-                }
-            }
-            Err(error) => self.fail(batch, &error),
+        for (waiting, count) in batch.into_iter().zip(counts) {
+            let in_request = |(index, outcome)| match outcome {
+                Outcome::Short(_) if count > 1 => Outcome::Short(vec![index]),
+                outcome => outcome,
+            };
+            answer(
+                waiting,
+                Ok(outcomes.by_ref().take(count).enumerate().map(in_request).collect()),
+            );
         }
     }
 
-    fn fail(&self, batch: Vec<Waiting>, error: &StoreError) {
-        for waiting in batch {
-            self.answer(waiting, Err(error.clone()));
+    /// A shard has a reservation for each line, and the catalogue has one for the order.
+    fn commands(&self, Request { order, lines }: &Request) -> Vec<PartCommand> {
+        let reserve = |part, lines: Vec<Line>| PartCommand {
+            part,
+            command: Command::Reserve { order: *order, lines },
+        };
+        match self.pool.shard() {
+            Some(_) => lines
+                .iter()
+                .map(|line| reserve(Some(line.product), vec![*line]))
+                .collect(),
+            None => vec![reserve(None, lines.clone())],
         }
     }
+}
 
-    /// When the client has gone, its reservation stays until it expires or the request is repeated.
-    fn answer(&self, waiting: Waiting, answer: Answer) {
-        let outcome = match &answer {
-            Ok(Outcome::Reserved(_)) => "reserved",
-            Ok(Outcome::Short(_)) => "out_of_stock",
-            Ok(_) => "known",
-            Err(_) => "failed",
-        };
-        self.metrics.count(outcome, 1);
-        let _ = waiting.answer.send(answer);
+fn fail(batch: Vec<Waiting>, error: &StoreError) {
+    for waiting in batch {
+        answer(waiting, Err(error.clone()));
     }
+}
+
+/// When the client has gone, its reservation stays until it expires or the request is repeated.
+fn answer(waiting: Waiting, answer: Answer) {
+    let _ = waiting.answer.send(answer);
 }

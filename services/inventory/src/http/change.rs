@@ -1,11 +1,12 @@
 //! `POST /api/v1/stock/{product_id}/restocks` and `…/adjustments`, for merchants. Both need an Idempotency-Key, because a
 //! repeated restock would add units that do not exist.
 
+use crate::databases::Route;
 use crate::http::merchant::Merchant;
 use crate::http::stock::{no_stock, require_stockable};
 use crate::router::AppState;
-use crate::store::IDEMPOTENCY;
 use crate::store::change::{Change, ChangeOutcome, MAX_UNITS, apply};
+use crate::store::{IDEMPOTENCY, copy};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
@@ -14,7 +15,6 @@ use shop_contract::api::STOCK;
 use shop_contract::api::inventory::{AdjustStock, MovementKind, Restock, StockChange};
 use shop_kit_http::{ApiError, Json, Path};
 use shop_kit_idempotency::{IdempotencyKey, Ticket, commit, fingerprint, once};
-use shop_kit_postgres::Pool;
 use shop_kit_token::Caller;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -99,16 +99,29 @@ async fn apply_once(
 ) -> Result<Response, ApiError> {
     let key = key.required("the same request again must not change the stock twice")?;
     let print = fingerprint(&format!("{} {}", change.kind, change.product), body)?;
-    let (pool, actor) = (state.pool.clone(), change.actor);
-    let work = move |ticket: Option<Arc<Ticket>>| async move { write(&pool, &change, ticket.as_deref()).await };
-    once(&state.pool, IDEMPOTENCY, actor, Some(key), print, work).await
+    let (key, print, change) = (&key, &print, &change);
+    let attempt = |route: Route| async move {
+        if let Some(shards) = route.incomplete_shards() {
+            route.bring_products(&[change.product]).await?;
+            copy::answer(&route.catalog, shards, change.actor, key).await?;
+        }
+        // In a shard, the answer has to move with the product.
+        let (owner, key) = match route.shards {
+            Some(_) => (change.product, format!("{}:{key}", change.actor)),
+            None => (change.actor, key.clone()),
+        };
+        let (pool, change) = (route.of_product(change.product)?, change.clone());
+        let work = move |ticket: Option<Arc<Ticket>>| async move { write(&route, &change, ticket.as_deref()).await };
+        once(&pool, IDEMPOTENCY, owner, Some(key), print.clone(), work).await
+    };
+    state.databases.run(attempt).await
 }
 
-async fn write(pool: &Pool, change: &Change, ticket: Option<&Ticket>) -> Result<Response, ApiError> {
+async fn write(route: &Route, change: &Change, ticket: Option<&Ticket>) -> Result<Response, ApiError> {
     if change.kind == MovementKind::Restocked {
-        require_stockable(pool, change.product).await?;
+        require_stockable(&route.catalog, change.product).await?;
     }
-    let mut transaction = pool.begin().await?;
+    let mut transaction = route.of_product(change.product)?.begin().await?;
     let outcome = apply(&mut transaction, change).await?;
     let body = view(change, outcome)?;
     let location = format!("{STOCK}/{}/movements", change.product);

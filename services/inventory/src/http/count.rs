@@ -1,11 +1,12 @@
 //! `PUT /api/v1/stock/{product_id}/count`: sets the stock to what a merchant has counted.
 
+use crate::databases::Route;
 use crate::http::merchant::Merchant;
 use crate::http::stock::{exactly, no_stock, require_stockable};
 use crate::router::AppState;
+use crate::stock;
 use crate::store::change::MAX_UNITS;
-use crate::store::count::{self, Count};
-use crate::store::slot;
+use crate::store::count::Count;
 use axum::extract::State;
 use shop_contract::api::inventory::{CountStock, Stock};
 use shop_kit_http::{ApiError, Json, Path};
@@ -32,7 +33,7 @@ pub async fn put(
         let detail = format!("is {on_hand}: must be between 0 and {MAX_UNITS}");
         return Err(ApiError::invalid_field("/on_hand", detail));
     }
-    require_stockable(&state.pool, product).await?;
+    require_stockable(&state.databases.catalog, product).await?;
     let count = Count {
         id: Uuid::now_v7(),
         product,
@@ -40,7 +41,10 @@ pub async fn put(
         taken_at: None,
         actor: caller.user,
     };
-    count::apply(&state.pool, vec![count]).await?;
-    let level = slot::level(&state.pool, product).await?;
+    let apply = |route: Route| async move {
+        stock::count(&route, &[count]).await?;
+        stock::level(&route, product).await
+    };
+    let level = state.databases.run(apply).await?;
     Ok(axum::Json(exactly(product, level.ok_or_else(|| no_stock(product))?)))
 }

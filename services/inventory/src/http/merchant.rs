@@ -18,7 +18,7 @@ impl FromRequestParts<AppState> for Merchant {
         let unchecked = UncheckedCaller::from_request_parts(parts, state).await?;
         unchecked.caller.require(&[Role::Merchant, Role::Admin])?;
         match unchecked.session_to_check {
-            Some(id) if session::has_ended(&state.pool, id).await? => Err(session_ended()),
+            Some(id) if session::has_ended(&state.databases.catalog, id).await? => Err(session_ended()),
             _ => Ok(Self(unchecked.caller)),
         }
     }

@@ -3,16 +3,19 @@
 
 use crate::SERVICE;
 use crate::batcher::ReservationBatcher;
+use crate::databases::Route;
 use crate::decide::{Command, Outcome};
 use crate::reservation::{Line, Reservation, State};
 use crate::router::AppState;
-use crate::store::execute::execute;
+use crate::store::execute::{PartCommand, execute};
 use crate::store::reserve::Request;
 use axum::extract;
 use axum::http::StatusCode;
+use futures::future::join_all;
 use shop_contract::api::{self, OrderLine, ReserveStock};
 use shop_contract::problem::FieldError;
-use shop_kit_http::{ApiError, Json, Path};
+use shop_kit_http::{ApiError, Json, Path, Query, id_list};
+use shop_kit_postgres::{Pool, StoreError};
 use shop_kit_telemetry::Scope;
 use std::collections::HashSet;
 use uuid::Uuid;
@@ -62,18 +65,51 @@ fn repeated(existing: Reservation, lines: &[Line]) -> Result<Reservation, ApiErr
     }
 }
 
+#[derive(serde::Deserialize)]
+pub struct Release {
+    /// The order's products, separated by commas. Without them, every shard of the database `inventory` is searched.
+    products: Option<String>,
+}
+
 /// 204 when the order holds nothing afterwards and cannot reserve again; 409 when its stock was sold already.
 pub async fn release(
     extract::State(state): extract::State<AppState>,
     Path(order): Path<Uuid>,
+    Query(query): Query<Release>,
 ) -> Result<StatusCode, ApiError> {
     Scope::current().set_order(order);
-    let outcomes = execute(&state.pool, &[Command::Release { order }]).await?;
-    if matches!(outcomes.first(), Some(Outcome::Unchanged(_))) {
+    let products = &query.products.as_deref().map(id_list).transpose()?.unwrap_or_default();
+    let outcomes = state.databases.run(|route| release_at(route, order, products)).await?;
+    if outcomes.iter().any(|outcome| matches!(outcome, Outcome::Unchanged(_))) {
         let detail = format!("the stock of order {order} is sold: cancel the order instead");
         return Err(ApiError::conflict(detail));
     }
     Ok(StatusCode::NO_CONTENT)
+}
+
+async fn release_at(route: Route, order: Uuid, named: &[Uuid]) -> Result<Vec<Outcome>, StoreError> {
+    if route.shards.is_none() {
+        return execute(&route.catalog, &[Command::Release { order }]).await;
+    }
+    route.bring_orders(&[(order, named.to_vec())]).await?;
+    let (products, search) = match named {
+        [] => {
+            let (found, search) = route.find_lines(&[order]).await;
+            (found.into_iter().map(|(product, _)| product).collect(), search)
+        }
+        named => (named.to_vec(), Ok(())),
+    };
+    let release = |(shard, products): (Pool, Vec<Uuid>)| async move {
+        let command = |product| PartCommand {
+            part: Some(product),
+            command: Command::Release { order },
+        };
+        let commands = Vec::from_iter(products.into_iter().map(command));
+        execute(&shard, commands.as_slice()).await
+    };
+    let groups = route.group(products, |product| *product)?;
+    let outcomes: Result<Vec<_>, _> = join_all(groups.into_iter().map(release)).await.into_iter().collect();
+    search.and(outcomes).map(|outcomes| outcomes.concat())
 }
 
 fn out_of_stock(positions: &[usize]) -> ApiError {

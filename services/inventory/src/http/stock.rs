@@ -1,9 +1,11 @@
 //! `GET /api/v1/stock/{product_id}`: whether a product is in stock and roughly how much; exact numbers for merchants.
 //! `GET /api/v1/stock/{product_id}/movements`: the ledger, for merchants.
 
+use crate::databases::Route;
 use crate::http::merchant::Merchant;
 use crate::router::AppState;
-use crate::store::{movement, slot};
+use crate::stock;
+use crate::store::slot;
 use axum::Json;
 use axum::extract::State;
 use shop_contract::api::Page;
@@ -30,11 +32,15 @@ pub async fn list(
     Query(listing): Query<Listing>,
 ) -> Result<Json<Page<Stock>>, ApiError> {
     let ids = &id_list(&listing.ids)?;
-    let free = state
-        .reads
-        .run(|pool| async move { slot::free(&pool, ids).await })
-        .await?;
-    let items = ids.iter().zip(free).map(|(id, free)| roughly(*id, free)).collect();
+    let reads = &state.reads;
+    let read = |route: Route| async move {
+        match route.shards {
+            Some(_) => stock::free(&route, ids).await,
+            None => reads.run(|pool| async move { slot::free(&pool, ids).await }).await,
+        }
+    };
+    let free = ids.iter().zip(state.databases.run(read).await?);
+    let items = free.map(|(id, free)| roughly(*id, free.unwrap_or(0))).collect();
     Ok(Json(Page {
         items,
         next_cursor: None,
@@ -54,14 +60,14 @@ pub async fn show(
     merchant: Result<Merchant, ApiError>,
     Path(product): Path<Uuid>,
 ) -> Result<Json<Stock>, ApiError> {
-    let exact = merchant.is_ok();
-    let level = match exact {
-        true => slot::level(&state.pool, product).await?,
-        false => {
-            let read = |pool| async move { slot::level(&pool, product).await };
-            state.reads.run(read).await?
+    let (exact, reads) = (merchant.is_ok(), &state.reads);
+    let read = |route: Route| async move {
+        match exact || route.shards.is_some() {
+            true => stock::level(&route, product).await,
+            false => reads.run(|pool| async move { slot::level(&pool, product).await }).await,
         }
     };
+    let level = state.databases.run(read).await?;
     let level = level.ok_or_else(|| no_stock(product))?;
     Ok(Json(match exact {
         true => exactly(product, level),
@@ -82,10 +88,14 @@ pub async fn movements(
     Query(query): Query<PageQuery>,
 ) -> Result<Json<Page<StockMovement>>, ApiError> {
     let (limit, before) = (query.limit()?, query.position::<i64>()?);
-    let entries = movement::list(&state.pool, product, before, limit + 1).await?;
-    if entries.is_empty() && before.is_none() && slot::level(&state.pool, product).await?.is_none() {
-        return Err(no_stock(product));
-    }
+    let read = |route: Route| async move {
+        let entries = stock::movements(&route, product, before, limit + 1).await?;
+        if entries.is_empty() && before.is_none() && stock::level(&route, product).await?.is_none() {
+            return Err(no_stock(product));
+        }
+        Ok(entries)
+    };
+    let entries = state.databases.run(read).await?;
     let Page { items, next_cursor } = page(entries, limit, |entry| entry.id)?;
     let items = items.into_iter().map(|entry| entry.movement).collect();
     Ok(Json(Page { items, next_cursor }))

@@ -1,12 +1,14 @@
 //! The consumer of `inventory.work`. It passes the events of orders to the saga, and handles counts and ended sessions.
 
+use crate::databases::{Databases, Route};
 use crate::job::saga;
+use crate::stock;
 use crate::store::change::MAX_UNITS;
-use crate::store::count::{self, Count};
+use crate::store::count::Count;
 use crate::store::session;
 use shop_contract::event::{AccountEvent, STAFF_LOGGED_OUT, STOCK_COUNTED, StockCounted};
 use shop_kit_events::{HandleError, Handler, Message};
-use shop_kit_postgres::{Pool, Time};
+use shop_kit_postgres::Time;
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -14,7 +16,7 @@ use uuid::Uuid;
 const RESOLUTION_OF_IDS: Duration = Duration::from_millis(1);
 
 pub struct InventoryHandler {
-    pub pool: Pool,
+    pub databases: Databases,
 }
 
 impl Handler for InventoryHandler {
@@ -27,16 +29,20 @@ impl Handler for InventoryHandler {
                 _ => of_orders.push(message),
             }
         }
-        if !sessions.is_empty() {
-            session::end(&self.pool, &sessions).await?;
-        }
-        if !of_orders.is_empty() {
-            saga::handle(&self.pool, &of_orders).await?;
-        }
-        if !counts.is_empty() {
-            count::apply(&self.pool, counts).await?;
-        }
-        Ok(())
+        let (sessions, counts, of_orders) = (&sessions, &counts, &of_orders);
+        let handle = |route: Route| async move {
+            if !of_orders.is_empty() {
+                saga::handle(&route, of_orders).await?;
+            }
+            stock::count(&route, counts).await?;
+            if !sessions.is_empty() {
+                // In a shop with shards, the orders must not wait for the catalogue.
+                let catalog = &route.catalog;
+                catalog.unless_away(session::end(catalog, sessions)).await?;
+            }
+            Ok(())
+        };
+        self.databases.run(handle).await
     }
 }
 

@@ -2,29 +2,36 @@
 //! executed atomically: the inbox drops what was handled before, the rest is executed, and the events that follow go into the
 //! outbox. Test orders are claimed at once and touch no stock.
 
+use crate::databases::Route;
 use crate::decide::{Command, Outcome};
+use crate::job::sharded_saga;
 use crate::reservation::Line;
-use crate::store::execute::{Task, execute};
+use crate::store::execute::{States, Task, execute};
 use shop_contract::event::{
     CreditEvent, ORDER_CANCELLED, ORDER_CREDITED, OrderEvent, PAYMENT_AUTHORIZED, PaymentEvent, STOCK_CLAIMED,
     STOCK_REJECTED, StockEvent,
 };
 use shop_kit_events::{HandleError, Message, Outgoing};
-use shop_kit_postgres::{Pool, Time};
+use shop_kit_postgres::Time;
 use shop_kit_telemetry::Scope;
 use uuid::Uuid;
 
 /// An event, as far as it concerns the stock.
-struct Notice {
-    event: Uuid,
+pub(super) struct Notice {
+    pub event: Uuid,
     user: Uuid,
-    synthetic: bool,
-    command: Command,
+    pub synthetic: bool,
+    pub command: Command,
+    /// The lines that the event names.
+    pub lines: Vec<Line>,
 }
 
-pub async fn handle(pool: &Pool, batch: &[&Message]) -> Result<(), HandleError> {
+pub async fn handle(route: &Route, batch: &[&Message]) -> Result<(), HandleError> {
     let notices: Vec<Notice> = batch.iter().copied().map(notice).collect::<Result<_, _>>()?;
-    execute(pool, notices.as_slice()).await?;
+    match route.shards {
+        Some(_) => sharded_saga::handle(route, &notices).await?,
+        None => drop(execute(&route.catalog, notices.as_slice()).await?),
+    }
     Ok(())
 }
 
@@ -37,7 +44,7 @@ impl Task for Notice {
         Some(self.event)
     }
 
-    fn reply(&self, outcome: Option<&Outcome>) -> Option<Outgoing> {
+    fn reply(&self, outcome: Option<&Outcome>, _: &States<'_>) -> Option<Outgoing> {
         match (outcome, &self.command) {
             (Some(outcome), _) => event(self, outcome),
             (None, Command::Claim { .. }) => event(self, &Outcome::Claimed),
@@ -47,21 +54,23 @@ impl Task for Notice {
 }
 
 fn notice(message: &Message) -> Result<Notice, HandleError> {
-    let (user, synthetic, command) = match message.kind.as_str() {
+    let (user, synthetic, command, lines) = match message.kind.as_str() {
         PAYMENT_AUTHORIZED => {
             let event: PaymentEvent = message.read()?;
-            let (order, lines) = (event.order_id, event.lines.iter().map(Line::from).collect());
-            (event.user_id, event.synthetic, Command::Claim { order, lines })
+            let (order, named) = (event.order_id, Vec::from_iter(event.lines.iter().map(Line::from)));
+            let lines = named.clone();
+            (event.user_id, event.synthetic, Command::Claim { order, lines }, named)
         }
         ORDER_CANCELLED => {
             let event: OrderEvent = message.read()?;
-            let order = event.order_id;
-            (event.user_id, event.synthetic, Command::Cancel { order })
+            let (order, named) = (event.order_id, event.lines.iter().map(Line::from).collect());
+            (event.user_id, event.synthetic, Command::Cancel { order }, named)
         }
         ORDER_CREDITED => {
             let event: CreditEvent = message.read()?;
-            let (order, lines) = (event.order_id, event.kept.iter().map(Line::from).collect());
-            (event.user_id, false, Command::Keep { order, lines })
+            let (order, named) = (event.order_id, Vec::from_iter(event.kept.iter().map(Line::from)));
+            let lines = named.clone();
+            (event.user_id, false, Command::Keep { order, lines }, named)
         }
         other => return Err(HandleError::Poison(format!("`{other}` does not belong in this queue"))),
     };
@@ -70,11 +79,12 @@ fn notice(message: &Message) -> Result<Notice, HandleError> {
         user,
         synthetic,
         command,
+        lines,
     })
 }
 
 /// What the other services are told.
-fn event(notice: &Notice, outcome: &Outcome) -> Option<Outgoing> {
+pub(super) fn event(notice: &Notice, outcome: &Outcome) -> Option<Outgoing> {
     let kind = match outcome {
         Outcome::Claimed => STOCK_CLAIMED,
         Outcome::Rejected => STOCK_REJECTED,

@@ -11,6 +11,7 @@ use uuid::Uuid;
 /// Units of one product.
 pub const MAX_UNITS: i64 = 1_000_000_000;
 
+#[derive(Clone)]
 pub struct Change {
     pub id: Uuid,
     pub product: Uuid,

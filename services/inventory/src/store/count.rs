@@ -5,7 +5,7 @@ use crate::decide::Command;
 use crate::reservation::Line;
 use crate::stock_slots::{MAX_SLOTS, StockSlots, slots_for};
 use crate::store::change::MAX_UNITS;
-use crate::store::execute::execute;
+use crate::store::execute::{PartCommand, execute};
 use crate::store::{TABLES, reservation, slot};
 use shop_contract::event::{STOCK_CHANGED, StockChanged};
 use shop_kit_events::{Outgoing, append_all};
@@ -18,6 +18,7 @@ use uuid::Uuid;
 /// The number of attempts while checkouts keep reserving the units that a count has to remove.
 const ATTEMPTS: usize = 10;
 
+#[derive(Clone, Copy)]
 pub struct Count {
     /// A UUID of version 7, which orders the counts of a product.
     pub id: Uuid,
@@ -56,7 +57,11 @@ pub async fn apply(pool: &Pool, mut counts: Vec<Count>) -> Result<(), StoreError
         transaction.rollback().await?;
         for (product, units) in lacking {
             let orders = reservation::newest_holding(pool, product, units).await?;
-            let commands = Vec::from_iter(orders.into_iter().map(|order| Command::Expire { order }));
+            let expire = |order| PartCommand {
+                part: pool.shard().map(|_| product),
+                command: Command::Expire { order },
+            };
+            let commands = Vec::from_iter(orders.into_iter().map(expire));
             execute(pool, commands.as_slice()).await?;
         }
     }

@@ -54,6 +54,12 @@ pub async fn create_partitions(pool: &Pool) -> Result<(), StoreError> {
     pool.execute(create).await.map(drop)
 }
 
+/// The same from an earlier month on.
+pub async fn create_partitions_since(pool: &Pool, since: Time) -> Result<(), StoreError> {
+    let create = sqlx::query("select create_stock_movement_partitions($1)");
+    pool.execute(create.bind(since)).await.map(drop)
+}
+
 /// Adds to each product's balance the movements that the call before has seen, so that a check need not add up all of them.
 pub async fn advance_balances(pool: &Pool) -> Result<(), StoreError> {
     let advance = || sqlx::query("select advance_stock_balances($1)").bind(BALANCED_AT_ONCE);

@@ -1,9 +1,11 @@
 //! Rows of `inventory_reservations`.
 
 use crate::reservation::{Allocation, Reservation};
+use crate::store::snapshot::Layout;
+use crate::store::{Held, Part};
 use shop_kit_postgres::{Pool, StoreError, parsed};
-use sqlx::Row;
 use sqlx::postgres::PgRow;
+use sqlx::{AssertSqlSafe, Row};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -40,13 +42,25 @@ pub(crate) fn read(order: Uuid, row: &PgRow) -> sqlx::Result<Reservation> {
     })
 }
 
-/// The orders whose reservations are due and still hold stock, oldest first.
-pub async fn due(pool: &Pool, limit: i64) -> Result<Vec<Uuid>, StoreError> {
+/// The lines that a shard has of these orders.
+pub async fn lines(shard: &Pool, orders: &[Uuid]) -> Result<Vec<Held>, StoreError> {
     let query = sqlx::query(
-        "select order_id from inventory_reservations where state = 'reserved' and expires_at <= now() \
-         order by expires_at limit $1",
+        "select order_id, product_id, state, products, slots, quantities, expires_at from inventory_reservations \
+         where order_id = any($1)",
     );
-    pool.fetch_all(query.bind(limit), |row| row.try_get(0)).await
+    let held = |row: &PgRow| Ok((row.try_get("product_id")?, read(row.try_get("order_id")?, row)?));
+    shard.fetch_all(query.bind(orders), held).await
+}
+
+/// The orders and parts whose reservations are due and still hold stock, oldest first.
+pub async fn due(pool: &Pool, limit: i64) -> Result<Vec<(Uuid, Part)>, StoreError> {
+    let query = sqlx::query(AssertSqlSafe(format!(
+        "select order_id, {} from inventory_reservations where state = 'reserved' and expires_at <= now() \
+         order by expires_at limit $1",
+        Layout::of(pool.shard()).part
+    )));
+    pool.fetch_all(query.bind(limit), |row| Ok((row.try_get(0)?, row.try_get(1)?)))
+        .await
 }
 
 /// The newest orders that together have reserved at least `units` of a product.
@@ -54,8 +68,8 @@ pub async fn newest_holding(pool: &Pool, product: Uuid, units: i64) -> Result<Ve
     let query = sqlx::query(
         "select order_id from ( \
              select order_id, sum(sum(quantity)) over (order by order_id desc) - sum(quantity) as held_by_newer \
-             from inventory_reservations, unnest(products, quantities) as part (product_id, quantity) \
-             where state = 'reserved' and product_id = $1 group by order_id) as orders \
+             from inventory_reservations, unnest(products, quantities) as part (product, quantity) \
+             where state = 'reserved' and product = $1 group by order_id) as orders \
          where held_by_newer < $2",
     );
     pool.fetch_all(query.bind(product).bind(units), |row| row.try_get(0))

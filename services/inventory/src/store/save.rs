@@ -2,10 +2,11 @@
 //! a compare-and-set: it writes nothing unless the snapshot that the decision is based on is still current.
 //! See docs/decisions/stock-slots.md.
 
-use crate::decide::{Decision, Outcome};
-use crate::stock_slots::{SlotKey, Units};
-use crate::store::TABLES;
-use crate::store::snapshot::{Snapshot, VERSION};
+use crate::decide::{Movement, Outcome};
+use crate::reservation::Reservation;
+use crate::stock_slots::{SlotKey, StockSlots, Units};
+use crate::store::snapshot::{Layout, Snapshot};
+use crate::store::{Part, TABLES};
 use shop_contract::api::RESERVATION_TTL;
 use shop_contract::event::INVENTORY_WORK;
 use shop_kit_events::{Outgoing, wake_relay};
@@ -13,13 +14,20 @@ use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
 use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::Query;
 use sqlx::{AssertSqlSafe, Postgres, Row};
+use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// A violation of one of these constraints means that another transaction has just inserted the same row.
 const KEYS: [&str; 2] = ["inventory_inbox_pkey", "inventory_reservations_pkey"];
 
+#[derive(Default)]
 pub(super) struct Changes {
-    pub decision: Decision,
+    /// The reservations to write, by their order and their part.
+    pub reservations: BTreeMap<(Uuid, Part), Reservation>,
+    pub movements: Vec<Movement>,
+    pub slots: StockSlots,
+    /// In the order of the commands.
+    pub outcomes: Vec<Outcome>,
     /// The events to add to the inbox, sorted.
     pub handled_events: Vec<Uuid>,
     pub replies: Vec<Outgoing>,
@@ -37,11 +45,11 @@ pub(super) async fn commit(
     snapshot: &Snapshot,
     changes: Changes,
 ) -> Result<Option<Vec<Outcome>>, StoreError> {
-    let written = unless_conflict(pool.fetch_one(query(snapshot, &changes), read).await);
+    let written = unless_conflict(pool.fetch_one(query(pool.shard(), snapshot, &changes), read).await);
     if !changes.replies.is_empty() && !matches!(written, Ok(None)) {
-        wake_relay(&TABLES, None);
+        wake_relay(&TABLES, pool.current_shard());
     }
-    Ok(written?.map(|written| outcomes(changes.decision, &written)))
+    Ok(written?.map(|written| outcomes(changes.outcomes, &written)))
 }
 
 /// Returns `None` if the snapshot is out of date. The transaction must then be rolled back.
@@ -50,11 +58,12 @@ pub(super) async fn write(
     snapshot: &Snapshot,
     changes: Changes,
 ) -> Result<Option<Vec<Outcome>>, StoreError> {
-    let written = unless_conflict(transaction.fetch_one(query(snapshot, &changes), read).await)?;
+    let shard = transaction.shard();
+    let written = unless_conflict(transaction.fetch_one(query(shard, snapshot, &changes), read).await)?;
     if !changes.replies.is_empty() {
-        transaction.after_commit(|| wake_relay(&TABLES, None));
+        transaction.after_commit(move || wake_relay(&TABLES, shard));
     }
-    Ok(written.map(|written| outcomes(changes.decision, &written)))
+    Ok(written.map(|written| outcomes(changes.outcomes, &written)))
 }
 
 /// Every write depends on `accepted`, which first locks the reservations and then the slots. The final `select` makes the
@@ -63,12 +72,18 @@ pub(super) async fn write(
 /// `unchanged` also checks that missing reservations are still missing and handled events are still handled, because the
 /// snapshot may come from a former primary. Slots are not compared: their changes are differences, which apply to the
 /// values that the slots have once they are locked.
-fn text() -> String {
+fn text(shard: Option<u16>) -> String {
+    let layout = Layout::of(shard);
+    let (version, Layout { key, part }) = (layout.version(), layout);
+    let same_key = match shard {
+        Some(_) => "(r.order_id, r.product_id) = (changed.order_id, changed.product_id)",
+        None => "r.order_id = changed.order_id",
+    };
     format!(
         "/* update inventory_reservations */
 with locked as (
-    select {VERSION} as version from inventory_reservations
-    where order_id = any((select $1)::uuid[]) order by order_id for update
+    select order_id, {part} as part, {version} as version from inventory_reservations
+    where order_id = any((select $1)::uuid[]) order by {key} for update
 ), unchanged as (
     select where array(select version from locked) = $2
     and (select count(*) from inventory_reservations where order_id = any((select $3)::uuid[])) = 0
@@ -82,16 +97,18 @@ with locked as (
 ), accepted as (
     select from unchanged where (select count(*) from locked_slots) = cardinality($7)
 ), changed as (
-    select order_id, state, ($15)[first:last] as products, ($16)[first:last] as slots, ($17)[first:last] as quantities
-    from accepted, unnest((select $11), $12, $13, $14) as change (order_id, state, first, last)
+    select order_id, product_id, state, ($15)[first:last] as products, ($16)[first:last] as slots, ($17)[first:last] as quantities
+    from accepted, unnest((select $11), $26, $12, $13, $14) as change (order_id, product_id, state, first, last)
 ), inserted as (
-    insert into inventory_reservations (order_id, state, products, slots, quantities, expires_at, settled_at)
-    select *, now() + make_interval(secs => $18), case when state <> 'reserved' then now() end
-    from changed where order_id = any((select $3)::uuid[]) order by order_id returning expires_at
+    insert into inventory_reservations ({key}, state, products, slots, quantities, expires_at, settled_at)
+    select {key}, state, products, slots, quantities, now() + make_interval(secs => $18), case when state <> 'reserved' then now() end
+    from changed where not exists (select from locked
+        where locked.order_id = changed.order_id and locked.part is not distinct from changed.product_id)
+    order by {key} returning expires_at
 ), updated as (
     update inventory_reservations as r set state = changed.state, settled_at = now(),
         products = changed.products, slots = changed.slots, quantities = changed.quantities
-    from changed where r.order_id = changed.order_id
+    from changed where {same_key}
 ), updated_slots as (
     update stock_slots as s set on_hand = new.on_hand, reserved = new.reserved from locked_slots as new
     where s.product_id = new.product_id and s.slot = new.slot and exists (select from accepted)
@@ -108,12 +125,12 @@ select exists (select from unchanged) as unchanged, exists (select from accepted
     )
 }
 
-fn query(snapshot: &Snapshot, changes: &Changes) -> Query<'static, Postgres, PgArguments> {
-    let (decision, replies) = (&changes.decision, &changes.replies);
-    let (keys, units): (Vec<SlotKey>, Vec<Units>) = decision.slots.changes().unzip();
-    let reservations = || decision.reservations.values().map(|(reservation, _)| reservation);
+fn query(shard: Option<u16>, snapshot: &Snapshot, changes: &Changes) -> Query<'static, Postgres, PgArguments> {
+    let replies = &changes.replies;
+    let (keys, units): (Vec<SlotKey>, Vec<Units>) = changes.slots.changes().unzip();
+    let reservations = || changes.reservations.values();
     let allocations = || reservations().flat_map(|reservation| &reservation.allocations);
-    let movements = || decision.movements.iter();
+    let movements = || changes.movements.iter();
     // The positions, counted from 1, of each reservation's first and last allocation among all allocations.
     let (mut first, mut last, mut count) = (Vec::new(), Vec::new(), 0_i32);
     for reservation in reservations() {
@@ -121,8 +138,8 @@ fn query(snapshot: &Snapshot, changes: &Changes) -> Query<'static, Postgres, PgA
         count += reservation.allocations.len() as i32;
         last.push(count);
     }
-    sqlx::query(AssertSqlSafe(text()))
-        .bind(Vec::from_iter(snapshot.reservations.keys().copied()))
+    sqlx::query(AssertSqlSafe(text(shard)))
+        .bind(&snapshot.present)
         .bind(&snapshot.versions)
         .bind(&snapshot.missing)
         .bind(INVENTORY_WORK.name)
@@ -151,6 +168,8 @@ fn query(snapshot: &Snapshot, changes: &Changes) -> Query<'static, Postgres, PgA
         .bind(Vec::from_iter(replies.iter().map(|reply| reply.id)))
         .bind(Vec::from_iter(replies.iter().map(|reply| reply.kind)))
         .bind(Vec::from_iter(replies.iter().map(|reply| reply.payload.as_str())))
+        // $26
+        .bind(Vec::from_iter(changes.reservations.keys().map(|(_, part)| *part)))
 }
 
 fn read(row: &PgRow) -> sqlx::Result<Option<Written>> {
@@ -170,11 +189,11 @@ fn unless_conflict(written: Result<Option<Written>, StoreError>) -> Result<Optio
     }
 }
 
-fn outcomes(mut decision: Decision, written: &Written) -> Vec<Outcome> {
-    for outcome in &mut decision.outcomes {
+fn outcomes(mut outcomes: Vec<Outcome>, written: &Written) -> Vec<Outcome> {
+    for outcome in &mut outcomes {
         if let Outcome::Reserved(reservation) = outcome {
             reservation.expires_at = written.expires_at;
         }
     }
-    decision.outcomes
+    outcomes
 }

@@ -94,10 +94,10 @@ pub async fn level(pool: &Pool, product: Uuid) -> Result<Option<Level>, StoreErr
     pool.fetch_optional(query.bind(product), read).await
 }
 
-/// The units that can be ordered, in the order of `products`.
-pub async fn free(pool: &Pool, products: &[Uuid]) -> Result<Vec<i64>, StoreError> {
+/// The units that can be ordered, in the order of `products`. `None` is a product that never had stock.
+pub async fn free(pool: &Pool, products: &[Uuid]) -> Result<Vec<Option<i64>>, StoreError> {
     let query = sqlx::query(
-        "select (select coalesce(sum(on_hand - reserved), 0) from stock_slots where product_id = id) \
+        "select (select sum(on_hand - reserved) from stock_slots where product_id = id) \
          from unnest($1::uuid[]) with ordinality as wanted (id, position) order by position",
     );
     pool.fetch_all(query.bind(products), |row| row.try_get(0)).await

@@ -2,7 +2,7 @@
 //! if they are still the same.
 
 use crate::reservation::Reservation;
-use crate::store::reservation;
+use crate::store::{Part, reservation};
 use shop_contract::event::INVENTORY_WORK;
 use shop_kit_postgres::{Pool, StoreError, Transaction};
 use sqlx::postgres::{PgArguments, PgRow};
@@ -11,16 +11,41 @@ use sqlx::{AssertSqlSafe, Postgres, Row};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// An SQL expression with all columns of a reservation that a decision depends on. Unlike `xmin`, it means the same on the
-/// servers before and after a move.
-pub(super) const VERSION: &str = "concat_ws(' ', order_id, state, products, slots, quantities)";
+/// The SQL that differs between the catalogue and a shard.
+pub(super) struct Layout {
+    /// The primary key of `inventory_reservations`.
+    pub key: &'static str,
+    /// An expression for the [`Part`] of a reservation.
+    pub part: &'static str,
+}
+
+impl Layout {
+    pub fn of(shard: Option<u16>) -> Self {
+        let (key, part) = match shard {
+            Some(_) => ("order_id, product_id", "product_id"),
+            None => ("order_id", "null::uuid"),
+        };
+        Self { key, part }
+    }
+
+    /// An expression with all columns of a reservation that a decision depends on. Unlike `xmin`, it means the same on the
+    /// servers before and after a move.
+    pub fn version(&self) -> String {
+        format!("concat_ws(' ', {}, state, products, slots, quantities)", self.key)
+    }
+}
+
+/// Reservations by their part and their order.
+pub(super) type Reservations = BTreeMap<Part, BTreeMap<Uuid, Reservation>>;
 
 #[derive(Default)]
 pub(super) struct Snapshot {
-    pub reservations: BTreeMap<Uuid, Reservation>,
-    /// The [`VERSION`] of each reservation, sorted by order ID.
+    pub reservations: Reservations,
+    /// The [version](Layout::version) of each reservation, sorted by key.
     pub versions: Vec<String>,
-    /// The orders that have no reservation.
+    /// The orders that have a reservation.
+    pub present: Vec<Uuid>,
+    /// The orders that have none.
     pub missing: Vec<Uuid>,
     /// The events that are in the inbox.
     pub handled_events: Vec<Uuid>,
@@ -29,12 +54,14 @@ pub(super) struct Snapshot {
 /// Every row has the handled events. If no reservation was found, there is one row without a reservation.
 struct Found {
     handled_events: Vec<Uuid>,
-    reservation: Option<(Reservation, String)>,
+    reservation: Option<(Part, Reservation, String)>,
 }
 
 /// Takes no lock.
 pub(super) async fn read(pool: &Pool, orders: &[Uuid], events: &[Uuid]) -> Result<Snapshot, StoreError> {
-    let rows = pool.fetch_all(query(orders, events, ""), found).await?;
+    let rows = pool
+        .fetch_all(query(pool.shard(), orders, events, false), found)
+        .await?;
     Ok(snapshot(orders, rows))
 }
 
@@ -44,19 +71,25 @@ pub(super) async fn lock(
     orders: &[Uuid],
     events: &[Uuid],
 ) -> Result<Snapshot, StoreError> {
-    let query = query(orders, events, "order by order_id for update");
+    let query = query(transaction.shard(), orders, events, true);
     let rows = transaction.fetch_all(query, found).await?;
     Ok(snapshot(orders, rows))
 }
 
 /// `(select $1)` hides the length of an array from the planner, which would otherwise plan every execution again.
-fn query(orders: &[Uuid], events: &[Uuid], locking: &'static str) -> Query<'static, Postgres, PgArguments> {
+fn query(shard: Option<u16>, orders: &[Uuid], events: &[Uuid], locks: bool) -> Query<'static, Postgres, PgArguments> {
+    let layout = Layout::of(shard);
+    let (version, Layout { key, part }) = (layout.version(), layout);
+    let locking = match locks {
+        true => format!("order by {key} for update"),
+        false => String::new(),
+    };
     let select = format!(
-        "with found as (select order_id, state, products, slots, quantities, expires_at, {VERSION} as version \
+        "with found as (select order_id, {part} as part, state, products, slots, quantities, expires_at, {version} as version \
              from inventory_reservations where order_id = any((select $1)::uuid[]) {locking}) \
          select * from (select array(select event from unnest((select $3)) as event \
              where (select true from inventory_inbox where consumer = $2 and event_id = event)) as handled) as events \
-         left join found on true order by order_id"
+         left join found on true order by order_id, part"
     );
     let query = sqlx::query(AssertSqlSafe(select));
     query.bind(orders).bind(INVENTORY_WORK.name).bind(events)
@@ -64,7 +97,11 @@ fn query(orders: &[Uuid], events: &[Uuid], locking: &'static str) -> Query<'stat
 
 fn found(row: &PgRow) -> sqlx::Result<Found> {
     let reservation = match row.try_get::<Option<Uuid>, _>("order_id")? {
-        Some(order) => Some((reservation::read(order, row)?, row.try_get("version")?)),
+        Some(order) => Some((
+            row.try_get("part")?,
+            reservation::read(order, row)?,
+            row.try_get("version")?,
+        )),
         None => None,
     };
     Ok(Found {
@@ -77,14 +114,17 @@ fn snapshot(orders: &[Uuid], rows: Vec<Found>) -> Snapshot {
     let mut snapshot = Snapshot::default();
     for row in rows {
         snapshot.handled_events = row.handled_events;
-        if let Some((reservation, version)) = row.reservation {
-            snapshot.reservations.insert(reservation.order, reservation);
+        if let Some((part, reservation, version)) = row.reservation {
+            snapshot.present.push(reservation.order);
             snapshot.versions.push(version);
+            let of_part = snapshot.reservations.entry(part).or_default();
+            of_part.insert(reservation.order, reservation);
         }
     }
+    snapshot.present.dedup();
     let missing = orders
         .iter()
-        .filter(|order| !snapshot.reservations.contains_key(*order));
+        .filter(|order| snapshot.present.binary_search(order).is_err());
     snapshot.missing = missing.copied().collect();
     snapshot
 }

@@ -8,7 +8,6 @@ use futures::future::join_all;
 use serde_json::{Value, json};
 use shop_contract::api::Role;
 use shop_contract::event::STOCK_COUNTED;
-use shop_inventory::job::events::InventoryHandler;
 use shop_kit_events::{HandleError, Handler, Message};
 use shop_kit_postgres::Time;
 use uuid::Uuid;
@@ -31,20 +30,20 @@ fn event(id: Uuid, product: Uuid, on_hand: i32) -> Message {
 }
 
 /// Returns in a later millisecond than the count, so that whatever follows is later than the count.
-fn counted(product: Uuid, on_hand: i32) -> Message {
+pub fn counted(product: Uuid, on_hand: i32) -> Message {
     let id = Uuid::now_v7();
     while Time::of_id(Uuid::now_v7()) == Time::of_id(id) {}
     event(id, product, on_hand)
 }
 
-async fn sell(shop: &Shop, product: Uuid, quantity: i32) -> Uuid {
+pub async fn sell(shop: &Shop, product: Uuid, quantity: i32) -> Uuid {
     let order = Uuid::now_v7();
     assert_eq!(shop.reserve(order, &[(product, quantity)]).await.status, 201);
     shop.handle(&[authorized(order, &[(product, quantity)], false)]).await;
     order
 }
 
-async fn ledger(shop: &Shop, product: Uuid) -> Vec<i64> {
+pub async fn ledger(shop: &Shop, product: Uuid) -> Vec<i64> {
     let path = format!("/api/v1/stock/{product}/movements");
     let page = shop.get(&path, Some(Role::Merchant)).await.body;
     let items = page["items"].as_array().unwrap().iter().rev();
@@ -147,8 +146,7 @@ async fn an_invalid_count_is_refused_and_changes_nothing() {
         assert_eq!(refusal, (422, &json!("/on_hand")), "{answer:?}");
     }
     assert_eq!(put(&shop, Uuid::now_v7(), 1).await.status, 404);
-    let pool = shop.pool.clone();
-    let handler = InventoryHandler { pool };
+    let handler = shop.handler();
     for count in [counted(product, -1), event(Uuid::new_v4(), product, 1)] {
         assert!(matches!(handler.handle(&[count]).await, Err(HandleError::Poison(_))));
     }

@@ -15,6 +15,7 @@ mod roles;
 mod saga;
 mod seeding;
 mod sessions;
+mod shards;
 mod shop;
 mod statements;
 mod worker;

@@ -148,16 +148,13 @@ async fn test_orders_are_claimed_at_once_and_touch_nothing() {
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_batch_that_cannot_be_read_does_nothing() {
-    use shop_inventory::job::events::InventoryHandler;
     use shop_kit_events::{HandleError, Handler};
     let shop = Shop::start().await;
     let (product, id) = (shop.product(4, 1).await, Uuid::now_v7());
     let good = authorized(id, &[(product, 1)], false);
     let mut bad = good.clone();
     bad.payload = b"{}".to_vec();
-    let handler = InventoryHandler {
-        pool: shop.pool.clone(),
-    };
+    let handler = shop.handler();
     assert!(matches!(
         handler.handle(&[good, bad]).await,
         Err(HandleError::Poison(_))

@@ -12,7 +12,7 @@ async fn seeding_again_adds_only_what_is_missing() {
     for (new, total) in [(20, 20), (5_010, 5_030)] {
         let insert = sqlx::query("insert into products (published) select true from generate_series(1, $1)");
         shop.pool.execute(insert.bind(new)).await.unwrap();
-        assert_eq!(seed_catalogue(&shop.pool, 130).await.unwrap(), new as u64);
+        assert_eq!(seed_catalogue(&shop.route().await, 130).await.unwrap(), new as u64);
         assert_eq!(shop.count("select count(*) from stock_slots").await, 3 * total);
         assert_eq!(shop.count("select sum(on_hand) from stock_slots").await, 130 * total);
     }
@@ -30,18 +30,18 @@ async fn named_products_are_set_and_only_published_ones_are_seeded() {
         Uuid::now_v7(),
     );
     for _ in 0..2 {
-        set_products(&shop.pool, &[known, new], 500).await.unwrap();
+        set_products(&shop.route().await, &[known, new], 500).await.unwrap();
     }
     assert_eq!((shop.level(known).await, shop.level(new).await), ((500, 0), (500, 0)));
     shop.reserve(Uuid::now_v7(), &[(new, 300)]).await;
-    set_products(&shop.pool, &[known], 7).await.unwrap();
-    let refused = set_products(&shop.pool, &[new], 299).await.unwrap_err();
+    set_products(&shop.route().await, &[known], 7).await.unwrap();
+    let refused = set_products(&shop.route().await, &[new], 299).await.unwrap_err();
     assert!(refused.to_string().contains("only 200 are free"), "{refused}");
     assert_eq!((shop.level(known).await, shop.level(new).await), ((7, 0), (500, 300)));
     let insert = sqlx::query("insert into products values ($1, true), ($2, true), ($3, false)");
     let insert = insert.bind(known).bind(published).bind(hidden);
     shop.pool.execute(insert).await.unwrap();
-    assert_eq!(seed_catalogue(&shop.pool, 50).await.unwrap(), 1);
+    assert_eq!(seed_catalogue(&shop.route().await, 50).await.unwrap(), 1);
     assert_eq!(
         (shop.level(known).await, shop.level(published).await),
         ((7, 0), (50, 0))

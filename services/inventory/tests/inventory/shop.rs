@@ -6,8 +6,9 @@ use axum::http::{HeaderMap, Request};
 use prometheus::Registry;
 use serde_json::{Value, json};
 use shop_contract::api::{CancelReason, PricedLine, Role};
-use shop_contract::event::{ORDER_CANCELLED, OrderEvent, PAYMENT_AUTHORIZED, PaymentEvent};
+use shop_contract::event::{ORDER_CANCELLED, ORDER_CREDITED, OrderEvent, PAYMENT_AUTHORIZED, PaymentEvent};
 use shop_inventory::batcher::{BatchMetrics, BatchSettings, ReservationBatcher};
+use shop_inventory::databases::{Databases, Route};
 use shop_inventory::job::events::InventoryHandler;
 use shop_inventory::reservation::Line;
 use shop_inventory::router::{AppState, router};
@@ -15,7 +16,7 @@ use shop_inventory::store::{reserve, slot};
 use shop_inventory::{MIGRATIONS_TABLE, migrator};
 use shop_kit_events::{HandleError, Handler, Message};
 use shop_kit_http::HttpLayer;
-use shop_kit_postgres::{Pool, Reads};
+use shop_kit_postgres::{Pool, Reads, ShardedPool};
 use shop_kit_telemetry::Metrics;
 use shop_kit_testshards::{OneDatabase, TIMEOUT};
 use shop_kit_token::{Claims, Signer};
@@ -34,6 +35,7 @@ pub struct Shop {
     pub app: Router,
     pub pool: Pool,
     pub database: OneDatabase,
+    pub databases: Databases,
 }
 
 #[derive(Debug)]
@@ -50,12 +52,18 @@ impl Shop {
 
     pub async fn start_with(replica: Option<Pool>) -> Self {
         let database = OneDatabase::start(&[(migrator, MIGRATIONS_TABLE)]).await.unwrap();
+        database.pool(TIER).execute(CATALOGUE).await.unwrap();
+        Self::on(database, replica, None)
+    }
+
+    /// A process of the service, which has not read the location of the stock yet.
+    pub fn on(database: OneDatabase, replica: Option<Pool>, shards: Option<ShardedPool>) -> Self {
         let pool = database.pool(TIER);
-        pool.execute(CATALOGUE).await.unwrap();
+        let databases = Databases::new(pool.clone(), shards);
         let state = AppState {
-            pool: pool.clone(),
+            databases: databases.clone(),
             reads: Reads::new(pool.clone(), replica),
-            batcher: batcher(&pool),
+            batcher: batcher(databases.clone()),
             verifier: Signer::from_seed(SEED).unwrap().verifier(),
         };
         let mut layer = HttpLayer::new("inventory", Metrics::new("inventory").unwrap());
@@ -64,12 +72,22 @@ impl Shop {
             app: layer.wrap(router(state)),
             pool,
             database,
+            databases,
         }
+    }
+
+    pub async fn route(&self) -> Route {
+        self.databases.route().await.unwrap()
+    }
+
+    pub fn handler(&self) -> InventoryHandler {
+        let databases = self.databases.clone();
+        InventoryHandler { databases }
     }
 
     /// As in another process of the service, with its own connections and queue.
     pub fn another_batcher(&self) -> ReservationBatcher {
-        batcher(&self.database.pool(TIER))
+        batcher(Databases::new(self.database.pool(TIER), None))
     }
 
     /// One that never had stock.
@@ -168,10 +186,7 @@ impl Shop {
 
     /// Handles messages as the worker does: again after a temporary error.
     pub async fn handle(&self, messages: &[Message]) {
-        let handler = InventoryHandler {
-            pool: self.pool.clone(),
-        };
-        let begun = Instant::now();
+        let (handler, begun) = (self.handler(), Instant::now());
         while let Err(error) = handler.handle(messages).await {
             let temporary = matches!(error, HandleError::Unavailable(_));
             assert!(temporary && begun.elapsed() < TIMEOUT, "{error}");
@@ -179,9 +194,9 @@ impl Shop {
     }
 }
 
-fn batcher(pool: &Pool) -> ReservationBatcher {
+fn batcher(databases: Databases) -> ReservationBatcher {
     let metrics = BatchMetrics::new(&Registry::new()).unwrap();
-    ReservationBatcher::start(pool.clone(), BatchSettings::default(), metrics)
+    ReservationBatcher::new(databases, BatchSettings::default(), metrics)
 }
 
 pub fn order(id: Uuid, lines: &[(Uuid, i32)]) -> reserve::Request {
@@ -236,6 +251,15 @@ pub fn cancelled(order: Uuid, lines: &[(Uuid, i32)]) -> Message {
         test_payment: false,
     };
     message(event.event_id, ORDER_CANCELLED, serde_json::to_vec(&event).unwrap())
+}
+
+/// `order.credited`, under a new event id.
+pub fn credited(order: Uuid, kept: &[(Uuid, i32)]) -> Message {
+    let line = |(product, quantity): &(Uuid, i32)| json!({"product_id": product, "quantity": quantity});
+    let (id, kept) = (Uuid::now_v7(), Vec::from_iter(kept.iter().map(line)));
+    let event =
+        json!({"event_id": id, "order_id": order, "user_id": Uuid::from_u128(7), "kept": kept, "credited_minor": 100});
+    message(id, ORDER_CREDITED, event.to_string().into_bytes())
 }
 
 fn priced(lines: &[(Uuid, i32)]) -> Vec<PricedLine> {

@@ -3,6 +3,7 @@
 use crate::consistency::check;
 use crate::shop::{Shop, authorized};
 use prometheus::Registry;
+use shop_inventory::databases::Databases;
 use shop_inventory::job::events::InventoryHandler;
 use shop_inventory::job::housekeeping::keep_house;
 use shop_inventory::job::sweep::{due_gauge, expire_due};
@@ -39,7 +40,9 @@ async fn executions_and_plans(pool: &Pool) -> (i64, i64) {
 async fn a_batch_of_claims_takes_two_statements_that_keep_their_plans() {
     let (shop, pool) = shop_and_connection().await;
     let (handler, lines) = (
-        InventoryHandler { pool: pool.clone() },
+        InventoryHandler {
+            databases: Databases::new(pool.clone(), None),
+        },
         [(shop.product(20, 2).await, 1)],
     );
     for size in [1, 1, 1, 1, 1, 1, 3] {
@@ -91,8 +94,8 @@ async fn a_claim_whose_reservation_ends_before_its_write_is_decided_again() {
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn each_background_job_takes_one_statement_until_something_is_due() {
     let (shop, pool) = shop_and_connection().await;
-    let overdue = due_gauge(&Registry::new()).unwrap();
-    assert_eq!(expire_due(&pool, &overdue).await.unwrap(), Duration::from_secs(60));
+    let (overdue, databases) = (due_gauge(&Registry::new()).unwrap(), Databases::new(pool.clone(), None));
+    assert_eq!(expire_due(&databases, &overdue).await.unwrap(), Duration::from_secs(60));
     keep_house(&pool).await.unwrap();
     assert_eq!(executions_and_plans(&pool).await.0, 2);
 
@@ -103,7 +106,7 @@ async fn each_background_job_takes_one_statement_until_something_is_due() {
     let shorten = "update inventory_reservations set expires_at = now() + interval '59 seconds'";
     shop.pool.execute(shorten).await.unwrap();
     shop.make_overdue(late).await;
-    assert!(expire_due(&pool, &overdue).await.unwrap() < Duration::from_secs(60));
+    assert!(expire_due(&databases, &overdue).await.unwrap() < Duration::from_secs(60));
     assert_eq!((shop.level(product).await, overdue.get()), ((5, 1), 0));
 
     for statement in [

@@ -5,7 +5,7 @@ use crate::shop::{Shop, authorized};
 use prometheus::Registry;
 use shop_contract::event::{INVENTORY_WORK, PAYMENT_AUTHORIZED, PAYMENT_WORK};
 use shop_inventory::job::sweep::due_gauge;
-use shop_inventory::job::work::work;
+use shop_inventory::job::work;
 use shop_kit_events::EventMetrics;
 use shop_kit_testbroker::{TestBroker, Wire};
 use shop_kit_testshards::TIMEOUT;
@@ -22,8 +22,14 @@ struct Worker {
 impl Worker {
     fn start(shop: &Shop, broker: &TestBroker) -> Self {
         let (registry, stop) = (Registry::new(), CancellationToken::new());
-        let (metrics, due) = (EventMetrics::new(&registry).unwrap(), due_gauge(&registry).unwrap());
-        let work = work(shop.pool.clone(), broker.broker.clone(), metrics, due, stop.clone());
+        let worker = work::Worker {
+            databases: shop.databases.clone(),
+            transfer: None,
+            broker: broker.broker.clone(),
+            metrics: EventMetrics::new(&registry).unwrap(),
+            overdue: due_gauge(&registry).unwrap(),
+        };
+        let work = worker.run(stop.clone());
         Self {
             stop,
             task: tokio::spawn(work),

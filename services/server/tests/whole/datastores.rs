@@ -3,7 +3,7 @@
 use crate::environment::{DATABASE_PASSWORD, Servers, environment, mail_settings};
 use crate::process::{free_address, free_wake_address};
 use anyhow::{Result, ensure};
-use shop_contract::shard_map::Address;
+use shop_contract::shard_map::{Address, ShardMap};
 use shop_contract::{database, env};
 use shop_kit_testbed::{Postgres, Redis};
 use shop_kit_testbroker::TestBroker;
@@ -70,6 +70,23 @@ impl Datastores {
             environment,
             folder,
         })
+    }
+
+    /// Adds the database `inventory` with one shard. `transfer` tells whether the workers may begin to use it.
+    pub async fn add_stock_database(&mut self, transfer: &str) -> Result<()> {
+        make_database(&self.postgres, database::INVENTORY).await?;
+        let at = || Address {
+            host: self.postgres.host().to_owned(),
+            port: self.postgres.port(),
+        };
+        let map = serde_json::to_string(&ShardMap::even(1, 1, |_| (at(), at())))?;
+        self.environment.extend([
+            (env::INVENTORY_SHARDS, map),
+            (env::INVENTORY_USER, database::INVENTORY.to_owned()),
+            (env::INVENTORY_PASSWORD, DATABASE_PASSWORD.to_owned()),
+            (env::STOCK_TRANSFER, transfer.to_owned()),
+        ]);
+        Ok(())
     }
 
     /// Connects as the role that owns the database.

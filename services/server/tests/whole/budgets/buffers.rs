@@ -58,6 +58,7 @@ async fn measure(rows: u32) -> Result<[i64; 3]> {
         has_payments_in_shards: false,
         apis: &["user", "product", "order", "inventory", "recommendation"],
         workers: &[],
+        ..Layout::default()
     };
     let shop = Box::pin(SplitShop::start(&server, &layout)).await?;
     let shard = shop.shard_of(Uuid::nil())?;

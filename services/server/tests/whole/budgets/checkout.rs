@@ -39,6 +39,7 @@ async fn check_budget(shards: u16, has_payments_in_shards: bool) -> Result<()> {
         has_payments_in_shards,
         apis: APIS,
         workers: &[("order", 1), ("inventory", 1), ("payment", 1)],
+        ..Layout::default()
     };
     let shop = Box::pin(SplitShop::start(&server, &layout)).await?;
     let customer = Customer::register(&shop).await?;

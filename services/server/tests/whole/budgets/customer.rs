@@ -6,6 +6,8 @@ use crate::shop::{sell, until};
 use anyhow::{Context, Result};
 use shop_client::payment_token::PAYS;
 use shop_client::{Client, at_any_price};
+use shop_contract::bucket::{bucket_of, bucket_of_key};
+use shop_contract::shard_map::ShardMap;
 use shop_kit_postgres::Pool;
 use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
@@ -29,6 +31,27 @@ pub struct Customer<'a> {
 impl<'a> Customer<'a> {
     pub async fn register(shop: &'a SplitShop) -> Result<Self> {
         let product = sell(&shop.client("product")?, &shop.client("inventory")?, 100).await?;
+        Self::register_for(shop, product).await
+    }
+
+    /// Registers customers until one is in this shard of `orders`. That one buys a product of the stock's shard with the same index.
+    pub async fn in_shard(shop: &'a SplitShop, index: u16) -> Result<Self> {
+        let is_there = |map: &ShardMap, bucket| map.shard_of(bucket).is_some_and(|shard| shard.index == index);
+        let product = loop {
+            let product = sell(&shop.client("product")?, &shop.client("inventory")?, 100_000).await?;
+            if is_there(&shop.stock_map, bucket_of_key(product.as_bytes())) {
+                break product;
+            }
+        };
+        loop {
+            let customer = Self::register_for(shop, product).await?;
+            if is_there(&shop.map, bucket_of(customer.id)) {
+                return Ok(customer);
+            }
+        }
+    }
+
+    async fn register_for(shop: &'a SplitShop, product: Uuid) -> Result<Self> {
         let (id, client) = shop.client("user")?.new_customer().await?;
         Ok(Self {
             id,
@@ -44,6 +67,11 @@ impl<'a> Customer<'a> {
         Ok(())
     }
 
+    /// Orders one unit without the cart, and does not wait for the confirmation.
+    pub async fn buy(&self) -> Result<Uuid> {
+        Ok(self.orders.buy(self.product, PAYS).await?.id)
+    }
+
     /// Orders the cart with an idempotency key. Returns the order when it is confirmed and all its events are marked as
     /// published.
     pub async fn check_out(&self, country: &str) -> Result<Uuid> {
@@ -56,12 +84,12 @@ impl<'a> Customer<'a> {
             true => self.shard,
             false => &self.shop.payments,
         };
-        let outboxes = [
-            (self.shard, "outbox"),
-            (&self.shop.catalog, "inventory_outbox"),
-            (payments, "payment_outbox"),
-        ];
-        for (pool, outbox) in outboxes {
+        let stock = self.shop.stock.iter().map(|pool| (pool, "inventory_outbox"));
+        for (pool, outbox) in [(self.shard, "outbox")]
+            .into_iter()
+            .chain(stock)
+            .chain([(payments, "payment_outbox")])
+        {
             let published = format!("not exists (select from {outbox} where published_at is null)");
             wait_for(pool, &published).await?;
         }

@@ -26,6 +26,7 @@ async fn an_idle_shop_stays_within_its_round_trips_and_connections() -> Result<(
         has_payments_in_shards: false,
         apis: &services,
         workers: &workers,
+        ..Layout::default()
     };
     let shop = Box::pin(SplitShop::start(Postgres::shared().await?, &layout)).await?;
 

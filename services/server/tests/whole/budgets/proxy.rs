@@ -9,6 +9,7 @@ use shop_kit_testshards::OneDatabase;
 use sqlx::{Connection, Executor, PgConnection};
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader, BufWriter};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
@@ -30,6 +31,8 @@ pub struct RoundTrip {
 struct Log {
     round_trips: Vec<RoundTrip>,
     connections: usize,
+    /// The label of the database whose requests are held back.
+    frozen: Option<String>,
 }
 
 /// Clones share the log.
@@ -50,6 +53,17 @@ impl Proxy {
             host: at.ip().to_string(),
             port: at.port(),
         })
+    }
+
+    /// From now on, this database accepts connections and requests, but receives none of them until it is thawed with `None`.
+    pub fn freeze(&self, label: Option<&str>) {
+        self.log().frozen = label.map(str::to_owned);
+    }
+
+    async fn until_thawed(&self, label: &str) {
+        while self.log().frozen.as_deref() == Some(label) {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
     }
 
     /// The number of connections that clients have opened.
@@ -77,6 +91,7 @@ impl Proxy {
             log.connections += 1;
             log.connections
         };
+        self.until_thawed(&label).await;
         let mut server = TcpStream::connect((database.address.host.as_str(), database.address.port)).await?;
         client.set_nodelay(true)?;
         server.set_nodelay(true)?;
@@ -108,14 +123,19 @@ impl Proxy {
         };
         let ((from_client, to_client), (from_server, to_server)) = (client.into_split(), server.into_split());
         tokio::select! {
-            ended = forward(from_client, to_server, on_request) => ended,
-            ended = forward(from_server, to_client, on_answer) => ended,
+            ended = forward(from_client, to_server, on_request, || self.until_thawed(&label)) => ended,
+            ended = forward(from_server, to_client, on_answer, || async {}) => ended,
         }
     }
 }
 
-/// Shows the tag and the body of each message to `inspect`, and then passes the message on.
-async fn forward(from: OwnedReadHalf, to: OwnedWriteHalf, mut inspect: impl FnMut(u8, &[u8]) + Send) -> Result<()> {
+/// Shows the tag and the body of each message to `inspect`, and passes the message on when `wait` has returned.
+async fn forward<F: Future<Output = ()>>(
+    from: OwnedReadHalf,
+    to: OwnedWriteHalf,
+    mut inspect: impl FnMut(u8, &[u8]) + Send,
+    wait: impl Fn() -> F,
+) -> Result<()> {
     let (mut from, mut to) = (BufReader::new(from), BufWriter::new(to));
     loop {
         let tag = from.read_u8().await?;
@@ -123,6 +143,7 @@ async fn forward(from: OwnedReadHalf, to: OwnedWriteHalf, mut inspect: impl FnMu
         let mut body = vec![0; (length as usize).saturating_sub(4)];
         from.read_exact(&mut body).await?;
         inspect(tag, &body);
+        wait().await;
         to.write_u8(tag).await?;
         to.write_u32(length).await?;
         to.write_all(&body).await?;

@@ -49,6 +49,7 @@ async fn statements_per_order(shards: u16, workers: usize) -> Result<Tally> {
             // A single worker would handle two events of an order in one batch or in two, depending on their distance.
             ("recommendation", 2),
         ],
+        ..Layout::default()
     };
     let shop = SplitShop::start(Postgres::shared().await?, &layout).await?;
     let customer = Customer::register(&shop).await?;

@@ -44,9 +44,14 @@ type Environment = Vec<(&'static str, String)>;
 /// The address of each service's API.
 type Apis = BTreeMap<&'static str, String>;
 
+#[derive(Default)]
 pub struct Layout<'a> {
     pub shards: u16,
     pub has_payments_in_shards: bool,
+    /// The shards of the database `inventory`. With none, the stock is in the catalogue.
+    pub stock_shards: u16,
+    /// A standby of the server, from which the catalogue can be read.
+    pub standby: Option<&'a Postgres>,
     /// The services that get a `serve` process.
     pub apis: &'a [&'static str],
     /// The services that get `work` processes, and how many.
@@ -62,8 +67,11 @@ pub struct SplitShop {
     pub catalog: Pool,
     pub payments: Pool,
     pub has_payments_in_shards: bool,
-    shards: Vec<Pool>,
-    map: ShardMap,
+    /// The databases that have the stock.
+    pub stock: Vec<Pool>,
+    pub stock_map: ShardMap,
+    pub shards: Vec<Pool>,
+    pub map: ShardMap,
     apis: Apis,
     _mail: MailServer,
     _folder: TempDir,
@@ -97,7 +105,7 @@ impl SplitShop {
         let servers = Servers::new(catalog.proxied.clone(), redis, &broker, apis["product"].clone());
         let mut common = environment(&servers, folder.path());
         common.extend(mail_settings(&mail));
-        common.extend(logins(&catalog.credentials));
+        common.extend(logins(&catalog.database.credentials));
         common.extend([env::PAYMENTS_HOST, env::PAYMENTS_PRIMARY_HOST].map(|it| (it, payments.proxied.host.clone())));
         common
             .extend([env::PAYMENTS_PORT, env::PAYMENTS_PRIMARY_PORT].map(|it| (it, payments.proxied.port.to_string())));
@@ -112,11 +120,37 @@ impl SplitShop {
                 .has_payments_in_shards
                 .then(|| (env::PAYMENT_TRANSFER, env::TRANSFER_START.to_owned())),
         );
+        let mut stock = Vec::new();
+        for index in 0..layout.stock_shards {
+            stock.push(Database::create(server, &[], &proxy, &format!("stock/{index}")).await?);
+        }
+        let at = |index: u16| stock.get(usize::from(index)).unwrap_or(&catalog).proxied.clone();
+        let stock_map = ShardMap::even(1, layout.stock_shards.max(1), |index| (at(index), at(index)));
+        if !stock.is_empty() {
+            common.extend([
+                (env::INVENTORY_SHARDS, serde_json::to_string(&stock_map)?),
+                (env::STOCK_TRANSFER, env::TRANSFER_START.to_owned()),
+            ]);
+        }
+        if let Some(standby) = layout.standby {
+            let mut replica = catalog.database.clone();
+            (replica.address.host, replica.address.port) = (standby.host().to_owned(), standby.port());
+            let Address { host, port } = proxy.listen("standby", replica).await?;
+            common.extend([
+                (env::CATALOG_REPLICA_HOST, host),
+                (env::CATALOG_REPLICA_PORT, port.to_string()),
+            ]);
+        }
         let launches = launches(layout, &apis, &common)?;
         let this = Self {
             _processes: Process::start_each(launches, folder.path()).await?,
             proxy,
             broker,
+            stock: match layout.stock_shards {
+                0 => vec![catalog.direct.clone()],
+                _ => stock.into_iter().map(|shard| shard.direct).collect(),
+            },
+            stock_map,
             catalog: catalog.direct,
             payments: payments.direct,
             shards: shards.into_iter().map(|shard| shard.direct).collect(),
@@ -129,6 +163,10 @@ impl SplitShop {
         if layout.has_payments_in_shards {
             let has_finished = "exists (select from payment_transfer where finished_at is not null)";
             wait_for(&this.payments, has_finished).await?;
+        }
+        if layout.stock_shards > 0 {
+            let has_finished = "exists (select from stock_transfer where finished_at is not null)";
+            wait_for(&this.catalog, has_finished).await?;
         }
         this.settle().await?;
         Ok(this)
@@ -172,7 +210,7 @@ impl SplitShop {
 struct Database {
     direct: Pool,
     proxied: Address,
-    credentials: Credentials,
+    database: OneDatabase,
 }
 
 impl Database {
@@ -180,7 +218,7 @@ impl Database {
         let database = OneDatabase::start_on(server, migrations).await?;
         Ok(Self {
             direct: database.pool("postgres/test"),
-            credentials: database.credentials.clone(),
+            database: database.clone(),
             proxied: proxy.listen(label, database).await?,
         })
     }
@@ -188,8 +226,18 @@ impl Database {
 
 /// One role owns all test databases.
 fn logins(role: &Credentials) -> Environment {
-    let users = [env::ORDERS_USER, env::CATALOG_USER, env::PAYMENTS_USER];
-    let passwords = [env::ORDERS_PASSWORD, env::CATALOG_PASSWORD, env::PAYMENTS_PASSWORD];
+    let users = [
+        env::ORDERS_USER,
+        env::CATALOG_USER,
+        env::PAYMENTS_USER,
+        env::INVENTORY_USER,
+    ];
+    let passwords = [
+        env::ORDERS_PASSWORD,
+        env::CATALOG_PASSWORD,
+        env::PAYMENTS_PASSWORD,
+        env::INVENTORY_PASSWORD,
+    ];
     let mut pairs = Vec::from(users.map(|name| (name, role.user.clone())));
     pairs.extend(passwords.map(|name| (name, role.password.expose().to_owned())));
     pairs

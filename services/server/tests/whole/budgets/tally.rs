@@ -41,6 +41,11 @@ impl Tally {
         self.0.keys().map(|[_, database, _]| database.as_str()).collect()
     }
 
+    pub fn of_database(&self, wanted: &str) -> usize {
+        let rows = self.0.iter().filter(|([_, database, _], _)| database == wanted);
+        rows.map(|(_, count)| count).sum()
+    }
+
     /// The number of rows in the table.
     pub fn distinct(&self) -> usize {
         self.0.len()

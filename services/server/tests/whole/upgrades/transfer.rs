@@ -1,4 +1,4 @@
-//! The transfer of a released shop's payments into its shard.
+//! The transfers of a released shop's payments into its shard, and of its stock into the database `inventory`.
 
 use super::{recording, resume};
 use crate::datastores::{Datastores, run};
@@ -8,8 +8,8 @@ use crate::shop::{Shop, until};
 use anyhow::{Result, ensure};
 use futures::future::try_join_all;
 use shop_client::payment_token::PAYS;
-use shop_contract::database::{ORDERS, PAYMENTS};
-use shop_contract::env::{self, PAYMENT_TRANSFER, TRANSFER_PREPARE, TRANSFER_START};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
+use shop_contract::env::{self, PAYMENT_TRANSFER, STOCK_TRANSFER, TRANSFER_PREPARE, TRANSFER_START};
 use sqlx::PgConnection;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use tokio::sync::Mutex;
@@ -18,6 +18,9 @@ use uuid::Uuid;
 const RELEASE: &str = "56ba8284";
 const HAS_BEGUN: &str = "select exists (select from payment_transfer)";
 const HAS_FINISHED: &str = "select exists (select from payment_transfer where finished_at is not null)";
+const STOCK_HAS_BEGUN: &str = "select exists (select from stock_transfer)";
+const STOCK_HAS_FINISHED: &str = "select exists (select from stock_transfer where finished_at is not null)";
+const UNITS: i32 = 100_000;
 
 async fn wait_for(database: &Mutex<PgConnection>, condition: &'static str) -> Result<()> {
     let holds = async || {
@@ -31,14 +34,23 @@ async fn wait_for(database: &Mutex<PgConnection>, condition: &'static str) -> Re
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_transferred_shop_gives_the_recorded_answers_and_does_not_start_without_its_shards() -> Result<()> {
-    let datastores = Datastores::start(&[(PAYMENT_TRANSFER, TRANSFER_START)]).await?;
+    let mut datastores = Datastores::start(&[(PAYMENT_TRANSFER, TRANSFER_START)]).await?;
     let recording = recording::load(RELEASE, &datastores).await?;
+    datastores.add_stock_database(TRANSFER_START).await?;
     let central = Mutex::new(datastores.connect(PAYMENTS).await?);
+    let catalog = Mutex::new(datastores.connect(CATALOG).await?);
     let shop = Shop::on(datastores).await?;
     wait_for(&central, HAS_FINISHED).await?;
     shop.execute(
         PAYMENTS,
         "truncate payments, payment_idempotency, provider_ledger cascade",
+    )
+    .await?;
+    wait_for(&catalog, STOCK_HAS_FINISHED).await?;
+    wait_for(&catalog, "select not exists (select from stock_slots left join stock_availability using (product_id) where in_stock is null)").await?;
+    shop.execute(
+        CATALOG,
+        "truncate stock_slots, inventory_reservations, inventory_idempotency",
     )
     .await?;
     resume(&shop, &recording).await?;
@@ -47,19 +59,30 @@ async fn a_transferred_shop_gives_the_recorded_answers_and_does_not_start_withou
     reverted.retain(|(name, _)| *name != PAYMENT_TRANSFER);
     let refusal = run(SERVER, &["migrate", "payment"], &reverted).await.err();
     ensure!(refusal.is_some_and(|it| it.to_string().contains("spec.postgres.paymentsDatabase")));
+    reverted.retain(|(name, _)| *name != env::INVENTORY_SHARDS);
+    for (command, hint) in [
+        (&["migrate", "inventory"][..], "spec.postgres.inventory"),
+        (&["seed"], "a pod of inventory"),
+    ] {
+        let refusal = run(SERVER, command, &reverted).await.err();
+        ensure!(refusal.is_some_and(|it| it.to_string().contains(hint)), "{command:?}");
+    }
     Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn customers_are_charged_once_while_the_worker_that_began_the_transfer_is_killed() -> Result<()> {
-    let datastores = Datastores::start(&[(PAYMENT_TRANSFER, TRANSFER_PREPARE), (env::LOG, "info")]).await?;
+    let mut datastores = Datastores::start(&[(PAYMENT_TRANSFER, TRANSFER_PREPARE), (env::LOG, "info")]).await?;
     recording::load(RELEASE, &datastores).await?;
+    datastores.add_stock_database(TRANSFER_PREPARE).await?;
+    let catalog = Mutex::new(datastores.connect(CATALOG).await?);
+    let mut stock = datastores.connect(INVENTORY).await?;
     let central = Mutex::new(datastores.connect(PAYMENTS).await?);
     let mut shard = datastores.connect(ORDERS).await?;
-    let output = datastores.folder.path().join("second-worker");
+    let folder = datastores.folder.path().to_owned();
     let shop = Shop::on(datastores).await?;
-    let product = shop.sell(100_000).await?;
+    let product = shop.sell(UNITS).await?;
 
     let (placed, is_done) = (AtomicUsize::new(0), AtomicBool::new(false));
     let keep_ordering = async |_| {
@@ -78,17 +101,24 @@ async fn customers_are_charged_once_while_the_worker_that_began_the_transfer_is_
     };
     let transfer = async {
         ten_more_orders().await?;
-        // Only the job's owner begins the transfer, so this worker is told that it is the only one.
-        let (mut environment, wake) = (shop.environment.clone(), free_wake_address()?.to_string());
-        environment.extend([
-            (PAYMENT_TRANSFER, TRANSFER_START.to_owned()),
-            (env::WORKERS, wake.clone()),
-            (env::LISTEN_WAKE, wake),
-        ]);
-        let worker = Process::spawn(SERVER, &["work", "payment"], environment, output).await?;
-        wait_for(&central, HAS_BEGUN).await?;
-        drop(worker);
+        let transfers = [
+            ("payment", PAYMENT_TRANSFER, &central, HAS_BEGUN),
+            ("inventory", STOCK_TRANSFER, &catalog, STOCK_HAS_BEGUN),
+        ];
+        for (service, variable, database, has_begun) in transfers {
+            // Only the job's owner begins the transfer, so this worker is told that it is the only one.
+            let (mut environment, wake) = (shop.environment.clone(), free_wake_address()?.to_string());
+            environment.extend([
+                (variable, TRANSFER_START.to_owned()),
+                (env::WORKERS, wake.clone()),
+                (env::LISTEN_WAKE, wake),
+            ]);
+            let worker = Process::spawn(SERVER, &["work", service], environment, folder.join(service)).await?;
+            wait_for(database, has_begun).await?;
+            drop(worker);
+        }
         wait_for(&central, HAS_FINISHED).await?;
+        wait_for(&catalog, STOCK_HAS_FINISHED).await?;
         ten_more_orders().await?;
         is_done.store(true, Relaxed);
         anyhow::Ok(())
@@ -103,5 +133,9 @@ async fn customers_are_charged_once_while_the_worker_that_began_the_transfer_is_
         let charged: Vec<Uuid> = select.fetch_all(&mut shard).await?;
         assert_eq!(charged, orders, "{operation}");
     }
+    let level =
+        sqlx::query_as("select sum(on_hand), sum(reserved) from stock_slots where product_id = $1").bind(product);
+    let level: (i64, i64) = level.fetch_one(&mut stock).await?;
+    assert_eq!(level, (i64::from(UNITS) - orders.len() as i64, 0));
     run(SERVER, &["reconcile"], &shop.environment).await.map(drop)
 }
