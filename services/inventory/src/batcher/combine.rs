@@ -8,7 +8,7 @@ use uuid::Uuid;
 
 pub(super) struct Combined {
     pub answer: Result<Outcome, StoreError>,
-    /// The products that this request has reserved although the order is refused.
+    /// The products that are reserved for this request although the order is refused.
     pub to_give_back: Vec<Uuid>,
 }
 
@@ -39,6 +39,9 @@ pub(super) fn combine(order: Uuid, lines: &[Line], answers: Vec<(Vec<usize>, Ans
     let ended = known
         .iter()
         .find(|it| !matches!(it.state, State::Reserved | State::Claimed));
+    // The order service does not release an order that is out of stock, so what an earlier attempt has reserved goes back too.
+    let earlier = known.iter().filter(|it| it.state == State::Reserved);
+    let earlier = Vec::from_iter(earlier.filter(|_| ended.is_none() && !short.is_empty()));
     let (answer, is_refused) = match (ended, failure) {
         // One row answers for the whole order.
         (Some(_), None) if known.len() == 1 && new.is_empty() && short.is_empty() => {
@@ -53,10 +56,8 @@ pub(super) fn combine(order: Uuid, lines: &[Line], answers: Vec<(Vec<usize>, Ans
             (Ok(Outcome::Unchanged(held)), differs)
         }
     };
-    let reserved = new
-        .iter()
-        .filter(|_| is_refused)
-        .flat_map(|it| it.quantities().into_keys());
+    let reserved = new.iter().filter(|_| is_refused).chain(earlier);
+    let reserved = reserved.flat_map(|it| it.quantities().into_keys());
     Combined {
         answer,
         to_give_back: reserved.collect(),

@@ -169,7 +169,13 @@ impl Task for LineTask<'_> {
     }
 
     fn reply(&self, outcome: Option<&Outcome>, after: &States<'_>) -> Option<Outgoing> {
-        let (verdict, order) = (self.verdict.as_ref()?, self.notice.command.order());
+        let order = self.notice.command.order();
+        // A line that has sold out says so itself. If a failover or a restore has undone its claim, the first line has
+        // answered already and would stay silent.
+        if outcome == Some(&Outcome::Rejected) && after.of(order, self.part()) == Some(State::Rejected) {
+            return saga::event(self.notice, &Outcome::Rejected);
+        }
+        let verdict = self.verdict.as_ref()?;
         let is_claimed = |product: &Uuid| after.of(order, Some(*product)) == Some(State::Claimed);
         let outcome = match outcome {
             None => Outcome::Claimed,

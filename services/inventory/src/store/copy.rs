@@ -71,7 +71,14 @@ pub async fn empty_lines(
     insert(shards, "inventory_reservations", rows).await
 }
 
+/// Also lets the shards continue where the catalogue's balances end, so that they need not read the whole ledger again.
 pub async fn balances(catalog: &Pool, shards: &ShardedPool, products: &[Uuid]) -> Result<u64, StoreError> {
+    let cursor = sqlx::query("select added_through from stock_balances_cursor");
+    let through: i64 = catalog.fetch_one(cursor, |row| row.try_get(0)).await?;
+    for shard in shards.all() {
+        let update = "update stock_balances_cursor set added_through = $1, seen_through = $1 where seen_through < $1";
+        shard.pool.execute(sqlx::query(update).bind(through)).await?;
+    }
     let select = sqlx::query(
         "select product_id, (to_jsonb(b) || jsonb_build_object('added_through', c.added_through))::text \
          from stock_balances as b, stock_balances_cursor as c where product_id = any($1)",

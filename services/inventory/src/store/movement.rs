@@ -8,6 +8,8 @@ use uuid::Uuid;
 
 /// Movements that one transaction adds to the balances.
 const BALANCED_AT_ONCE: i64 = 5_000;
+/// A shard looks each product up in every partition.
+const BALANCED_AT_ONCE_IN_SHARD: i64 = 500;
 
 /// A movement with its number in the ledger.
 pub struct Entry {
@@ -62,7 +64,8 @@ pub async fn create_partitions_since(pool: &Pool, since: Time) -> Result<(), Sto
 
 /// Adds to each product's balance the movements that the call before has seen, so that a check need not add up all of them.
 pub async fn advance_balances(pool: &Pool) -> Result<(), StoreError> {
-    let advance = || sqlx::query("select advance_stock_balances($1)").bind(BALANCED_AT_ONCE);
+    let most = pool.shard().map_or(BALANCED_AT_ONCE, |_| BALANCED_AT_ONCE_IN_SHARD);
+    let advance = || sqlx::query("select advance_stock_balances($1)").bind(most);
     while pool.fetch_one(advance(), |row| row.try_get(0)).await? {}
     Ok(())
 }

@@ -112,7 +112,11 @@ pub async fn read(catalog: &Pool) -> Result<Option<Progress>, StoreError> {
 /// The keys of a table from `first` on, in their order. The ID of a movement is the low half of its key.
 pub async fn keys(catalog: &Pool, table: Table, first: Uuid, limit: i64) -> Result<Vec<Uuid>, StoreError> {
     let (key, rows) = match table {
-        Table::OpenReservations => ("order_id", "inventory_reservations where state = 'reserved' and"),
+        // `offset 0` keeps the planner from walking the primary key, at whose end these few rows are.
+        Table::OpenReservations => (
+            "order_id",
+            "(select order_id from inventory_reservations where state = 'reserved' offset 0) as open where",
+        ),
         Table::Products => ("product_id", "stock_slots where slot = 0 and"),
         Table::Balances => ("product_id", "stock_balances where"),
         Table::Answers => ("token", "inventory_idempotency where"),

@@ -1,7 +1,7 @@
 //! Orders whose lines are in different shards.
 
 use super::{Sharded, levels, release};
-use crate::counts::counted;
+use crate::counts::{counted, sell};
 use crate::shop::{authorized, cancelled, credited};
 use futures::future::join_all;
 use prometheus::Registry;
@@ -79,6 +79,10 @@ async fn a_refused_order_holds_nothing_in_any_shard() {
     assert_eq!(shop.reserve(order, &[(products[0], 2), (spread, 1)]).await.status, 409);
     assert_eq!(levels(shop, products).await, [(5, 1), (100, 0), (5, 0)]);
     assert_eq!(shop.release(order).await.status, 204);
+    // The repetition of a request that had reached only one shard gives that line back too.
+    let repeated = Uuid::now_v7();
+    assert_eq!(shop.reserve(repeated, &held).await.status, 201);
+    assert_eq!(shop.reserve(repeated, &[held[0], (spread, 101)]).await.status, 409);
     let late = Uuid::now_v7();
     assert_eq!(release(shop, late, &held).await, 204);
     assert_eq!(shop.reserve(late, &[held[0], (spread, 1)]).await.status, 409);
@@ -107,7 +111,9 @@ async fn a_late_payment_is_rejected_whichever_line_has_sold_out() {
         shop.handle(&[counted(products[gone], 0)]).await;
 
         shop.handle(&[authorized(order, &lines, false)]).await;
-        assert_eq!(sharded.events(order).await, ["stock.rejected"], "line {gone}");
+        let mut replies = sharded.events(order).await;
+        replies.dedup();
+        assert_eq!(replies, ["stock.rejected"], "line {gone}");
         shop.handle(&[cancelled(order, &lines)]).await;
         let mut expected = [(1, 0); 3];
         expected[gone] = (0, 0);
@@ -143,6 +149,32 @@ async fn a_lost_shard_affects_only_the_orders_of_its_products() {
     assert_eq!(sharded.events(waiting).await, ["stock.claimed"]);
     assert_eq!(sharded.events(spared).await, ["stock.claimed"]);
     assert_eq!(levels(&sharded.shop, products).await, [(3, 0), (4, 0)]);
+    sharded.check().await;
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_claim_that_a_shard_has_lost_is_made_again_or_reported() {
+    let sharded = Sharded::transferred().await;
+    let shop = &sharded.shop;
+    for (is_gone, replies) in [
+        (false, &["stock.claimed"][..]),
+        (true, &["stock.claimed", "stock.rejected"]),
+    ] {
+        let products = [sharded.product_in(0, 1).await, sharded.product_in(1, 1).await];
+        let (order, lines) = (Uuid::now_v7(), products.map(|product| (product, 1)));
+        // This is what remains if the second shard loses the order after the first has answered.
+        let paid = authorized(order, &lines, false);
+        let mut first_line = authorized(order, &lines[..1], false);
+        first_line.id = paid.id;
+        shop.handle(&[first_line]).await;
+        if is_gone {
+            sell(shop, products[1], 1).await;
+        }
+        shop.handle(&[paid.clone(), paid]).await;
+        assert_eq!(sharded.events(order).await, replies);
+        assert_eq!(levels(shop, products).await, [(0, 0); 2]);
+    }
     sharded.check().await;
 }
 

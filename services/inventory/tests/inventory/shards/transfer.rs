@@ -10,6 +10,8 @@ use shop_inventory::job::housekeeping::keep_house_everywhere;
 use shop_inventory::job::seed::{seed_catalogue, set_products};
 use shop_inventory::job::transfer::BATCH;
 use shop_kit_postgres::{Pool, Transaction};
+use shop_kit_testshards::TIMEOUT;
+use std::time::Instant;
 use uuid::Uuid;
 
 /// Stands in for the product service's function.
@@ -36,8 +38,15 @@ async fn every_row_arrives_unchanged_and_the_balances_continue() {
     let (sold, lines) = (Uuid::now_v7(), products.map(|product| (product, 2)));
     shop.handle(&[authorized(sold, &lines, false), counted(products[0], 8)])
         .await;
-    for _ in 0..3 {
+    // The balances wait for the open transactions of other tests on this server.
+    let balance = async || {
         keep_house_everywhere(&shop.databases).await.unwrap();
+        shop.count("select count(*) from stock_movements, stock_balances_cursor where id > added_through")
+            .await
+    };
+    let begun = Instant::now();
+    while balance().await > 0 {
+        assert!(begun.elapsed() < TIMEOUT, "the balances do not advance");
     }
     assert_eq!(shop.reserve(Uuid::now_v7(), &lines).await.status, 201);
     sell(shop, products[1], 1).await;
@@ -78,12 +87,13 @@ async fn every_row_arrives_unchanged_and_the_balances_continue() {
         group by product_id, quantity, added_through having sum(on_hand) <> coalesce(quantity, 0) + (select coalesce(sum(m.quantity), 0) \
         from stock_movements as m where m.product_id = s.product_id and id > coalesce(added_through, 0))";
     let behind = "select id::text from stock_movements join stock_balances using (product_id) where id > added_through";
-    let begun = std::time::Instant::now();
+    let (cursor, begun) = ("select added_through::text from stock_balances_cursor", Instant::now());
+    assert_eq!(
+        texts_of(&sharded.shard(1), cursor).await,
+        texts_of(&shop.pool, cursor).await
+    );
     while !sharded.texts(behind).await.is_empty() {
-        assert!(
-            begun.elapsed() < shop_kit_testshards::TIMEOUT,
-            "the balances do not advance"
-        );
+        assert!(begun.elapsed() < TIMEOUT, "the balances do not advance");
         keep_house_everywhere(&shop.databases).await.unwrap();
         assert_eq!(sharded.texts(wrong).await, [""; 0]);
     }

@@ -63,6 +63,8 @@ async fn statements_per_order(shards: u16) -> Result<BTreeMap<String, f64>> {
             customer.check_out(country).await?;
             let mut statements = shop.proxy.since(position);
             statements.retain(|it| it.request.kind == Kind::Statement && !it.request.is_mark());
+            // On a slow machine, this periodic job runs in every shard during every checkout.
+            statements.retain(|it| !it.request.text.contains("stock_availability_changes"));
             tallies.push(Tally::of(&statements));
         }
         let tally = Tally::minimum(tallies);

@@ -1,11 +1,13 @@
 //! A shop with separate databases keeps selling while the catalogue's primary does not answer.
 
 use super::customer::{APIS, COUNTRIES, Customer};
+use super::proxy::RoundTrip;
 use super::split_shop::{Layout, SplitShop};
 use crate::shop::until;
 use anyhow::{Context, Result, ensure};
 use futures::future::try_join_all;
 use shop_kit_testbed::Postgres;
+use sqlx::{Connection, PgConnection};
 use std::time::{Duration, Instant};
 
 const FROZEN_FOR: Duration = Duration::from_secs(60);
@@ -27,7 +29,7 @@ async fn no_checkout_fails_while_the_catalogues_primary_is_frozen_for_a_minute()
     let shop = Box::pin(SplitShop::start(&server, &layout)).await?;
     let customers = [Customer::in_shard(&shop, 0).await?, Customer::in_shard(&shop, 1).await?];
     let replayed = async || {
-        let mut connection: sqlx::PgConnection = sqlx::Connection::connect(&server.url("postgres")).await?;
+        let mut connection = PgConnection::connect(&server.url("postgres")).await?;
         let select = "select exists (select from pg_stat_replication where replay_lsn >= pg_current_wal_flush_lsn())";
         sqlx::query_scalar(select).fetch_one(&mut connection).await
     };
@@ -54,7 +56,7 @@ async fn no_checkout_fails_while_the_catalogues_primary_is_frozen_for_a_minute()
         trips.iter().any(|it| it.database == "standby"),
         "no price came from the standby"
     );
-    let is_answered = |it: &&super::proxy::RoundTrip| it.database == "catalog" && it.ends_transaction;
+    let is_answered = |it: &&RoundTrip| it.database == "catalog" && it.ends_transaction;
     ensure!(
         trips.iter().filter(is_answered).count() == 0,
         "the catalogue has answered"
