@@ -1,11 +1,13 @@
 //! Which buckets each new shard gets: adjacent ones of equal weight. Half of a bucket's weight is its share of all orders, which
-//! stands for its size, and half its share of last week's.
+//! stands for its size, and half its share of last week's. The shards of `inventory` always get equal ranges, because
+//! the operator derives their map from their number.
 
 use crate::Work;
 use crate::state::State;
 use anyhow::{Result, ensure};
 use shop_api::moves::Share;
 use shop_contract::bucket::{BUCKETS, bucket_of};
+use shop_contract::database::INVENTORY;
 use shop_contract::gate::MIGRATION;
 use shop_contract::shard_map::even_range;
 use uuid::Uuid;
@@ -22,7 +24,7 @@ const MOST_PEERS: &str = "select least(current_setting('max_logical_replication_
 
 impl Work<'_> {
     pub async fn plan(&mut self) -> Result<()> {
-        let order = self.order;
+        let (order, is_even) = (self.order, self.order.database == INVENTORY);
         // As if each bucket had one order more: a handful must not decide.
         let (mut size, mut traffic) = (vec![1.0; BUCKETS.into()], vec![1.0; BUCKETS.into()]);
         let (mut ranges, mut generation) = (Vec::new(), order.generation);
@@ -35,7 +37,7 @@ impl Work<'_> {
             ensure!(obstacle.is_empty(), "{name}: {obstacle}");
             ranges.push(facts.note.buckets.unwrap_or(even_range(position, order.from.shards)));
             generation = generation.max(facts.note.map.as_ref().map_or(0, |it| it.generation));
-            if order.from.shards.max(order.to.shards) == 1 {
+            if is_even || order.from.shards.max(order.to.shards) == 1 {
                 continue;
             }
             let count = "select sum(greatest(reltuples, 1)) from pg_class join pg_inherits on inhrelid = oid where inhparent = 'public.orders'::regclass";
@@ -55,7 +57,11 @@ impl Work<'_> {
             Vec::from_iter(all.iter().map(|it| it / sum))
         });
         let weights = Vec::from_iter(size.iter().zip(&traffic).map(|(one, other)| one + other));
-        ranges.extend(cut(&weights, order.to.shards, &ranges));
+        if is_even {
+            ranges.extend((0..order.to.shards).map(|position| even_range(position, order.to.shards)));
+        } else {
+            ranges.extend(cut(&weights, order.to.shards, &ranges));
+        }
         let bytes: u64 = self.serving.iter().map(|it| it.facts.bytes).sum();
         let share = |(index, (first_bucket, last_bucket)): (u16, (u16, u16))| {
             let part = |all: &[f64]| all[first_bucket.into()..=last_bucket.into()].iter().sum::<f64>();
@@ -104,7 +110,7 @@ impl Work<'_> {
             let peers = state.peers(*index).count();
             ensure!(
                 peers <= most_peers,
-                "{name} would exchange customers with {peers} shards, but the limit is {most_peers}: reshard in \
+                "{name} would exchange rows with {peers} shards, but the limit is {most_peers}: reshard in \
                  smaller steps"
             );
         }

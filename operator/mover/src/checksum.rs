@@ -6,6 +6,7 @@ use crate::server::Server;
 use crate::table::Table;
 use anyhow::Result;
 use futures::future::try_join_all;
+use shop_contract::database::INVENTORY;
 use std::collections::BTreeMap;
 
 const HASH_BITS: u32 = 60;
@@ -92,7 +93,12 @@ impl Work<'_> {
             ))
         } else {
             let misplaced = sums.mismatches().next();
-            misplaced.map(|_| format!("rows of {name} would be in another customer's shard"))
+            let owner = if self.order.database == INVENTORY {
+                "product"
+            } else {
+                "customer"
+            };
+            misplaced.map(|_| format!("rows of {name} would be in another {owner}'s shard"))
         };
         Ok((sums.rows(true), difference))
     }

@@ -16,15 +16,17 @@ create event trigger shop_move on ddl_command_start execute function shop_move.r
 
 -- Where the rows of each table of `orders` belong: in every shard, with their order, or in a bucket. Any other row belongs
 -- to no customer, and goes with the first bucket of its shard. Expressions speak of the row `new`.
+-- In `inventory`, the bucket is that of the row's product.
 create view shop_move.tables as
 select relname::text as name,
-    relname ~ '(inbox|_migrations)$' as is_shared,
+    relname ~ '(inbox|_migrations|^stock_balances_cursor)$' as is_shared,
     to_regclass('public.orders' || substring(relname from '^order_(?:lines|history)(_\d+_\d+)$')) as orders,
     'shop_move.bucket(' || case
         when relname = 'users' then 'uuid_send(new.id)'
         when relname = 'user_emails' then 'textsend(new.email)'
         when relname = 'voucher_uses' then 'uuid_send(new.voucher_id)'
         when relname ~ '_idempotency$' then 'uuid_send(new.owner)'
+        when has_product and current_database() = 'inventory' then 'uuid_send(new.product_id)'
         when has_customer then $$uuid_send(nullif(new.user_id, '00000000-0000-0000-0000-000000000000'))$$
     end || ')' as bucket,
     format($$('x' || left(md5(row(%s)::text), 15))::bit(60)::bigint$$, columns) as hash,
@@ -35,6 +37,7 @@ select relname::text as name,
 from pg_class left join pg_index on indrelid = oid and indisprimary, lateral (
     select string_agg('new.' || quote_ident(attname), ', ' order by attname) filter (where attgenerated = '') as columns,
         bool_or(attname = 'user_id' and atttypid = 'uuid'::regtype) as has_customer,
+        bool_or(attname = 'product_id' and atttypid = 'uuid'::regtype) as has_product,
         string_agg(format('%1$I = new.%1$I', attname), ' and ') filter (where attnum = any (indkey)) as same_key,
         min(format($$%L || new.%I$$, attname || ' ', attname)) filter (where attnum = any (indkey) and atttypid = 'uuid'::regtype) as key
     from pg_attribute where attrelid = pg_class.oid and attnum > 0 and not attisdropped) as described

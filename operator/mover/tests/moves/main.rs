@@ -5,6 +5,7 @@
 
 mod resharding;
 mod servers;
+mod stock;
 mod verification;
 
 use futures::future::join_all;

@@ -29,7 +29,7 @@ impl Servers {
         (servers, order)
     }
 
-    fn held(&self, indexes: [u16; 3]) -> Order {
+    pub fn held(&self, indexes: [u16; 3]) -> Order {
         Order {
             hold: Some(String::new()),
             ..self.order(indexes)
@@ -37,7 +37,7 @@ impl Servers {
     }
 
     /// Stops before the first step of the comparison.
-    async fn copy(&self, order: &Order) {
+    pub async fn copy(&self, order: &Order) {
         self.reach(order, Phase::Copying).await;
         let begun = Instant::now();
         for index in order.to.indexes().map(usize::from) {
@@ -56,7 +56,7 @@ impl Servers {
     }
 
     /// The message with which a new mover's comparison ends.
-    async fn verdict(&self, order: &Order) -> String {
+    pub async fn verdict(&self, order: &Order) -> String {
         self.until(order, has_verdict).await.message
     }
 }
