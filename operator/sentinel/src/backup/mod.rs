@@ -7,6 +7,7 @@ mod chain;
 mod creation;
 mod expiry;
 mod in_place;
+mod layout;
 mod point;
 mod repository;
 mod restore;

@@ -3,7 +3,7 @@
 
 use super::point::{POINTS, Part};
 use super::repository::{HAS_EXPIRED, HAS_NO_ROOM, IS_DAMAGED, Repository, explain};
-use super::{DATA, ORIGIN, output, read_if_there, space, sql};
+use super::{DATA, ORIGIN, layout, output, read_if_there, space, sql};
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,12 +40,7 @@ pub fn run(wanted: &Restore) -> Result<()> {
         return Ok(());
     }
     let parts = parts(repository, point)?;
-    let shards = parts.keys().filter(|it| it.starts_with("orders-")).count();
-    // The operator reads the number from this message, and gives the shop that many shards.
-    ensure!(
-        parts.len() == wanted.stanzas.len(),
-        "the point needs spec.postgres.orders.shards: {shards}"
-    );
+    layout::check_new_shop(&parts.keys().cloned().collect(), &wanted.stanzas)?;
     // After a move its shards have other indexes, in the same order.
     let index = |stanza: &String| {
         stanza
@@ -112,9 +107,10 @@ pub fn clean_up() -> Result<()> {
 
 /// A server with the data of the point, if there is room for them and so many bytes `more`. Nobody else can reach it.
 pub fn start(repository: &Repository, point: &str, more: u64, settings: &str) -> Result<Child> {
-    let part = parts(repository, point)?.remove(&repository.stanza);
-    let Part { backup, timeline, .. } =
-        part.context("the database has moved since this point: restore it into a new shop")?;
+    let mut parts = parts(repository, point)?;
+    let Some(Part { backup, timeline, .. }) = parts.remove(&repository.stanza) else {
+        bail!(layout::why_missing(&parts.into_keys().collect(), repository.database()));
+    };
     let (_, backups) = repository.info()?.unwrap_or_default();
     let found = backups.iter().find(|it| it.label == backup);
     let found = found.with_context(|| format!("the backup of the point {point} {HAS_EXPIRED}"))?;

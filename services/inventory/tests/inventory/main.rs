@@ -11,6 +11,7 @@ mod decisions;
 mod ledger;
 mod lost_connections;
 mod reservations;
+mod restores;
 mod roles;
 mod saga;
 mod seeding;

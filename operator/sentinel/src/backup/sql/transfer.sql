@@ -1,12 +1,22 @@
--- Refuses a loaded point from before the transfer of payments into the shards. It would make the old tables current again.
+-- Refuses a loaded point from before the transfer of payments or stock into shards. It would make the old tables current again.
 do $$
+declare
+    it record;
+    has_begun boolean;
 begin
-    if to_regclass('public.payment_transfer') is null then return; end if;
-    -- Waits for a transfer that is beginning. None begins while a point is loaded.
-    lock table public.payment_transfer in share mode;
-    if not exists (select from public.payment_transfer) then return; end if;
-    if to_regclass('shop_restored.payment_transfer') is not null then
-        if exists (select from shop_restored.payment_transfer) then return; end if;
-    end if;
-    raise 'payments were transferred into the shards after this point: choose a later point, or restore into a new shop';
+    for it in select * from (values
+        ('payment_transfer', 'payments were transferred into the shards'),
+        ('stock_transfer', 'the stock was transferred into the database inventory')) as transfers (name, event)
+        where to_regclass('public.' || name) is not null
+    loop
+        -- Waits for a transfer that is beginning. None begins while a point is loaded.
+        execute format('lock table public.%I in share mode', it.name);
+        execute format('select exists (select from public.%I)', it.name) into has_begun;
+        continue when not has_begun;
+        if to_regclass('shop_restored.' || it.name) is not null then
+            execute format('select exists (select from shop_restored.%I)', it.name) into has_begun;
+            continue when has_begun;
+        end if;
+        raise '% after this point: choose a later point, or restore into a new shop', it.event;
+    end loop;
 end $$;
