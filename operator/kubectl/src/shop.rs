@@ -99,6 +99,11 @@ impl Shop {
         &self.object.data["spec"]
     }
 
+    /// Whether the transfer of the stock into the database `inventory` may have begun.
+    pub fn has_stock_in_shards(&self) -> bool {
+        self.status.stock_transfer.as_ref().is_some_and(|it| it.has_begun())
+    }
+
     /// As it is run, which is not what its spec says while that is refused.
     pub fn has_external_databases(&self) -> bool {
         self.object.data["spec"]["postgres"]["external"].is_object()

@@ -1,15 +1,17 @@
 //! One table or one customer: loaded beside the data, counted, and after a question brought back while the shop sells.
 
 use super::{Restore, agent};
+use crate::cluster::refuse;
 use crate::shards;
 use crate::shop::Shop;
 use crate::terminal::{confirm, note};
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use shop_contract::database;
 
 /// By the ends of their names: rows that are deleted on purpose, and balances that would be out of date.
 const HARMFUL: &str = "outbox inbox idempotency migrations sessions _links _erasures _mails _deliveries _to_release _uploads _pictures _picture_uses _imports _import_entries \
     .payments .payment_transfer _restored_orders .stock_slots _reservations _movements _balances _balances_cursor _best_sellers .recommendation_sales \
+    .stock_transfer .stock_availability _availability_changes \
     _offsets _viewed _training _neighbours _search_index _cohorts .analytics_customers .analytics_refunds";
 
 pub fn table(text: &str) -> Result<(String, String), String> {
@@ -19,12 +21,12 @@ pub fn table(text: &str) -> Result<(String, String), String> {
         _ if HARMFUL.split(' ').any(|end| text.ends_with(end)) => {
             Err("restoring this table alone would make the data inconsistent: restore the whole shop instead".into())
         }
-        Some((database, name)) if database::ALL.contains(&database) && is_name(name) => {
+        Some((database, name)) if database::KNOWN.contains(&database) && is_name(name) => {
             Ok((database.into(), name.into()))
         }
         _ => Err(format!(
             "expected DATABASE.TABLE; the databases are {}",
-            database::ALL.join(", ")
+            database::KNOWN.join(", ")
         )),
     }
 }
@@ -34,8 +36,20 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
         (Some((database, name)), _) => (database.clone(), format!("table:{name}")),
         (None, id) => (shards::of_customer(shop, id).await?, format!("customer:{id}")),
     };
+    if let Some((database, name)) = wanted.table.as_ref().filter(|_| shop.has_stock_in_shards()) {
+        ensure!(
+            database != database::CATALOG || !name.starts_with("stock_"),
+            refuse(format!(
+                "the stock is no longer stored in catalog: restore inventory.{name} instead"
+            ))
+        );
+    }
     let mut shards = shards::serving(shop).await?;
     shards.retain(|it| it.database == place || it.name == place);
+    ensure!(
+        !shards.is_empty(),
+        refuse(format!("{} has no database {place}", shop.name))
+    );
     let (overwrite, limit) = (wanted.overwrite.join(","), wanted.timeout.unsigned_abs());
     // It waits for all shards, also when one fails.
     let step = async |step: &str| {
@@ -88,4 +102,26 @@ fn changes(shard: &str, counts: &str) -> String {
         _ => None,
     };
     counts.lines().filter_map(told).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_table_that_decides_the_stock_is_restored_alone() {
+        assert_eq!(
+            table("inventory.stock_changes"),
+            Ok(("inventory".into(), "stock_changes".into()))
+        );
+        for name in [
+            "inventory.stock_slots",
+            "inventory.inventory_reservations",
+            "inventory.stock_availability_changes",
+            "catalog.stock_availability",
+            "catalog.stock_transfer",
+        ] {
+            assert!(table(name).is_err_and(|why| why.contains("inconsistent")), "{name}");
+        }
+    }
 }

@@ -1,5 +1,7 @@
 //! `kubectl shop order`: what each database knows of an order. Its id does not tell its shard, so all are asked.
 
+mod stock;
+
 use crate::Answer;
 use crate::cluster::{AT_ONCE, TIMEOUT, refuse};
 use crate::logs::{self, Id};
@@ -12,7 +14,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use shop_contract::currency;
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
 use shop_plan::component::observability::LOGS;
 use shop_plan::component::postgres::{CONTAINER, READ_ONLY};
 use uuid::Uuid;
@@ -64,6 +66,8 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<Answer> {
     for shard in &shards {
         let sql = match shard.database.as_str() {
             CATALOG => include_str!("catalog.sql").to_owned(),
+            INVENTORY if shop.has_stock_in_shards() => include_str!("inventory.sql").to_owned(),
+            INVENTORY => continue,
             PAYMENTS => include_str!("payments.sql").replace(":findings", FINDINGS),
             _ => include_str!("orders.sql").to_owned(),
         };
@@ -80,6 +84,7 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<Answer> {
         .collect()
         .await;
     prefer_payment_in_shard(&mut answers);
+    stock::prefer_shards(&mut answers);
     let order = gather(id, answers)?;
     let mut text = arguments.format.print(&order, |screen| print(screen, &order));
     if arguments.format.output == Output::Text && !arguments.no_trace && shop.store(LOGS).is_some() {
@@ -153,7 +158,9 @@ fn gather(id: Uuid, answers: Vec<(String, Result<Value>)>) -> Result<Order> {
         };
         all.history.extend(Vec::<Step>::deserialize(history)?);
         match () {
-            () if shard.starts_with(CATALOG) => all.stock = found["state"].take(),
+            () if shard.starts_with(CATALOG) || shard.starts_with(INVENTORY) => {
+                stock::add_states(&mut all.stock, &found["state"]);
+            }
             () if shard.starts_with(PAYMENTS) && found["state"].is_null() => {}
             () if shard.starts_with(PAYMENTS) => all.payment = found,
             () => (all.order, all.shard) = (found, Some(shard)),
@@ -185,7 +192,8 @@ fn print(screen: &mut Screen, all: &Order) {
     let money =
         |of: &Value, minor: &Value| currency::format(minor.as_i64().unwrap_or_default(), &text(&of["currency"]));
     let because = |reason: &Value| reason.as_str().map(|reason| format!(" ({reason})")).unwrap_or_default();
-    let none = |database| match all.not_asked.iter().any(|shard| shard.starts_with(database)) {
+    let is_silent = |database: &&str| all.not_asked.iter().any(|shard| shard.starts_with(database));
+    let none = |databases: &[&str]| match databases.iter().any(is_silent) {
         true => "unknown".to_owned(),
         false => "none".to_owned(),
     };
@@ -222,10 +230,12 @@ fn print(screen: &mut Screen, all: &Order) {
             because(&payment["reason"])
         )
     });
-    screen.entry("payment", &paid.unwrap_or_else(|| none(PAYMENTS)));
+    screen.entry("payment", &paid.unwrap_or_else(|| none(&[PAYMENTS])));
     screen.entry(
         "stock",
-        &all.stock.as_str().map_or_else(|| none(CATALOG), str::to_owned),
+        &all.stock
+            .as_str()
+            .map_or_else(|| none(&[CATALOG, INVENTORY]), str::to_owned),
     );
     all.not_asked.iter().for_each(|why| screen.entry("not queried", why));
     screen.text.push('\n');
