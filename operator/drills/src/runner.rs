@@ -13,6 +13,7 @@ use kube::core::DeserializeGuard;
 use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, ResourceExt};
 use shop_api::drill::{Action, FailoverDrill, Run, Verdict, WAITING};
+use shop_contract::database::INVENTORY;
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -227,6 +228,11 @@ impl Runner {
         }
         if spec.target.action == Action::Move {
             victim::is_well(&world)?;
+            ensure!(
+                spec.target.component != INVENTORY || world.shards.iter().any(|it| it.database == INVENTORY),
+                "{} has no database inventory",
+                world.name
+            );
             let slots = world.spec["postgres"][&spec.target.component]["replicationSlots"].as_array();
             ensure!(
                 slots.is_none_or(Vec::is_empty),

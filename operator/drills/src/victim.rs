@@ -6,7 +6,7 @@ use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::core::v1::Pod;
 use shop_api::condition::{DEGRADED, READY, RECONCILING, REDUNDANT, SPREAD_OVER_ZONES, STALLED};
 use shop_api::drill::{Action, FailoverDrillSpec, Target};
-use shop_contract::database::{self, ORDERS};
+use shop_contract::database::{self, INVENTORY, ORDERS};
 use shop_plan::arbiter::{self, Operation, Stage};
 use shop_plan::component::postgres::records::{Role, Shard};
 use shop_plan::operation::maintenance;
@@ -35,7 +35,11 @@ impl Victim {
             shard,
             ..
         } = target;
-        let engine = if database::ALL.contains(&component.as_str()) {
+        // A service has the same name, and stays the target unless only a database can be meant.
+        let is_service = component == INVENTORY
+            && shard.is_none()
+            && !matches!(action, Action::Switchover | Action::DiskHang | Action::Move);
+        let engine = if database::KNOWN.contains(&component.as_str()) && !is_service {
             "postgres"
         } else {
             component
@@ -45,7 +49,24 @@ impl Victim {
             "{component} is external, so only its provider can make it fail: target another component, such as gateway"
         );
         let turn = |among: usize| (run as usize).saturating_sub(1) % among.max(1);
-        let shards = Vec::from_iter(world.shards.iter().filter(|one| one.database == *component));
+        let shards = Vec::from_iter(
+            world
+                .shards
+                .iter()
+                .filter(|one| one.database == *component && !is_service),
+        );
+        ensure!(
+            component != INVENTORY || is_service || !shards.is_empty(),
+            "{} has no database inventory",
+            world.name
+        );
+        ensure!(
+            !is_service
+                || world.part(component).next().is_some()
+                || !world.shards.iter().any(|it| it.database == INVENTORY),
+            "{} has no pods of the service inventory: set target.shard to target the database",
+            world.name
+        );
         let shard = match shard {
             None => shards.get(turn(shards.len())),
             Some(index) => Some(shards.get(usize::from(*index)).with_context(|| {

@@ -107,6 +107,29 @@ fn each_run_hits_the_next_of_what_there_is() {
 }
 
 #[test]
+fn inventory_is_the_service_unless_only_the_database_can_be_meant() {
+    let rename = |all: &mut Value, old: &str, new: &str| *all = all.to_string().replace(old, new).parse().unwrap();
+    for (action, shard, has_service, has_database, told) in [
+        ("podKill", None, true, true, "podKill of demo-inventory-0"),
+        ("podKill", Some(0), true, true, "podKill of demo-inventory-4-0"),
+        ("switchover", None, true, true, "switchover of demo-inventory-4-0"),
+        ("switchover", None, true, false, "demo has no database inventory"),
+        ("podKill", None, false, true, "set target.shard to target the database"),
+    ] {
+        let target = json!({"action": action, "component": "inventory", "shard": shard});
+        let found = decided(&json!({"target": target}), 1, |all| {
+            if has_service {
+                rename(all, "gateway", "inventory");
+            }
+            if has_database {
+                rename(all, "orders-1", "inventory-4");
+            }
+        });
+        assert!(found.ends_with(told), "{found}, not {told}");
+    }
+}
+
+#[test]
 fn a_zone_is_lost_with_all_its_nodes_and_only_by_a_shop_that_should_survive_it() {
     let decided = |reason: &str, zones: [&str; 7]| {
         decided(&json!({"target": {"action": "zoneLoss", "shard": 0}}), 1, |all| {

@@ -9,7 +9,7 @@ use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
 use kube::api::ListParams;
 use kube::{Api, ResourceExt};
 use serde_json::{Value, json};
-use shop_contract::database::{self, ORDERS};
+use shop_contract::database::{self, INVENTORY, ORDERS};
 use shop_plan::certificates::CLIENT;
 use shop_plan::component::postgres::store::ENTRIES;
 use shop_plan::component::storage::{self, ACCESS_KEY, AUTHORITY, SECRET_KEY};
@@ -103,8 +103,11 @@ fn databases(world: &World, claims: &[PersistentVolumeClaim]) -> Result<Value> {
     let written = &world.spec["postgres"];
     let mut all =
         json!({"image": written["image"], "pods": pods(written), "paymentsDatabase": written["paymentsDatabase"]});
-    for name in database::ALL {
+    for name in database::KNOWN {
         let shards = Vec::from_iter(world.shards.iter().filter(|it| it.database == name).map(|it| &it.name));
+        if name == INVENTORY && shards.is_empty() {
+            continue;
+        }
         let is_its =
             |claim: &&PersistentVolumeClaim| claim.labels().get(names::NAME).is_some_and(|it| shards.contains(&it));
         let layout = claims
@@ -131,8 +134,10 @@ fn databases(world: &World, claims: &[PersistentVolumeClaim]) -> Result<Value> {
             "storage": {"size": size, "className": written[name]["storage"]["className"]},
             "resources": {"requests": requests, "limits": limits},
         });
+        if [ORDERS, INVENTORY].contains(&name) {
+            all[name]["shards"] = shards.len().into();
+        }
     }
-    all[ORDERS]["shards"] = world.shards.iter().filter(|it| it.database == ORDERS).count().into();
     Ok(all)
 }
 
@@ -187,13 +192,13 @@ mod tests {
     use shop_plan::component::postgres::names::SCOPE_LABEL;
     use shop_plan::component::postgres::records;
 
-    #[test]
-    fn the_copy_looks_for_payments_where_the_shop_has_them() {
-        let objects = database::ALL.map(|name| {
-            let labels = json!({names::NAME: format!("{name}-0"), SCOPE_LABEL: format!("demo-{name}-0")});
-            let metadata = json!({"name": format!("demo-{name}-0-0"), "labels": labels});
+    /// The section `postgres` of the copy of a shop that also has these shards.
+    fn copy_with(more: &[&str]) -> Value {
+        let objects = Vec::from_iter(["catalog-0", "orders-0", "payments-0"].iter().chain(more).map(|name| {
+            let labels = json!({names::NAME: name, SCOPE_LABEL: format!("demo-{name}")});
+            let metadata = json!({"name": format!("demo-{name}-0"), "labels": labels});
             json!({"metadata": metadata, "status": {"capacity": {"storage": "1Gi"}}})
-        });
+        }));
         let (pods, claims): (Vec<Pod>, Vec<_>) =
             (from_value(json!(objects)).unwrap(), from_value(json!(objects)).unwrap());
         let world = World {
@@ -205,6 +210,18 @@ mod tests {
             status: Default::default(),
             pods,
         };
-        assert_eq!(databases(&world, &claims).unwrap()["paymentsDatabase"], "orders");
+        databases(&world, &claims).unwrap()
+    }
+
+    #[test]
+    fn the_copy_looks_for_payments_where_the_shop_has_them() {
+        assert_eq!(copy_with(&[])["paymentsDatabase"], "orders");
+    }
+
+    #[test]
+    fn the_copy_has_as_many_shards_of_the_stock_as_the_shop() {
+        assert_eq!(copy_with(&[]).get(INVENTORY), None);
+        let copy = copy_with(&["inventory-1", "inventory-2"]);
+        assert_eq!([&copy[ORDERS]["shards"], &copy[INVENTORY]["shards"]], [1, 2]);
     }
 }
