@@ -2,14 +2,14 @@
 //! stock, and what the test payment provider really took.
 
 use anyhow::{Result, ensure};
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::{ORDERS, PAYMENTS};
 use sqlx::postgres::PgRow;
 use sqlx::{Connection, FromRow, Row};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 use crate::Shop;
-use crate::postgres::{connect, connect_to, shard_map};
+use crate::postgres::{connect, connect_to, connect_to_stock, shard_map};
 
 /// An order of the product.
 #[derive(Clone, Debug)]
@@ -73,7 +73,7 @@ async fn sales(shop: &Shop, product: Uuid) -> Result<Vec<Sale>> {
 }
 
 pub async fn stock(shop: &Shop, product: Uuid) -> Result<Stock> {
-    let mut connection = connect_to(shop, CATALOG).await?;
+    let mut connection = connect_to_stock(shop, product).await?;
     let stock = sqlx::query_as(STOCK).bind(product).fetch_one(&mut connection).await?;
     connection.close().await?;
     Ok(stock)

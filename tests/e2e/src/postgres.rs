@@ -3,14 +3,18 @@
 use anyhow::{Context, Result};
 use k8s_openapi::api::core::v1::{ConfigMap, Endpoints, Pod};
 use kube::api::Api;
+use serde_json::json;
+use shop_contract::bucket::bucket_of_key;
 use shop_contract::database;
-use shop_contract::shard_map::{FILE, ShardMap};
+use shop_contract::shard_map::{FILE, ShardMap, even_range};
 use sqlx::postgres::{PgConnectOptions, PgConnection};
 use sqlx::{ConnectOptions, Connection};
 use uuid::Uuid;
 
 use crate::Shop;
-use shop_api::transfer::TransferPhase;
+use crate::spec::tiny_inventory;
+use shop_api::ShopDeploymentStatus;
+use shop_api::transfer::{TransferPhase, TransferStatus};
 
 /// A connection to the primary of one shard, with the services' own role.
 pub async fn connect(shop: &Shop, database: &str, shard: u16) -> Result<PgConnection> {
@@ -137,14 +141,51 @@ async fn primary_address(shop: &Shop, database: &str, shard: u16) -> Result<(Str
 
 /// Asks for payments in the shards, and waits until the transfer has completed.
 pub async fn transfer_payments(shop: &Shop) {
-    shop.edit(serde_json::json!({"postgres": {"paymentsDatabase": "orders"}}))
+    shop.edit(json!({"postgres": {"paymentsDatabase": "orders"}})).await;
+    completes(shop, "the shards have all payments", |it| it.payment_transfer).await;
+    shop.settles().await;
+}
+
+/// Also adds the database `inventory`. One edit asks for both, so that the transfers can share their waiting time.
+pub async fn transfer_payments_and_stock(shop: &Shop) {
+    shop.edit(json!({"postgres": {"paymentsDatabase": "orders", "inventory": tiny_inventory(1)}}))
         .await;
-    crate::eventually(2 * crate::TIMEOUT, "the shards have all payments", || async {
-        let transfer = shop.get().await?.status.and_then(|status| status.payment_transfer);
+    completes(shop, "the shards have all payments", |it| it.payment_transfer).await;
+    completes(shop, "the shards have all stock", |it| it.stock_transfer).await;
+    shop.settles().await;
+}
+
+/// Waits until a transfer is in the phase `Completed`.
+pub async fn completes(shop: &Shop, what: &str, transfer: fn(ShopDeploymentStatus) -> Option<TransferStatus>) {
+    crate::eventually(2 * crate::TIMEOUT, what, || async {
+        let transfer = shop.get().await?.status.and_then(transfer);
         let is_completed = transfer.as_ref().is_some_and(|it| it.phase == TransferPhase::Completed);
         anyhow::ensure!(is_completed, "{transfer:?}");
         Ok(())
     })
     .await;
-    shop.settles().await;
+}
+
+/// A connection to the server that has the stock of this product. It fails while the stock is being transferred.
+pub async fn connect_to_stock(shop: &Shop, product: Uuid) -> Result<PgConnection> {
+    let mut catalog = connect_to(shop, database::CATALOG).await?;
+    let status = shop.get().await?.status.unwrap_or_default();
+    // The catalogue of an earlier release has no table `stock_transfer`.
+    if status.stock_transfer.is_none() {
+        return Ok(catalog);
+    }
+    let transfer = sqlx::query_scalar::<_, bool>("select finished_at is not null from stock_transfer");
+    let Some(has_finished) = transfer.fetch_optional(&mut catalog).await? else {
+        return Ok(catalog);
+    };
+    catalog.close().await?;
+    anyhow::ensure!(has_finished, "the stock is being transferred");
+    let own = status.components.iter().find(|it| it.name == "postgres/inventory");
+    let shards = &own.context("the status has no database inventory")?.shards;
+    let (count, bucket) = (shards.len().try_into()?, bucket_of_key(product.as_bytes()));
+    let found = (0..)
+        .zip(shards)
+        .find(|(position, _)| bucket.0 <= even_range(*position, count).1);
+    let (_, shard) = found.context("the status lists no shard of inventory")?;
+    connect(shop, database::INVENTORY, shard.index).await
 }

@@ -29,6 +29,11 @@ pub fn tiny_spec() -> Value {
     })
 }
 
+/// The section `spec.postgres.inventory` of such a shop.
+pub fn tiny_inventory(shards: u16) -> Value {
+    json!({"shards": shards, "replicas": 0, "storage": {"size": "1Gi"}})
+}
+
 /// A change after which no node takes the shop's pods, for promises that its objects are enough for.
 pub fn for_no_node() -> Value {
     json!({"services": null, "pods": {"nodeSelector": {"kubernetes.io/hostname": "nowhere"}}})

@@ -1,4 +1,4 @@
-//! One shop goes through a node drain, the loss of a node, the transfer of its payments into the shard, a password
+//! One shop goes through a node drain, the loss of a node, the transfers of its payments and its stock, a password
 //! rotation, scaling and online resharding while a customer keeps ordering.
 //! It confirms a new order after each step, and an audit of all orders follows.
 //!
@@ -33,7 +33,7 @@ async fn no_order_is_lost_from_drain_to_resharding() {
             step(&shop, "drain", drain_the_primary(&shop)).await;
             step(&shop, "lost node", lose_the_primary(&shop)).await;
             let _shared = exclusive.share();
-            step(&shop, "payment transfer", postgres::transfer_payments(&shop)).await;
+            step(&shop, "transfers", postgres::transfer_payments_and_stock(&shop)).await;
             step(&shop, "password rotation", rotate_passwords(&shop)).await;
             step(&shop, "scaling", remove_the_standby(&shop)).await;
             step(&shop, "resharding", split_the_shard(&shop)).await;
@@ -147,8 +147,8 @@ async fn remove_the_standby(shop: &Shop) {
 }
 
 async fn split_the_shard(shop: &Shop) {
-    // The volumes of the catalogue, the payments and two new shards remain.
-    moves::complete(shop, json!({"orders": {"shards": 2}}), 4).await;
+    // The volumes of the catalogue, the payments, the stock and two new shards remain.
+    moves::complete(shop, json!({"orders": {"shards": 2}}), 5).await;
     let map = eventually(SOON, "the shard map is read", || postgres::shard_map(shop)).await;
     assert_eq!(Vec::from_iter(map.shards.iter().map(|shard| shard.index)), [1, 2]);
 }

@@ -9,7 +9,8 @@ use shop_api::moves::{MoveStatus, Phase, REPORT_FILE, Report};
 use shop_e2e::customers::under_load;
 use shop_e2e::fixture::minutes;
 use shop_e2e::operator::Operator;
-use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault};
+use shop_e2e::spec::tiny_inventory;
+use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault, postgres};
 use std::time::Duration;
 use tokio::time::sleep;
 
@@ -62,6 +63,22 @@ async fn shards_version_and_volumes_change_and_no_checkout_fails() {
     };
     let spec = json!({"services": null, "postgres": {"orders": {"shards": 2}, "moves": {"undoWindow": "2m"}}});
     minutes(30).with_tiny_shop("moves", spec, test).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn the_stock_is_split_and_merged_and_no_checkout_fails() {
+    let test = async |shop: Shop| {
+        let work = async {
+            postgres::completes(&shop, "the shards have all stock", |it| it.stock_transfer).await;
+            for shards in [2, 1] {
+                complete(&shop, json!({"inventory": {"shards": shards}}), shards + 3).await;
+            }
+        };
+        assert_eq!(under_load(&shop, 4, work).await, [""; 0]);
+    };
+    let spec = json!({"services": null, "postgres": {"inventory": tiny_inventory(1), "moves": {"undoWindow": "2m"}}});
+    minutes(30).with_tiny_shop("moves-stock", spec, test).await;
 }
 
 /// By the mover itself: the operator may be away.

@@ -4,8 +4,9 @@
 use jiff::Timestamp;
 use serde_json::json;
 use shop_e2e::backup::{self, KEY, next_point, put_secret};
+use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::minutes;
-use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, pod};
+use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger, pod};
 use uuid::Uuid;
 
 async fn buy(customer: &Customer) -> Uuid {
@@ -49,23 +50,53 @@ async fn a_failed_expiry_is_reported(shop: &Shop) {
     shop.until_condition("Recoverable", "False", &["ExpiryFailed"]).await;
 }
 
-/// `earlier` is a restore point from before the transfer.
-async fn payments_in_the_shard_are_kept(shop: &Shop, earlier: &str) {
-    shop_e2e::postgres::transfer_payments(shop).await;
-    let transferred = Timestamp::now();
-    shop.edit(json!({"backup": {"restoreTo": earlier}})).await;
-    shop.until_condition("Restored", "False", &["payments were transferred"])
+/// The condition names the refusal of only one database, so those of the others are read from their backup agents.
+async fn a_point_before_the_transfers_is_refused(shop: &Shop, point: &str) {
+    shop.edit(json!({"backup": {"restoreTo": point}})).await;
+    shop.until_condition("Restored", "False", &["after this point"]).await;
+    for (database, refusal) in [
+        ("payments", "payments were transferred"),
+        ("catalog", "the stock was transferred"),
+        ("inventory", "inventory was added"),
+    ] {
+        eventually(TIMEOUT, format!("{database} refuses the point"), || async {
+            let report = shop.sql(database, "select pg_read_file('/tmp/backup-report')").await;
+            anyhow::ensure!(report.contains(refusal), "{report}");
+            Ok(())
+        })
         .await;
+    }
     shop.plugin(&["restore", "--cancel"]).await.unwrap();
+}
+
+/// `earlier` is a restore point from before the transfers.
+async fn payments_are_kept_and_the_stock_is_restored_in_the_shards(shop: &Shop, earlier: &str) {
+    let stock = async || {
+        eventually(SOON, "the stock is read", || ledger::stock(shop, PRODUCT))
+            .await
+            .on_hand
+    };
+    let in_catalog = stock().await;
+    shop_e2e::postgres::transfer_payments_and_stock(shop).await;
+    assert_eq!(stock().await, in_catalog);
+    let transferred = Timestamp::now();
+    a_point_before_the_transfers_is_refused(shop, earlier).await;
 
     let (point, _) = next_point(shop, transferred).await;
     let register = || async { anyhow::Ok(shop.gateway().await?.register().await?) };
     let after = buy(&eventually(SOON, "a customer registers", register).await).await;
+    let show = async || {
+        let shown = shop
+            .plugin(&["order", &after.to_string(), "--no-trace", "-o", "json"])
+            .await;
+        shown.unwrap_or_else(|answer| format!("{answer:#}"))
+    };
+    let shown = show().await;
+    assert!(shown.contains("\"stock\": \"claimed\""), "{shown}");
+    assert!(stock().await < in_catalog);
     shop.plugin(&["restore", &point, "--yes"]).await.unwrap();
-    let shown = shop
-        .plugin(&["order", &after.to_string(), "--no-trace", "-o", "json"])
-        .await;
-    let shown = shown.unwrap_or_else(|answer| format!("{answer:#}"));
+    assert_eq!(stock().await, in_catalog);
+    let shown = show().await;
     assert!(
         shown.contains("\"captured\"") && shown.contains("\"order\": null"),
         "{shown}"
@@ -144,7 +175,7 @@ async fn a_mistake_is_taken_back() {
             buy(&customer).await
         );
         assert_eq!(shop.sql("orders", &total).await, "1250");
-        Box::pin(payments_in_the_shard_are_kept(&shop, &point)).await;
+        Box::pin(payments_are_kept_and_the_stock_is_restored_in_the_shards(&shop, &point)).await;
         a_failed_expiry_is_reported(&shop).await;
     };
     minutes(30).with_tiny_shop("goes-back", backup::spec(), test).await;
