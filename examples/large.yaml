@@ -13,6 +13,7 @@ spec:
   failureDomain: Zone                       # needs nodes in three zones; see docs/zones.md
   postgres:
     paymentsDatabase: orders                # payments scale with the shards; see docs/payments-in-shards.md
+    inventory: {}                           # the stock has shards of its own; see docs/stock-database.md
   kafka: {}                                 # the event stream; its volumes follow from ordersPerDay
   opensearch:                               # its volumes follow from products
     resources:

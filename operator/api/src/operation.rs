@@ -7,15 +7,15 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct OperationStatus {
-    /// The kind of operation: `Move`, `Restore`, `Upgrade`, `Restart`, `PasswordRotation`, `PaymentTransfer` or
-    /// `Drill`. Later releases can add kinds.
+    /// The kind of operation: `Move`, `Restore`, `Upgrade`, `Restart`, `PasswordRotation`, `PaymentTransfer`,
+    /// `StockTransfer` or `Drill`. Later releases can add kinds.
     pub kind: String,
     /// What the operation acts on: a component such as `postgres/orders`, the name of a drill, or `shop`.
     pub target: String,
     /// The state of the operation. `Running` means that it has started. `Waiting` means that it continues automatically
     /// when the condition in `message` is met. `Refused` means that it does not start without your action.
     pub state: OperationState,
-    /// The phase of a move, a restore or a payment transfer that has started.
+    /// The phase of a move, a restore or a transfer that has started.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub phase: Option<String>,
     /// A human-readable description of the progress, or of what the operation waits for.

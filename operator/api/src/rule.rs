@@ -4,11 +4,13 @@
 mod cluster;
 mod payment;
 mod staff;
+mod stock;
 mod traffic;
 
 pub use cluster::*;
 pub use payment::*;
 pub use staff::*;
+pub use stock::*;
 pub use traffic::*;
 
 use crate::quantity::Count;
@@ -361,7 +363,7 @@ pub fn drill_name() -> Rule {
 }
 
 pub fn only_a_database_has_a_primary() -> Rule {
-    let databases = shop_contract::database::ALL;
+    let databases = shop_contract::database::KNOWN;
     let rule = rule(
         format!(
             "self.spec.target.component in {databases:?} \

@@ -17,7 +17,9 @@ pub use crate::component::kafka::{Kafka, Subscriber};
 pub use crate::component::members::{Members, OpenSearch};
 pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};
-pub use crate::component::postgres::{Database, PaymentsDatabase, Pooler, Postgres, ReplicationSlot, ShardedDatabase};
+pub use crate::component::postgres::{
+    Database, PaymentsDatabase, Pooler, Postgres, ReplicationSlot, ShardedDatabase, StockDatabase,
+};
 pub use crate::component::rabbitmq::RabbitMq;
 pub use crate::component::redis::Redis;
 pub use crate::component::resources::{ResourceList, Resources, Storage};
@@ -61,6 +63,7 @@ use std::collections::BTreeMap;
 )]
 #[kube(doc = "ShopDeployment describes an e-commerce platform: its databases, cache, broker, gateway and services.")]
 #[kube(validation = rule::short_name())]
+#[kube(validation = rule::the_stock_database_stays())]
 #[kube(printcolumn(
     name = "Ready",
     type_ = "string",
@@ -143,7 +146,8 @@ pub struct ShopDeploymentSpec {
     pub pods: Option<Pods>,
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
-    /// Configures the three PostgreSQL databases: `catalog`, `orders` (sharded by customer) and `payments`.
+    /// Configures the PostgreSQL databases: `catalog`, `orders` (sharded by customer), `payments` and, optionally,
+    /// `inventory` (sharded by product).
     pub postgres: Postgres,
     /// Configures Redis, which caches the product catalogue.
     pub redis: Redis,
@@ -206,8 +210,9 @@ pub struct ShopDeploymentSpec {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backup: Option<Backup>,
     /// Initializes a new shop from a restore point in the backups of another or an earlier shop. Those backups are only
-    /// read. By default, a new shop starts empty. The shop must have as many `orders` shards as the restore point. The
-    /// field can be removed once the shop is ready, which triggers a rolling restart of the databases.
+    /// read. By default, a new shop starts empty. The shop must have as many shards of `orders` and `inventory` as the
+    /// restore point. The field can be removed once the shop is ready, which triggers a rolling restart of the
+    /// databases.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restore_from: Option<RestoreFrom>,
     /// Configures the collection of metrics, logs and traces, and alerting. By default, nothing is collected. Requests
@@ -273,9 +278,6 @@ impl ShopDeploymentSpec {
     fn volumes_mut(&mut self) -> impl Iterator<Item = &mut Storage> {
         let own_store = self.storage.as_mut().map(|store| &mut store.volume);
         let volumes = [
-            &mut self.postgres.catalog.storage,
-            &mut self.postgres.orders.database.storage,
-            &mut self.postgres.payments.storage,
             &mut self.redis.storage,
             &mut self.rabbitmq.storage,
             &mut self.observability.metrics.storage,
@@ -289,6 +291,7 @@ impl ShopDeploymentSpec {
             .chain(self.opensearch.iter_mut().map(|it| &mut it.members));
         volumes
             .into_iter()
+            .chain(self.postgres.databases_mut().map(|it| &mut it.storage))
             .chain(own_store)
             .chain(engines.map(|it| &mut it.storage))
     }
@@ -322,11 +325,7 @@ impl ShopDeploymentSpec {
         (self.gateway.tls.secret_ref, self.gateway.tls.issuer_ref) = (None, None);
         self.gateway.load_balancer_source_ranges = None;
         let Self { postgres, redis, .. } = self;
-        for database in [
-            &mut postgres.catalog,
-            &mut postgres.orders.database,
-            &mut postgres.payments,
-        ] {
+        for database in postgres.databases_mut() {
             (database.replicas, database.synchronous) = (None, None);
             database.parameters.retain(|name, _| name == "shared_buffers");
         }

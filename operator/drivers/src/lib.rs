@@ -11,13 +11,13 @@ pub mod handshake;
 mod limit;
 mod observability;
 pub mod outcome;
-mod payment;
 pub mod postgres;
 pub mod rabbitmq;
 pub mod redis;
 mod reports;
 pub mod statistics;
 pub mod storage;
+mod workers;
 
 pub use connections::Connections;
 pub use outcome::{Class, Report};
@@ -128,7 +128,7 @@ async fn read_once(target: &Target, kept: &mut Connections, secrets: &Secrets<'_
         Target::Storage(store) => View::Storage(storage::read_view(store, &mut kept.http, secrets).await?),
         Target::External(datastore) => View::External(external::check(datastore, secrets).await),
         Target::Gateway(urls) => View::Gateway(reports::read(urls).await),
-        Target::Payment(urls) => View::Payment(payment::read_view(urls).await),
+        Target::Workers(urls) => View::Workers(workers::read_view(urls).await),
         Target::SelfManaged(urls) => View::SelfManaged(reports::read(urls).await),
         Target::Observability(url) => {
             View::Observability(observability::read_view(url).await.map_err(Error::Observability)?)

@@ -29,7 +29,7 @@ pub use model::shop::ValidatedShop;
 pub use model::task::Task;
 pub use model::{
     accepted, arbiter, capacity, certificates, contract, datastore, digest, health, inputs, installation, names,
-    object, observed, passwords, peer, pod, quantity, shop, task, template, thresholds, topology, unreadable,
+    object, observed, passwords, peer, pod, quantity, shop, task, template, thresholds, topology, transfer, unreadable,
     validation, volume,
 };
 pub use report::{deadline, difference, explain, report};

@@ -8,11 +8,13 @@ use crate::quantity::Quantity;
 use crate::rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::service::Placement;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
+#[schemars(extend("x-kubernetes-validations" = [rule::the_stock_database_is_managed()]))]
 pub struct Postgres {
     /// The container image of the databases. It must contain each PostgreSQL `version` in use, Patroni, PgBouncer, and
     /// `flock` from util-linux. Defaults to the image that the operator was installed with. Changing it restarts every
@@ -38,9 +40,9 @@ pub struct Postgres {
     /// available. That change cannot be reverted after the transfer has begun.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payments_database: Option<PaymentsDatabase>,
-    /// Gives the stock its own database, `inventory`, which is sharded by product. Checkouts then write nothing to
+    /// Gives the stock its own database, `inventory`, which is sharded by product. Checkouts then reserve no stock in
     /// `catalog`. Adding the section transfers the existing stock while the shop stays available. It cannot be removed
-    /// after the database has been created.
+    /// after the database has been created, and cannot be combined with `external`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inventory: Option<StockDatabase>,
     /// Configures moves. A move is an online migration of a database to new servers. It starts when the database's
@@ -65,6 +67,34 @@ pub enum PaymentsDatabase {
 impl Postgres {
     pub fn has_payments_in_shards(&self) -> bool {
         self.payments_database == Some(PaymentsDatabase::Orders)
+    }
+
+    /// The name and the section of each database that the shop has.
+    pub fn databases(&self) -> impl Iterator<Item = (&'static str, &Database)> {
+        let usual = [
+            (CATALOG, &self.catalog),
+            (ORDERS, &self.orders.database),
+            (PAYMENTS, &self.payments),
+        ];
+        usual
+            .into_iter()
+            .chain(self.inventory.iter().map(|it| (INVENTORY, &it.database)))
+    }
+
+    pub(crate) fn databases_mut(&mut self) -> impl Iterator<Item = &mut Database> {
+        let usual = [&mut self.catalog, &mut self.orders.database, &mut self.payments];
+        usual
+            .into_iter()
+            .chain(self.inventory.iter_mut().map(|it| &mut it.database))
+    }
+
+    /// The number of shards that the spec sets for a database.
+    pub fn shards_of(&self, database: &str) -> Option<u16> {
+        match database {
+            ORDERS => self.orders.shards,
+            INVENTORY => self.inventory.as_ref()?.shards,
+            _ => None,
+        }
     }
 
     pub fn placement(&self) -> Placement {

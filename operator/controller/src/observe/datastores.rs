@@ -253,7 +253,7 @@ fn is_answer(view: &Seen<View>) -> bool {
         None => false,
         Some(View::Redis(view)) => view.members.iter().any(|member| member.linked),
         Some(View::Gateway(reports)) => !reports.is_empty(),
-        Some(View::Payment(reports)) => !reports.is_empty(),
+        Some(View::Workers(reports)) => !reports.is_empty(),
         Some(View::SelfManaged(reports)) => !reports.is_empty(),
         Some(View::Postgres(_) | View::RabbitMq(_) | View::Storage(_) | View::Observability(_) | View::External(_)) => {
             true

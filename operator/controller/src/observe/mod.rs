@@ -62,7 +62,7 @@ pub fn observe(cache: &Cache, key: &ShopKey, memory: &Shared) -> Observed {
         ),
         accepted_spec: accepted_spec(accepted::read(&record), &mut memory.accepted_spec),
         obstacle: record.known().and_then(accepted::obstacle),
-        moves: shop_contract::database::ALL.into_iter().filter_map(journal).collect(),
+        moves: shop_contract::database::KNOWN.into_iter().filter_map(journal).collect(),
         others: Vec::new(),
         datastores: memory.datastores.clone(),
         synthetic_order: memory.synthetic_order.clone().map_or_else(

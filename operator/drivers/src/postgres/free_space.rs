@@ -66,7 +66,10 @@ async fn contents(server: &mut PgConnection) -> sqlx::Result<Contents> {
     let query = sqlx::query_as(
         "select pg_database_size(oid), shobj_description(oid, 'pg_database') from pg_database where datname = any($1) order by 1 desc",
     );
-    let found = query.bind(shop_contract::database::ALL).fetch_optional(server).await?;
+    let found = query
+        .bind(shop_contract::database::KNOWN)
+        .fetch_optional(server)
+        .await?;
     let (bytes, comment): (i64, Option<String>) = found.unwrap_or_default();
     Ok(Contents {
         bytes: bytes.unsigned_abs(),

@@ -4,10 +4,11 @@ use super::connect::named;
 use super::{Login, PostgresError, connect};
 use futures::future::try_join_all;
 use serde_json::Value;
-use shop_contract::database::{ORDERS, RELAY_LOCK};
+use shop_contract::database::{INVENTORY, ORDERS, RELAY_LOCK};
 use shop_contract::gate;
 use shop_plan::datastore::postgres::backup::{POINT_NAME, Report};
 use sqlx::{AssertSqlSafe, PgConnection, Row};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Events wait for no longer. A server lets them go by itself if this process stands still.
@@ -73,7 +74,14 @@ pub async fn make(logins: &[(String, Login)]) -> Result<String, PostgresError> {
     Ok(name)
 }
 
-/// While no event is published, and in `orders` first: checkout reserves stock before it writes an order.
+/// A database is marked before those that its rows depend on, so that the point has whatever a row refers to. A checkout
+/// reserves stock before it writes an order, and a product is in `catalog` before it has stock.
+fn turn(database: &str) -> usize {
+    let first = [ORDERS, INVENTORY];
+    first.iter().position(|it| *it == database).unwrap_or(first.len())
+}
+
+/// While no event is published, and in the order of [`turn`].
 async fn mark(sessions: &mut [Session<'_>], name: &str) -> Result<(), PostgresError> {
     let hold = format!(
         "begin; set local lock_timeout = '{HELD_SECONDS}s'; set local idle_in_transaction_session_timeout = '{HELD_SECONDS}s';
@@ -82,12 +90,9 @@ async fn mark(sessions: &mut [Session<'_>], name: &str) -> Result<(), PostgresEr
          select pg_advisory_xact_lock({RELAY_LOCK})", gate::LOCK
     );
     try_join_all(sessions.iter_mut().map(|it| it.run("holding events", hold.clone()))).await?;
-    for is_orders in [true, false] {
+    for current in BTreeSet::from_iter(sessions.iter().map(|it| turn(&it.login.database))) {
         let mut marking = Vec::new();
-        for it in sessions
-            .iter_mut()
-            .filter(|it| (it.login.database == ORDERS) == is_orders)
-        {
+        for it in sessions.iter_mut().filter(|it| turn(&it.login.database) == current) {
             marking.push(async {
                 let mark = format!("select pg_walfile_name(pg_create_restore_point('{name}') - 1)");
                 it.run("creating a restore point", mark)
@@ -133,4 +138,15 @@ pub(super) async fn order(login: &Login, order: &str) -> Result<(), PostgresErro
 pub(super) async fn report(server: &mut PgConnection) -> Option<Box<Report>> {
     let text = sqlx::query_scalar::<_, Option<String>>("select pg_read_file('/tmp/backup-report', 0, 10000, true)");
     serde_json::from_str(&text.fetch_one(server).await.ok()??).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shop_contract::database::{CATALOG, PAYMENTS};
+
+    #[test]
+    fn the_stock_is_marked_after_the_orders_and_before_the_catalogue() {
+        assert_eq!([ORDERS, INVENTORY, CATALOG, PAYMENTS].map(turn), [0, 1, 2, 2]);
+    }
 }

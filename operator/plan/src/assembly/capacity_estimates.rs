@@ -4,7 +4,7 @@
 use crate::capacity::print::{bytes, duration, number};
 use crate::capacity::{Demand, Figure, YEARS};
 use crate::component::opensearch::INDEX_PER_MEMORY;
-use crate::component::postgres::size::LARGEST_SHARD;
+use crate::component::postgres::size::{LARGEST_SHARD, most_shards};
 use crate::component::self_managed::Settings;
 use crate::component::{kafka, opensearch};
 use crate::datastore::postgres::Database;
@@ -12,7 +12,6 @@ use crate::datastore::self_managed::pieces_per_node;
 use crate::shop::ValidatedShop;
 use crate::topology::sizing::{GI, LARGEST_VOLUME, volume};
 use shop_api::spec::Members;
-use shop_contract::database::ORDERS;
 
 const MI: f64 = (1 << 20) as f64;
 const DAY: f64 = 86_400.0;
@@ -78,10 +77,10 @@ impl Estimates {
         let without_replay = format!("{}, without WAL replay", formula(RESTORED_A_SECOND));
         self.add(format!("{name} restore"), restore.clone(), without_replay);
         if stored > LARGEST_SHARD {
-            let way_out = if name == ORDERS {
-                "raise spec.postgres.orders.shards"
+            let way_out = if most_shards(name) > 1 {
+                format!("raise spec.postgres.{name}.shards")
             } else {
-                "this database cannot be sharded, so give it fast disks"
+                "this database cannot be sharded, so give it fast disks".to_owned()
             };
             self.advice.push(format!(
                 "a server of {name} holds {} after {YEARS} years, so a new standby takes an estimated {clone} and a restore \

@@ -2,7 +2,7 @@
 
 use super::capacity_estimates::Estimates;
 use crate::capacity::print::{bytes, number};
-use crate::capacity::{BROKER_NODES, Capacity, Demand, Need, ONE_THREAD, Part, Resource, YEARS, figures};
+use crate::capacity::{BROKER_NODES, Capacity, Demand, Need, ONE_THREAD, Part, Resource, YEARS, figures, part};
 use crate::component::{gateway, postgres, rabbitmq, redis, service};
 use crate::datastore::View;
 use crate::datastore::postgres::Database;
@@ -167,10 +167,13 @@ fn volume(shop: &ValidatedShop, database: &Database, demand: &Demand, seen: &Obs
             bytes(demand.stored_a_day(name) / shards)
         )
     } else {
-        format!("the audience's products take {} of", bytes(demand.stored(name, 0.0)))
+        format!(
+            "the audience's products take {} of",
+            bytes(demand.stored(name, 0.0) / shards)
+        )
     };
     Need {
-        part: name.clone(),
+        part: part::of_database(name).into(),
         resource: Resource::Volume,
         needs: demand.stored(name, YEARS) / shards,
         has,
@@ -189,7 +192,7 @@ fn memory(database: &Database, demand: &Demand) -> Need {
     } = database;
     let (needs, has) = (demand.working_set(name) / f64::from(*shards), memory.0 as f64);
     Need {
-        part: name.clone(),
+        part: part::of_database(name).into(),
         resource: Resource::Memory,
         needs,
         has,

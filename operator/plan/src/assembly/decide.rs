@@ -4,9 +4,11 @@
 //! See docs/decisions/refused-spec.md.
 
 use crate::component::{external, postgres};
+use crate::datastore::postgres::Addition;
 use crate::inputs::Inputs;
 use crate::object::Plan;
 use crate::observed::Observed;
+use crate::operation::transfer::stock_database;
 use crate::operation::{backup, moves, password_rotation};
 use crate::operation::{rollout, synthetic_order, upgrade};
 use crate::passwords;
@@ -16,6 +18,7 @@ use crate::validate::{cluster, validate};
 use crate::validation::{ImmutableShape, Problem, Problems};
 use shop_api::ShopDeployment;
 use shop_api::condition::READY;
+use shop_contract::database::INVENTORY;
 use std::fmt;
 
 /// Why a spec is not carried out.
@@ -43,7 +46,12 @@ pub fn validated(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Res
     }
     let mut shape = ImmutableShape::of(seen).map_err(Refused::Blocked)?;
     shape.floors = postgres::floor::of(shop, &shape, seen);
-    let valid = validated_with(shop, inputs, &shape, seen)?;
+    stock_database::record(shop, &mut shape.floors, seen);
+    let mut valid = validated_with(shop, inputs, &shape, seen)?;
+    if stock_database::is_usable(&valid, seen) {
+        shape.floors.entry(INVENTORY.into()).or_default().addition = Some(Addition::InUse);
+        valid = validated_with(shop, inputs, &shape, seen)?;
+    }
     // Only a plan shows whether the edit that starts a move also restarts the database.
     let starting = moves::starting(&valid, seen);
     if starting.is_empty() {

@@ -109,7 +109,7 @@ fn provider(uses: Uses) -> Option<(ComponentId, &'static dyn Engine)> {
         .find_map(|engine| Some((engine.provides(uses)?, engine)))
 }
 
-/// Whom to ask how a shop's datastores, gateway and payment workers do, by workload. It follows from the pods that run.
+/// Whom to ask how a shop's datastores, gateway and workers do, by workload. It follows from the pods that run.
 pub fn targets(shop: &str, seen: &Observed) -> BTreeMap<String, Target> {
     let mut running: BTreeMap<String, Vec<&Pod>> = BTreeMap::new();
     let pods = seen.pods.known().into_iter().flatten();
@@ -126,7 +126,7 @@ pub fn targets(shop: &str, seen: &Observed) -> BTreeMap<String, Target> {
         .into_iter()
         .filter_map(target)
         .chain(gateway::target(shop, seen))
-        .chain(service::payment_reports::target(shop, seen))
+        .chain(service::worker_reports::target(shop, seen))
         .collect()
 }
 

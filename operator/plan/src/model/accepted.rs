@@ -18,7 +18,7 @@ pub const FLOORS: &str = "kept.json";
 /// That of the format of all records of the shop. A release writes it when an earlier one would misread them.
 const FORMAT: &str = "format";
 /// The newest format that this release understands. Records without the key have format 2.
-const KNOWN_FORMAT: u32 = 4;
+const KNOWN_FORMAT: u32 = 5;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AcceptedSpec {
@@ -37,7 +37,11 @@ pub fn text(spec: &ShopDeploymentSpec) -> String {
 
 /// An operator of format 2 would restart the databases with a user who does not own their files, or create empty
 /// datastores in place of the external ones. One of format 3 would start services that cannot find payments in the shards.
+/// One of format 4 would remove the servers of `inventory`.
 pub fn format(spec: &ShopDeploymentSpec) -> Option<(&'static str, String)> {
+    if spec.postgres.inventory.is_some() {
+        return Some((FORMAT, "5".into()));
+    }
     if spec.postgres.has_payments_in_shards() {
         return Some((FORMAT, "4".into()));
     }
@@ -121,7 +125,8 @@ mod tests {
             (FORMAT, "2", None),
             (FORMAT, "3", None),
             (FORMAT, "4", None),
-            (FORMAT, "5", Some("format 5")),
+            (FORMAT, "5", None),
+            (FORMAT, "6", Some("format 6")),
             (FORMAT, "3-beta", Some("install 0.1.0+1a2b3c4d")),
             (FLOORS, r#"{"orders": {"standbys": 1, "later": true}}"#, None),
             (FLOORS, r#"{"orders": {"standbys": "#, Some("kept.json")),

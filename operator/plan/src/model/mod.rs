@@ -23,6 +23,7 @@ pub mod task;
 pub mod template;
 pub mod thresholds;
 pub mod topology;
+pub mod transfer;
 pub mod unreadable;
 pub mod validation;
 pub mod volume;

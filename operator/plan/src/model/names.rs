@@ -40,6 +40,8 @@ pub const IDENTITY_ANNOTATION: &str = "shop-operator.io/identity";
 pub const EXTERNAL_ANNOTATION: &str = "shop-operator.io/external";
 /// Marks a pod that follows the payments into the shards. It has the value of the pod's `SHOP_PAYMENT_TRANSFER`.
 pub const PAYMENT_TRANSFER_ANNOTATION: &str = "shop-operator.io/payment-transfer";
+/// Marks a pod that follows the stock into its database. It has the value of the pod's `SHOP_STOCK_TRANSFER`.
+pub const STOCK_TRANSFER_ANNOTATION: &str = "shop-operator.io/stock-transfer";
 /// The label of nodes. Kubernetes 1.35 and later copies it to their pods.
 pub const ZONE_LABEL: &str = "topology.kubernetes.io/zone";
 /// Annotation on a HorizontalPodAutoscaler: why it differs from the spec for now, as JSON.
@@ -53,7 +55,8 @@ pub const FORMER_REPLICAS_ANNOTATION: &str = "shop-operator.io/former-replicas";
 pub const SHARDS_ANNOTATION: &str = "shop-operator.io/shards";
 /// On a pod of RabbitMQ that can follow a change of the number of nodes. Those of earlier releases cannot.
 pub const RESIZABLE_ANNOTATION: &str = "shop-operator.io/resizable";
-/// Annotation on the StatefulSets and claims of a database: their [`shop_api::moves::Layout`], unless it is the original.
+/// Annotation on the StatefulSets and claims of a database: their [`shop_api::moves::Layout`], unless it is the original
+/// one of `catalog`, `orders` or `payments`.
 pub const LAYOUT_ANNOTATION: &str = "shop-operator.io/layout";
 /// Annotation on the StatefulSets and claims of a database: its [`crate::datastore::postgres::MemoryBasis`].
 pub const MEMORY_BASIS_ANNOTATION: &str = "shop-operator.io/memory-basis";

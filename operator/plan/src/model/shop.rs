@@ -7,6 +7,7 @@ use crate::datastore::postgres::Database;
 use crate::datastore::{Datastores, gateway};
 use crate::object::ComponentId;
 use crate::passwords::Step;
+use crate::transfer::Subject;
 use crate::validation::sections;
 use jiff::SignedDuration;
 use k8s_openapi::api::core::v1::ResourceRequirements;
@@ -57,9 +58,9 @@ pub struct ValidatedShop {
     pub restore: Option<shop_api::backup::RestoreStatus>,
     #[serde(skip)]
     pub restored_at: Option<jiff::Timestamp>,
-    /// As it was last recorded.
+    /// As they were last recorded.
     #[serde(skip)]
-    pub payment_transfer: Option<shop_api::transfer::TransferStatus>,
+    pub transfers: BTreeMap<Subject, shop_api::transfer::TransferStatus>,
     /// See [`crate::passwords::Step`].
     pub password_step: Step,
     /// Deployments that stay at an earlier step for now.
@@ -304,7 +305,11 @@ impl ValidatedShop {
             .databases
             .iter()
             .find(|database| database.name == name)
-            .expect("validation fills in all three databases unless they are external")
+            .expect("validation fills in the databases of the spec unless they are external")
+    }
+    /// The database that is being added to the shop, and that nothing uses yet.
+    pub fn added_database(&self) -> Option<&Database> {
+        self.datastores.databases.iter().find(|it| it.floor.is_being_added())
     }
     /// `https` or `http`, also as the name of its port.
     pub fn scheme_of(&self, service: &Service) -> &'static str {

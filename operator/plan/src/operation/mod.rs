@@ -13,7 +13,6 @@ pub mod maintenance;
 pub(crate) mod migrate_from_single_process;
 pub mod moves;
 pub mod password_rotation;
-pub(crate) mod payment_transfer;
 mod planned_set;
 mod preflight;
 pub(crate) mod restore;
@@ -23,6 +22,7 @@ pub(crate) mod suspension;
 pub mod synthetic_order;
 #[cfg(test)]
 mod tests;
+pub(crate) mod transfer;
 pub(crate) mod turns;
 pub mod upgrade;
 pub mod volumes;
@@ -46,7 +46,7 @@ const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 8] = [
     |shop, seen, plan| plan.tasks.extend(backup::restore_point(shop, seen)),
     restore::plan,
     moves::plan,
-    payment_transfer::plan,
+    transfer::plan,
     deletion::gate,
 ];
 

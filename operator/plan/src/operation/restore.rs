@@ -52,10 +52,10 @@ fn is_half_switched(shop: &ValidatedShop, seen: &Observed) -> bool {
     let shards = shards(shop);
     let reports = Vec::from_iter(shards.iter().filter_map(|it| Some((it, report(it, seen)?))));
     let is_behind = |shard: &Shard<'_>, own: &Report, other: &Report| {
-        // The servers of a move may be younger than the other's restore. So may a shard that was replaced, and a shop
-        // that has sold since must not close for an unconfirmed request.
+        // The servers of a move or of an added database may be younger than the other's restore. So may a shard that
+        // was replaced, and a shop that has sold since must not close for an unconfirmed request.
         let is_comparable =
-            !(shop.has_sold && services_exist(seen)) && (shard.database.first == 0 || restored_by(own).is_some());
+            !(shop.has_sold && services_exist(seen)) && (shard.database.is_original() || restored_by(own).is_some());
         other.live == own.loaded || (is_comparable && restored_by(other).is_some_and(|it| Some(it) != restored_by(own)))
     };
     let mut waiting = reports

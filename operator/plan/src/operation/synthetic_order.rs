@@ -62,6 +62,9 @@ pub fn plan_synthetic_order(shop: &ValidatedShop, health: &BTreeMap<ComponentId,
 /// Whether an order passes a component: all but custom services, those that only look at what was sold, and a datastore
 /// that no service uses.
 pub fn is_on_order_path(id: &ComponentId, shop: &ValidatedShop) -> bool {
+    if shop.added_database().is_some_and(|it| it.component() == *id) {
+        return false;
+    }
     let Some(name) = id.0.strip_prefix("service/") else {
         let mut uses = service::ALL.iter().flat_map(|known| known.uses);
         return component::engine(&id.0).is_none_or(|engine| uses.any(|uses| engine.provides(*uses).is_some()));

@@ -29,8 +29,10 @@ use crate::component::{gateway, only_watches};
 use crate::decide::Refused;
 use crate::object::Plan;
 use crate::observed::{Observed, Seen};
+use crate::operation::transfer;
 use crate::shop::ValidatedShop;
 use crate::template;
+use crate::transfer::Subject;
 use crate::{names, pod};
 use conditions::Conditions;
 pub use edit::explain_edit;
@@ -93,7 +95,8 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
             components::fill(&mut status, running, seen);
             capacity::fill(&mut status, running);
             backup::fill(&mut status, &mut conditions, shop, running, seen);
-            status.payment_transfer = crate::operation::payment_transfer::status(running.shop, seen);
+            status.payment_transfer = transfer::status(Subject::Payments, running.shop, seen);
+            status.stock_transfer = transfer::status(Subject::Stock, running.shop, seen);
             status.operations = operations::of(&status, running, &conditions);
             status.degradations = gateway::degradations(running.shop, seen);
         }

@@ -5,6 +5,7 @@ use super::Running;
 use super::conditions::Conditions;
 use crate::datastore::postgres::Database;
 use crate::operation::rollout;
+use crate::transfer::Subject;
 use shop_api::condition::RESTORED;
 use shop_api::operation::{OperationState, OperationStatus};
 use shop_api::transfer::TransferPhase;
@@ -33,7 +34,7 @@ pub fn of(status: &ShopDeploymentStatus, running: Running, conditions: &Conditio
         }
     }));
     all.extend(plan.rotation.iter().map(|it| started("PasswordRotation", SHOP, it)));
-    all.extend(payment_transfer(status));
+    all.extend(Subject::ALL.into_iter().filter_map(|it| transfer(it, status)));
     all.extend(status.drills.iter().filter_map(|drill| {
         let message = format!("running since {}", drill.running_since.as_ref()?);
         Some(OperationStatus {
@@ -72,13 +73,15 @@ fn restore(status: &ShopDeploymentStatus, conditions: &Conditions) -> Option<Ope
     })
 }
 
-fn payment_transfer(status: &ShopDeploymentStatus) -> Option<OperationStatus> {
-    let it = status.payment_transfer.as_ref()?;
+fn transfer(subject: Subject, status: &ShopDeploymentStatus) -> Option<OperationStatus> {
+    let it = subject.in_status(status)?;
+    // The database of the stock exists from the edit on, and cannot be removed.
+    let can_cancel = subject == Subject::Payments && !it.has_begun();
     (it.phase != TransferPhase::Completed).then(|| OperationStatus {
         state: waiting_if(!it.has_begun()),
         phase: it.has_begun().then(|| format!("{:?}", it.phase)),
-        cancel: (!it.has_begun()).then(|| "remove spec.postgres.paymentsDatabase".into()),
-        ..started("PaymentTransfer", SHOP, &it.message)
+        cancel: can_cancel.then(|| "remove spec.postgres.paymentsDatabase".into()),
+        ..started(subject.terms().kind, SHOP, &it.message)
     })
 }
 

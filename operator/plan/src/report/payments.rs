@@ -1,8 +1,8 @@
 //! `PaymentsLive`: whether customers pay with real money. The plan shows the part of it that follows from the spec.
 
 use super::conditions::Conditions;
-use crate::component::service::payment_reports;
-use crate::datastore::payment::Keys;
+use crate::component::service::worker_reports;
+use crate::datastore::workers::Keys;
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 use shop_api::ShopDeploymentSpec;
@@ -27,7 +27,7 @@ fn finding(status: &'static str, reason: &'static str, message: impl Into<String
 
 /// The most serious finding decides the status and the reason. The message contains all findings.
 pub fn set(shop: &ValidatedShop, seen: &Observed, conditions: &mut Conditions) {
-    let keys = payment_reports::keys(&shop.name, seen).filter(|_| !shop.suspend);
+    let keys = worker_reports::keys(&shop.name, seen).filter(|_| !shop.suspend);
     let of_keys = shop
         .spec
         .stripe()

@@ -61,13 +61,14 @@ const FOREIGN: [&str; 22] = [
 ];
 
 /// The kinds in `status.operations`, which also look like reasons.
-const OPERATIONS: [&str; 7] = [
+const OPERATIONS: [&str; 8] = [
     "Drill",
     "Move",
     "PasswordRotation",
     "PaymentTransfer",
     "Restart",
     "Restore",
+    "StockTransfer",
     "Upgrade",
 ];
 

@@ -8,15 +8,19 @@ use crate::validation::Context;
 use crate::validation::Problems;
 use shop_api::spec;
 use shop_contract::port;
-use shop_contract::service::{self, ALL, BuiltIn, Uses};
+use shop_contract::service::{self, ALL, BuiltIn, Placement, Uses};
 use std::sync::LazyLock;
 
-static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| unite(service::ALL));
-static WITH_PAYMENTS_IN_SHARDS: LazyLock<BuiltIn> = LazyLock::new(|| {
-    unite(service::all(service::Placement {
-        has_payments_in_shards: true,
-        has_stock_database: false,
-    }))
+/// By whether the payments are in the shards, and then by whether the stock has a database.
+static BUILT_IN: LazyLock<[[BuiltIn; 2]; 2]> = LazyLock::new(|| {
+    [false, true].map(|has_payments_in_shards| {
+        [false, true].map(|has_stock_database| {
+            unite(service::all(Placement {
+                has_payments_in_shards,
+                has_stock_database,
+            }))
+        })
+    })
 });
 
 /// Its workers run inside it.
@@ -43,10 +47,9 @@ pub fn wanted(context: &Context) -> bool {
 }
 
 pub fn service(context: &Context, problems: &mut Problems) -> Service {
-    let known: &'static BuiltIn = match context.spec.postgres.has_payments_in_shards() {
-        true => &WITH_PAYMENTS_IN_SHARDS,
-        false => &BUILT_IN,
-    };
+    let placement = context.placement();
+    let known: &'static BuiltIn =
+        &BUILT_IN[usize::from(placement.has_payments_in_shards)][usize::from(placement.has_stock_database)];
     let routes = known.routes.iter().map(|route| (*route).to_owned()).collect();
     Service {
         built_in: Some(known),

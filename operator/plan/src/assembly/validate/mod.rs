@@ -19,11 +19,12 @@ use crate::datastore::Datastores;
 use crate::inputs::Inputs;
 use crate::names;
 use crate::operation::{autoscale, maintenance};
-use crate::operation::{backup, moves, payment_transfer};
+use crate::operation::{backup, moves, transfer};
 use crate::shop::{Release, ValidatedShop};
 use crate::template;
 use crate::topology::connections;
 use crate::topology::sizing::{self};
+use crate::transfer::Subject;
 use crate::validation::{Context, ImmutableShape, Problem, Problems};
 use shop_api::spec::{Audience, Count};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
@@ -41,8 +42,8 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     let has_sold = shop.status.as_ref().is_some_and(ShopDeploymentStatus::has_sold);
     let managed_by = shop.status.as_ref().and_then(|status| status.managed_by.clone());
     let tier = sizing::tier(&shop.spec.audience);
-    let payment_transfer = payment_transfer::recorded(shop, shape);
-    let is_source_in_use = payment_transfer.as_ref().is_some_and(|it| it.source_in_use);
+    let transfers = transfer::recorded(shop, shape);
+    let is_source_in_use = |subject| transfers.get(&subject).is_some_and(|it| it.source_in_use);
     let context = Context {
         shop: &name,
         status: shop.status.as_ref(),
@@ -53,7 +54,9 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         sizes: sizing::sizes(tier),
         demand: Demand::of(&shop.spec.audience)
             .with_payments_in_shards(shop.spec.postgres.has_payments_in_shards())
-            .with_payments_in_own_database(is_source_in_use),
+            .with_payments_in_own_database(is_source_in_use(Subject::Payments))
+            .with_stock_in_shards(shop.spec.postgres.inventory.is_some())
+            .with_stock_in_catalog(is_source_in_use(Subject::Stock)),
     };
     let namespace = shop.metadata.namespace.as_deref().unwrap_or("default");
     let mut validated = ValidatedShop {
@@ -87,7 +90,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
             .status
             .as_ref()
             .and_then(|status| status.restored_at.as_ref()?.parse().ok()),
-        payment_transfer,
+        transfers,
         password_step: Default::default(),
         awaiting_their_turn: Default::default(),
         now: inputs.now,
@@ -103,7 +106,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
     validated
         .operations
         .extend(moves::in_progress(&validated.datastores.databases));
-    payment_transfer::check(&validated, &mut problems);
+    transfer::check(&validated, shape, &mut problems);
     if shop.spec.postgres.external.is_none() {
         backup::validation::check(&validated, &mut problems);
     }

@@ -2,8 +2,9 @@
 
 use super::replicas::{PODS_AT_PEAK, Wish, replicas};
 use super::{all_in_one, is_label};
+use crate::capacity::part::{STOCK_POOLERS, STOCK_SERVERS};
 use crate::certificates::{CLIENT, OPERATOR};
-use crate::component::{ENGINES, kafka, observability, opensearch};
+use crate::component::{ENGINES, kafka, observability, opensearch, postgres};
 use crate::names::AUTHORITY;
 use crate::operation::autoscale::queues_of;
 use crate::shop::Service;
@@ -39,7 +40,7 @@ pub fn services(context: &Context, problems: &mut Problems) -> Vec<Service> {
 fn built_in_services(context: &Context, problems: &mut Problems) -> Vec<Service> {
     let unwritten = spec::Service::default();
     let spec_of = |known: &BuiltIn| context.spec.services.get(known.name).unwrap_or(&unwritten);
-    let all = service::all(context.spec.postgres.placement()).iter();
+    let all = service::all(context.placement()).iter();
     all.map(|known| built_in(context, known, spec_of(known), problems))
         .collect()
 }
@@ -143,8 +144,16 @@ fn collides(context: &Context, name: &str) -> bool {
         .chain(database::ALL)
         .any(is_or_extends)
         || optional.contains(&(name.trim_end_matches("-pods"), true))
+        || (context.spec.postgres.inventory.is_some() && is_of_stock_database(name))
         || observability::PARTS.contains(&name)
         || workers.into_iter().any(|worker| worker == name)
+}
+
+/// Other names that begin with `inventory-` stay available, because shops had such services before they had the database.
+fn is_of_stock_database(name: &str) -> bool {
+    let is_shard = |rest: &str| rest.starts_with(|first: char| first.is_ascii_digit());
+    let mover = postgres::names::mover_label(database::INVENTORY);
+    name.strip_prefix("inventory-").is_some_and(is_shard) || [STOCK_SERVERS, STOCK_POOLERS, &mover].contains(&name)
 }
 
 /// What every service has; image, port and routes are the caller's to fill in.

@@ -9,6 +9,7 @@ use crate::validation::Problems;
 use serde::Serialize;
 use serde_json::json;
 use shop_api::ShopDeploymentSpec;
+use shop_api::rule::STOCK_DATABASE_IS_MANAGED;
 use shop_api::spec::ExternalAccess;
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use shop_contract::event::VHOST;
@@ -124,6 +125,9 @@ pub(crate) fn validate(
             }
         }
     }
+    if spec.postgres.external.is_some() && spec.postgres.inventory.is_some() {
+        problems.add("spec.postgres.inventory", "set", STOCK_DATABASE_IS_MANAGED);
+    }
     check_alone(postgres::NAME, &spec.postgres, problems);
     check_alone(redis::NAME, &spec.redis, problems);
     check_alone(rabbitmq::NAME, &spec.rabbitmq, problems);
@@ -148,11 +152,9 @@ pub(crate) fn validate(
 fn check_alone<T: Serialize + Default>(name: &str, section: &T, problems: &mut Problems) {
     let (written, unset) = (json!(section), json!(T::default()));
     let fields = written.as_object().filter(|it| it.contains_key("external"));
-    for (field, _) in fields
-        .into_iter()
-        .flatten()
-        .filter(|(field, value)| !["external", "paymentsDatabase"].contains(&field.as_str()) && **value != unset[field])
-    {
+    for (field, _) in fields.into_iter().flatten().filter(|(field, value)| {
+        !["external", "paymentsDatabase", "inventory"].contains(&field.as_str()) && **value != unset[field]
+    }) {
         let rule = format!("has no effect with spec.{name}.external: remove it");
         problems.add(format!("spec.{name}.{field}"), "set", rule);
     }

@@ -4,6 +4,7 @@ use super::store::ENTRIES;
 use super::{Database, Shard, names, shards};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::storage::{self, ACCESS_KEY, AUTHORITY, external};
+use crate::datastore::postgres::Addition;
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
 use shop_api::backup::Repository;
@@ -108,9 +109,9 @@ fn credentials(shop: &ValidatedShop, repository: &Repository) -> Option<(String,
 /// A database starts without them. Folders have their names, so that an old pod never uses its keys with new settings.
 pub(super) fn with_secrets(shard: &Shard<'_>, volumes: PodVolumes) -> PodVolumes {
     let shop = shard.shop;
-    // The servers of a move begin empty.
+    // The servers of a move and those of an added database begin empty.
     repositories(shop)
-        .filter(|(name, ..)| *name == BACKUP || shard.database.first == 0)
+        .filter(|(name, ..)| *name == BACKUP || shard.database.is_original())
         .fold(volumes, |mut volumes, (name, _, it)| {
             if let Some((secret, entries)) = credentials(shop, it) {
                 let folder = format!("/etc/{name}/store/{secret}");
@@ -190,23 +191,35 @@ pub(crate) fn file(shard: &Shard<'_>) -> Option<String> {
             "keeps_points": shard.id.database == CATALOG,
         })
     });
-    let restore = shop.spec.restore_from.as_ref().map(|it| {
-        let all = shop.datastores.databases.iter().flat_map(shards::ids);
-        json!({
-            "repository": described(shard, RESTORE, &it.repository),
-            "point": it.point,
-            "is_rehearsal": it.rehearsal,
-            "stanzas": Vec::from_iter(all.map(|id| names::label(&id))),
-        })
-    });
+    let is_restored = |database: &&Database| database.floor.addition.is_none();
+    let restore = shop
+        .spec
+        .restore_from
+        .as_ref()
+        .filter(|_| is_restored(&serving))
+        .map(|it| {
+            let all = shop
+                .datastores
+                .databases
+                .iter()
+                .filter(is_restored)
+                .flat_map(shards::ids);
+            json!({
+                "repository": described(shard, RESTORE, &it.repository),
+                "point": it.point,
+                "is_rehearsal": it.rehearsal,
+                "stanzas": Vec::from_iter(all.map(|id| names::label(&id))),
+            })
+        });
     let mut file = json!({"backup": backup, "restore": restore});
     if backup.is_some() && shard.id.database == CATALOG {
         let sides = shop.datastores.databases.iter().flat_map(Database::sides);
         let stanzas = Vec::from_iter(sides.flat_map(shards::ids).map(|id| names::label(&id)));
         file["backup"]["shop"] = json!({"uid": shop.uid, "stanzas": stanzas});
     }
-    // The servers of a move join the existing backups.
-    if guards_creation(shop) && shard.database.first == 0 {
+    // The servers of a move join the existing backups, and so does an added database when it first starts.
+    let is_permitted = serving.floor.addition == Some(Addition::Permitted);
+    if guards_creation(shop) && shard.database.first == 0 && !is_permitted {
         file["guards_creation"] = json!(true);
     }
     Some(format!("{file:#}"))

@@ -1,14 +1,14 @@
-//! The environment in which a service finds its databases: those of the customers by the shard map, the others by their
+//! The environment in which a service finds its databases: those with shards by a shard map, the others by their
 //! pooler, their primary for migrations, and, for the catalogue, the standbys that may be read.
 
-use super::{ShardId, credentials, names};
+use super::{ShardId, credentials, names, shards};
 use crate::component::fragment::env::{plain, secret};
 use crate::component::fragment::passwords::login;
 use crate::names::host;
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
 use k8s_openapi::api::core::v1::EnvVar;
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::service::Uses;
 use shop_contract::{env, port, shard_map};
 
@@ -25,6 +25,14 @@ pub fn environment(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
             variables
         }
         Uses::Payments => database(shop, PAYMENTS, &PAYMENTS_NAMES),
+        Uses::Stock => vec![
+            plain(
+                env::INVENTORY_SHARDS,
+                serde_json::json!(shards::stock_map(shop)).to_string(),
+            ),
+            plain(env::INVENTORY_USER, login(INVENTORY)),
+            password(env::INVENTORY_PASSWORD, INVENTORY, shop),
+        ],
         _ => Vec::new(),
     }
 }

@@ -1,6 +1,7 @@
 //! Passwords of the databases: keys of the shop's generated Secret.
 
 pub use crate::datastore::postgres::PATRONI_PASSWORD as PATRONI;
+use shop_api::spec::Postgres;
 use shop_contract::database;
 
 pub const SUPERUSER: &str = "postgres-superuser";
@@ -19,6 +20,11 @@ pub fn of_database(database: &str) -> String {
 pub fn all() -> Vec<String> {
     let of_postgres = [SUPERUSER, REPLICATION, REWIND, POOLER, PATRONI, MONITOR].map(str::to_owned);
     of_postgres.into_iter().chain(database::ALL.map(of_database)).collect()
+}
+
+/// The passwords that only a shop with this section has.
+pub fn optional(spec: &Postgres) -> Option<String> {
+    spec.inventory.as_ref().map(|_| of_database(database::INVENTORY))
 }
 
 /// Roles and their passwords are part of the data; `label` is a shard's: `orders-0`.

@@ -11,13 +11,14 @@ use crate::task::SecretRef;
 use crate::{contract, names};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{EnvVar, Pod};
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::service::Uses;
 
-pub(super) const DATABASES: [(Uses, &str); 3] = [
+pub(super) const DATABASES: [(Uses, &str); 4] = [
     (Uses::Catalog, CATALOG),
     (Uses::Orders, ORDERS),
     (Uses::Payments, PAYMENTS),
+    (Uses::Stock, INVENTORY),
 ];
 
 pub struct Engine;

@@ -1,6 +1,6 @@
 //! The standbys and the memory that a database keeps when the audience is lowered, the volumes that it keeps when an
-//! expansion is reverted, and the shards that it was restored with. They are recorded with the accepted spec, so the record
-//! and the edit take effect in one write.
+//! expansion is reverted, the shards that it was restored with, and whether it was added later. They are recorded with the
+//! accepted spec, so the record and the edit take effect in one write.
 //! See docs/decisions/immutable-fields.md.
 
 use super::size::{Size, memory_for_data, table};
@@ -14,7 +14,6 @@ use crate::validation::ImmutableShape;
 use crate::{pod, quantity};
 use k8s_openapi::api::core::v1::Pod;
 use shop_api::{ShopDeployment, spec};
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 
 const MAX_FORMER_SIZES: usize = 32;
 
@@ -26,14 +25,7 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
         return Floors::new();
     };
     let mut floors = accepted.floors.clone();
-    let written = [&accepted.spec, &shop.spec].map(|it| {
-        [
-            &it.postgres.catalog,
-            &it.postgres.orders.database,
-            &it.postgres.payments,
-        ]
-    });
-    for (position, name) in [CATALOG, ORDERS, PAYMENTS].into_iter().enumerate() {
+    for (name, section) in shop.spec.postgres.databases() {
         let prefix = format!("{}-{name}-", shop.metadata.name.as_deref().unwrap_or_default());
         let sets = shape
             .stateful_sets
@@ -41,21 +33,22 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
             .chain(shape.claims.keys())
             .filter(|it| it.starts_with(&prefix));
         let volumes = Vec::from_iter(sets.filter_map(|it| shape.volume(it)).map(|it| it.size));
-        let sizes = written.map(|it| quantity::bytes(&it[position].storage.size.as_ref()?.0).ok());
+        let former = accepted.spec.postgres.databases().find(|(it, _)| *it == name);
+        let written = [former.map(|(_, it)| it), Some(section)];
+        let sizes = written.map(|it| quantity::bytes(&it?.storage.size.as_ref()?.0).ok());
         let floor = floors.entry(name.into()).or_default();
         record_expansion(floor, sizes, &volumes);
-        let memory = memory_for_former_data((position, name), &prefix, [&accepted.spec, &shop.spec], shape, seen);
+        let memory = memory_for_former_data(name, &prefix, [&accepted.spec, &shop.spec], shape, seen);
         floor.memory_bytes = floor.memory_bytes.max(memory.map(|it| it.0));
+        let created = shape.stateful_sets.keys().filter(|it| it.starts_with(&prefix)).count();
+        floor.restored_shards = restored_shards::reported(shop, name, created, seen).or(floor.restored_shards);
     }
-    let orders = floors.entry(ORDERS.into()).or_default();
-    let prefix = format!("{}-{ORDERS}-", shop.metadata.name.as_deref().unwrap_or_default());
-    let created = shape.stateful_sets.keys().filter(|it| it.starts_with(&prefix)).count();
-    orders.restored_shards = restored_shards::reported(shop, created, seen).or(orders.restored_shards);
     let before = tier(&accepted.spec.audience);
     if before <= tier(&shop.spec.audience) {
         return floors;
     }
-    for (name, size) in [CATALOG, ORDERS, PAYMENTS].into_iter().zip(table(before)) {
+    for (name, _) in accepted.spec.postgres.databases() {
+        let size = table(before, name);
         let prefix = format!("{}-{name}-", shop.metadata.name.as_deref().unwrap_or_default());
         let sets = || shape.stateful_sets.iter().filter(|(set, _)| set.starts_with(&prefix));
         let standbys = sets().filter_map(|(_, it)| it.replicas?.checked_sub(1)).max();
@@ -75,7 +68,7 @@ pub fn of(shop: &ShopDeployment, shape: &ImmutableShape, seen: &Observed) -> Flo
 
 /// The memory that a database has had for the data of the audience `before`, if the audience `now` needs less.
 fn memory_for_former_data(
-    (position, name): (usize, &str),
+    name: &str,
     prefix: &str,
     [before, now]: [&spec::ShopDeploymentSpec; 2],
     shape: &ImmutableShape,
@@ -92,8 +85,10 @@ fn memory_for_former_data(
     let oldest = firsts.iter().min()?;
     let shards = u16::try_from(firsts.iter().filter(|it| *it == oldest).count()).ok()?;
     let [sized, needed] = [before, now].map(|spec| {
-        let demand = Demand::of(&spec.audience).with_payments_in_shards(spec.postgres.has_payments_in_shards());
-        let least = table(tier(&spec.audience))[position].compute.memory_limit;
+        let demand = Demand::of(&spec.audience)
+            .with_payments_in_shards(spec.postgres.has_payments_in_shards())
+            .with_stock_in_shards(spec.postgres.inventory.is_some());
+        let least = table(tier(&spec.audience), name).compute.memory_limit;
         memory_for_data(&demand, name, shards, least)
     });
     let pods = sets.iter().flat_map(|(set, _)| pod::of_stateful_set(seen, set));

@@ -19,7 +19,7 @@ mod pg_settings;
 mod pod;
 mod pooler;
 pub mod records;
-mod restored_shards;
+pub(crate) mod restored_shards;
 pub(crate) mod rollout;
 pub(crate) mod sentinel;
 pub(crate) mod settings;
@@ -65,7 +65,7 @@ pub const OWN_ROLES: [(&str, &str); 3] = [
 ];
 
 pub struct Postgres {
-    /// `catalog`, `orders` or `payments`.
+    /// `catalog`, `orders`, `payments` or `inventory`.
     pub database: String,
 }
 
@@ -197,6 +197,11 @@ impl Shard<'_> {
 
     pub fn view<'a>(&self, seen: &'a Observed) -> Seen<&'a View> {
         seen.datastore(&self.scope(), crate::datastore::View::postgres)
+    }
+
+    /// Whether its role and its database are known to exist.
+    pub fn has_database(&self, seen: &Observed) -> bool {
+        seen.due(tasks::database(self, seen).into()).is_none()
     }
 
     /// Owner of the database's pods and Services.

@@ -1,14 +1,14 @@
-//! The shards of a database, and the map from buckets to those of `orders`.
+//! The shards of a database, and the maps from buckets to those of `orders` and `inventory`.
 //! See docs/decisions/pod-addresses.md.
 
-use super::names;
+use super::{Database, names};
 use crate::component::external;
 use crate::datastore::View;
 pub use crate::datastore::postgres::{ShardId, ids};
 use crate::names::host;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::port;
 use shop_contract::shard_map::{Address, ShardMap};
 
@@ -29,6 +29,8 @@ pub fn ports(shard: &ShardId) -> Ports {
         (PAYMENTS, 0) => 1,
         (CATALOG, index) => 900 + index % 50,
         (PAYMENTS, index) => 950 + index % 50,
+        // The places below 1000 are taken, and those up to 3575 would give its servers the ports of poolers or Patroni.
+        (INVENTORY, index) => 4000 + index % 256,
         (_, index) => 2 + index % 898,
     };
     Ports {
@@ -40,13 +42,22 @@ pub fn ports(shard: &ShardId) -> Ports {
 
 /// The first map of a shop: buckets evenly over the shards, generation 1.
 pub fn even_map(shop: &ValidatedShop) -> ShardMap {
-    let (database, first) = (&shop.orders().name, shop.orders().first);
+    evenly(shop, shop.orders(), 1)
+}
+
+/// The map of `inventory`, whose shards always have equal ranges. It has generation 0, so that a running pod prefers any
+/// map that it finds in the note of a server that a move has closed.
+pub(super) fn stock_map(shop: &ValidatedShop) -> ShardMap {
+    evenly(shop, shop.database(INVENTORY), 0)
+}
+
+fn evenly(shop: &ValidatedShop, database: &Database, generation: u64) -> ShardMap {
     let id = |position| ShardId {
-        database: database.clone(),
-        index: first + position,
+        database: database.name.clone(),
+        index: database.first + position,
     };
-    let mut map = ShardMap::even(1, shop.orders().shards, |it| addresses(shop, &id(it)));
-    map.shards.iter_mut().for_each(|it| it.index += first);
+    let mut map = ShardMap::even(generation, database.shards, |it| addresses(shop, &id(it)));
+    map.shards.iter_mut().for_each(|it| it.index += database.first);
     map
 }
 

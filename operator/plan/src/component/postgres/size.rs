@@ -2,12 +2,12 @@
 //! Shards follow from the stored data and the CPU at the peak, and memory from the working set. See docs/capacity.md.
 
 use super::backup;
-use crate::capacity::{Demand, ONE_THREAD, TARGET_PERCENT, YEARS};
+use crate::capacity::{Demand, ONE_THREAD, TARGET_PERCENT, YEARS, part};
 use crate::datastore::postgres::MemoryBasis;
 use crate::shop::Bytes;
 use crate::topology::sizing::{Compute, GI, Tier, compute, volume};
 use crate::validation::{Context, Shape};
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::{INVENTORY, KNOWN, ORDERS};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug)]
@@ -35,19 +35,27 @@ const CACHE_SHARE: f64 = 0.75;
 /// With one more during a rollout, their full pools fit into `max_connections`: their number never changes a pool.
 const MOST_POOLERS: u64 = 8;
 
-/// Of catalog, orders and payments. `shards` are those of orders, where they are written or exist.
-pub fn sizes(context: &Context, shards: Option<u16>) -> [Size; 3] {
-    let [catalog, mut orders, payments] = table(context.tier);
-    orders.shards = shards
-        .unwrap_or(needed_shards(&context.demand).clamp(orders.shards, 256))
-        .max(1);
-    [(CATALOG, catalog), (ORDERS, orders), (PAYMENTS, payments)]
-        .map(|(name, least)| with_memory(context, name, for_demand(context, name, least)))
+/// The size of a database. `shards` are given where they are written or exist.
+pub fn size(context: &Context, name: &str, shards: Option<u16>) -> Size {
+    let mut least = table(context.tier, name);
+    let needed = || needed_shards(&context.demand, name).max(least.shards);
+    least.shards = shards.unwrap_or_else(needed).clamp(1, most_shards(name));
+    with_memory(context, name, for_demand(context, name, least))
 }
 
-fn needed_shards(demand: &Demand) -> u16 {
-    let for_data = demand.stored(ORDERS, YEARS) / LARGEST_SHARD;
-    let millicores = demand.peak.times(demand.cpu(ORDERS).unwrap_or_default());
+pub fn most_shards(name: &str) -> u16 {
+    match name {
+        ORDERS => 256,
+        INVENTORY => 32,
+        _ => 1,
+    }
+}
+
+fn needed_shards(demand: &Demand, name: &str) -> u16 {
+    let for_data = demand.stored(name, YEARS) / LARGEST_SHARD;
+    let millicores = demand
+        .peak
+        .times(demand.cpu(part::of_database(name)).unwrap_or_default());
     let for_cpu = millicores * 100.0 / f64::from(TARGET_PERCENT) / BUSIEST_SHARD;
     for_data.max(for_cpu).ceil() as u16
 }
@@ -86,6 +94,7 @@ fn memory_basis(context: &Context, name: &str) -> MemoryBasis {
     match sets.flatten().or(claims.flatten()) {
         Some(decided @ (MemoryBasis::Size | MemoryBasis::Data)) => decided,
         None if exists => MemoryBasis::Size,
+        _ if shape.is_being_added(name) => MemoryBasis::Data,
         _ if context.spec.restore_from.is_some() => MemoryBasis::Size,
         _ if may_be_restored && (exists || shape.is_live) => MemoryBasis::Undecided,
         _ => MemoryBasis::Data,
@@ -108,21 +117,21 @@ fn for_demand(context: &Context, name: &str, least: Size) -> Size {
     let working = pooler(1).cpu.div_ceil(ONE_THREAD).min(MOST_POOLERS - 1) as u16 | 1;
     Size {
         storage: least.storage.max(volume((2.0 * stored) as u64)),
-        compute: context.for_peak(name, least.shards, least.compute),
+        compute: context.for_peak(part::of_database(name), least.shards, least.compute),
         poolers: least.poolers - 1 + working,
         pooler: pooler(working).with_threads(1),
         ..least
     }
 }
 
-pub(super) fn table(tier: Tier) -> [Size; 3] {
-    // The least shards of orders; then standbys and GiB of catalog, orders and payments.
+pub(super) fn table(tier: Tier, name: &str) -> Size {
+    // The least shards of orders; then standbys and GiB of catalog, orders, payments and inventory.
     let (shards, replicas, gi) = match tier {
-        Tier::Tiny => (1, [0, 0, 0], [1, 2, 1]),
-        Tier::Small => (2, [1, 1, 1], [2, 5, 2]),
-        Tier::Medium => (4, [3, 2, 1], [20, 100, 50]),
-        Tier::Large => (4, [4, 2, 2], [80, 400, 200]),
-        Tier::Huge => (4, [8, 2, 2], [160, 800, 400]),
+        Tier::Tiny => (1, [0, 0, 0, 0], [1, 2, 1, 1]),
+        Tier::Small => (2, [1, 1, 1, 1], [2, 5, 2, 2]),
+        Tier::Medium => (4, [3, 2, 1, 2], [20, 100, 50, 20]),
+        Tier::Large => (4, [4, 2, 2, 2], [80, 400, 200, 80]),
+        Tier::Huge => (4, [8, 2, 2, 2], [160, 800, 400, 160]),
     };
     let scale = tier.scale();
     let (instance, pooler) = match tier {
@@ -140,8 +149,12 @@ pub(super) fn table(tier: Tier) -> [Size; 3] {
         Tier::Small => (100, 2),
         Tier::Medium | Tier::Large | Tier::Huge => (400, 2),
     };
-    [0, 1, 2].map(|database| Size {
-        shards: if database == 1 { shards } else { 1 },
+    let database = KNOWN
+        .iter()
+        .position(|it| *it == name)
+        .expect("a shop has only known databases");
+    Size {
+        shards: if name == ORDERS { shards } else { 1 },
         replicas: replicas[database],
         storage: Bytes(gi[database] * GI),
         compute: instance,
@@ -149,5 +162,5 @@ pub(super) fn table(tier: Tier) -> [Size; 3] {
         max_connections,
         poolers,
         pooler,
-    })
+    }
 }

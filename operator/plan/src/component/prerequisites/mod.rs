@@ -6,7 +6,7 @@
 mod tests;
 
 use super::common_objects::Owner;
-use super::postgres::shards;
+use super::postgres::{credentials, shards};
 use super::{ENGINES, service};
 use crate::accepted;
 use crate::contract::{Component, ComponentPlan, Listener, PlanError};
@@ -75,6 +75,7 @@ impl Component for Prerequisites {
 fn secret(owner: &Owner<'_>) -> Object {
     let own = [key::SYNTHETIC_KEY, key::WEBHOOK_SECRET].map(str::to_owned);
     let passwords = ENGINES.iter().flat_map(|engine| engine.credentials()).chain(own);
+    let passwords = passwords.chain(credentials::optional(&owner.shop.spec.postgres));
     let mut keys: Vec<GeneratedKey> = passwords
         .map(|key| GeneratedKey {
             key,

@@ -7,6 +7,7 @@ use crate::component::{external, kafka, observability, opensearch, provider, sto
 use crate::names::{self, key};
 use crate::shop::{self, ValidatedShop};
 use crate::task::SecretRef;
+use crate::transfer::Subject;
 use k8s_openapi::api::core::v1::{EnvVar, EnvVarSource, ResourceFieldSelector};
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use shop_api::spec::{EventWebhook, Payment, StaffLogin};
@@ -90,7 +91,8 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
             vec![plain(env::REHEARSAL, "true")]
         }
         Uses::PaymentProvider => shop.spec.payment.iter().flat_map(stripe).collect(),
-        Uses::PaymentTransfer => vec![plain(env::PAYMENT_TRANSFER, transfer_mode(shop))],
+        Uses::PaymentTransfer => vec![transfer(Subject::Payments, shop)],
+        Uses::StockTransfer => vec![transfer(Subject::Stock, shop)],
         Uses::PaymentProviderName => Vec::from_iter(shop.spec.stripe().map(|_| plain(env::PAYMENT_PROVIDER, "stripe"))),
         Uses::Erasure => {
             let days = shop.spec.erasure.as_ref().and_then(|it| it.evidence_days);
@@ -105,8 +107,12 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
     }
 }
 
-pub fn transfer_mode(shop: &ValidatedShop) -> &'static str {
-    match shop.payment_transfer.as_ref().is_some_and(|it| it.has_begun()) {
+fn transfer(subject: Subject, shop: &ValidatedShop) -> EnvVar {
+    plain(subject.terms().variable, transfer_mode(subject, shop))
+}
+
+pub fn transfer_mode(subject: Subject, shop: &ValidatedShop) -> &'static str {
+    match shop.transfers.get(&subject).is_some_and(|it| it.has_begun()) {
         true => env::TRANSFER_START,
         false => env::TRANSFER_PREPARE,
     }

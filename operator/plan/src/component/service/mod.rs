@@ -3,11 +3,11 @@
 
 mod environment;
 mod objects;
-pub(crate) mod payment_reports;
 mod pod;
 #[cfg(test)]
 mod tests;
 mod wake;
+pub(crate) mod worker_reports;
 
 use super::workload_status::{only_rolls_out, stateless, wanted};
 use super::{external, provider};
@@ -80,9 +80,7 @@ impl Component for Service {
             callers.into_iter().chain([Caller::Gateway]).chain(operator),
         );
         let admin = |program: Program<'_>| {
-            let callers = [Caller::Monitoring]
-                .into_iter()
-                .chain(payment_reports::caller(&program));
+            let callers = [Caller::Monitoring].into_iter().chain(worker_reports::caller(&program));
             Listener::new(&program.label(), SERVICE_ADMIN, callers)
         };
         let scraped = programs(shop, service).into_iter().filter(|_| self.built_in.is_some());

@@ -13,6 +13,7 @@ use crate::component::workload::Pod;
 use crate::names;
 use crate::names::ALL_IN_ONE;
 use crate::topology::placement;
+use crate::transfer::Subject;
 use k8s_openapi::api::core::v1::{Container, EnvFromSource, PodSpec, SecretEnvSource};
 use shop_api::spec::EnvFrom;
 use shop_contract::port::SERVICE_ADMIN;
@@ -42,11 +43,9 @@ pub fn pod(program: &Program<'_>, owner: &Owner<'_>, stamps: Option<&str>) -> Po
         .with_certificate(shop, if service.has_tls { &service.name } else { CLIENT });
     pod.annotations
         .extend(stamps.map(|it| (names::EXTERNAL_ANNOTATION.into(), it.into())));
-    if uses(program, Uses::PaymentTransfer) {
-        pod.annotations.insert(
-            names::PAYMENT_TRANSFER_ANNOTATION.into(),
-            environment::transfer_mode(shop).into(),
-        );
+    for subject in Subject::ALL.into_iter().filter(|it| uses(program, it.terms().uses)) {
+        let mode = environment::transfer_mode(subject, shop);
+        pod.annotations.insert(subject.terms().annotation.into(), mode.into());
     }
     match service.built_in {
         Some(_) => pod.replaced_with_passwords(shop, &program.object()),

@@ -5,6 +5,7 @@ mod rules;
 #[cfg(test)]
 mod tests;
 
+use crate::transfer::Subject;
 pub use rules::{Verdict, verdict};
 use shop_api::ShopDeploymentStatus;
 use shop_api::backup;
@@ -27,8 +28,8 @@ pub enum Stage {
     /// A rolling restart of a datastore.
     Restart,
     PasswordRotation,
-    /// The transfer of payments into the shards.
-    PaymentTransfer,
+    /// The transfer of payments or of the stock into shards.
+    Transfer(Subject),
     Drill,
 }
 
@@ -79,7 +80,7 @@ impl Operation {
     }
 }
 
-/// The moves, the restore, the upgrade and the transfer of payments that a status reports as in progress.
+/// The moves, the restore, the upgrade and the transfers that a status reports as in progress.
 pub fn in_status(status: &ShopDeploymentStatus) -> Vec<Operation> {
     let is_restoring = status
         .restore
@@ -92,13 +93,14 @@ pub fn in_status(status: &ShopDeploymentStatus) -> Vec<Operation> {
     moves
         .chain(is_restoring.then(|| Operation::of_shop(Stage::Restore)))
         .chain(status.upgrading_to.iter().map(|_| Operation::of_shop(Stage::Upgrade)))
-        .chain(payment_transfer(status))
+        .chain(transfers(status))
         .collect()
 }
 
-pub fn payment_transfer(status: &ShopDeploymentStatus) -> Option<Operation> {
-    let running = status.payment_transfer.as_ref().filter(|it| it.is_running());
-    running.map(|_| Operation::of_shop(Stage::PaymentTransfer))
+pub fn transfers(status: &ShopDeploymentStatus) -> impl Iterator<Item = Operation> {
+    let is_running = |subject: &Subject| subject.in_status(status).is_some_and(|it| it.is_running());
+    let running = Subject::ALL.into_iter().filter(is_running);
+    running.map(|subject| Operation::of_shop(Stage::Transfer(subject)))
 }
 
 impl fmt::Display for Operation {
@@ -110,7 +112,7 @@ impl fmt::Display for Operation {
             Stage::PendingUpgrade | Stage::Upgrade => "the shop's upgrade",
             Stage::Restart => "the rolling restart",
             Stage::PasswordRotation => "the password rotation",
-            Stage::PaymentTransfer => "the transfer of payments",
+            Stage::Transfer(subject) => return write!(f, "the transfer of {}", subject.terms().title),
             Stage::Drill => "the drill",
         })?;
         self.database.iter().try_for_each(|name| write!(f, " of {name}"))

@@ -14,47 +14,46 @@ pub enum Verdict {
 
 pub fn verdict(wanted: Stage, running: Stage) -> Verdict {
     use Stage::{
-        Copy, Cutover, Drill, PasswordRotation, PaymentTransfer, PendingUpgrade, Restart, Restore, UndoWindow, Upgrade,
+        Copy, Cutover, Drill, PasswordRotation, PendingUpgrade, Restart, Restore, Transfer, UndoWindow, Upgrade,
     };
     use Verdict::{Refuse, Run, Wait};
     match wanted {
         // A copy blocks schema migrations, and starts again after every change of primary.
         Copy => match running {
             Copy | Cutover | UndoWindow => Refuse,
-            Restore | PendingUpgrade | Upgrade | Restart | PaymentTransfer => Wait,
+            Restore | PendingUpgrade | Upgrade | Restart | Transfer(_) => Wait,
             PasswordRotation | Drill => Run,
         },
         // After a cutover, the services must be able to start pods with the new addresses.
         Cutover => match running {
             PendingUpgrade | Upgrade => Wait,
-            Copy | Cutover | UndoWindow | Restore | Restart | PasswordRotation | PaymentTransfer | Drill => Run,
+            Copy | Cutover | UndoWindow | Restore | Restart | PasswordRotation | Transfer(_) | Drill => Run,
         },
         // A restore would replace the tables of one side only.
         Restore => match running {
             Copy | Cutover | UndoWindow => Refuse,
-            Restore | PendingUpgrade | Upgrade | Restart | PasswordRotation | PaymentTransfer | Drill => Run,
+            Restore | PendingUpgrade | Upgrade | Restart | PasswordRotation | Transfer(_) | Drill => Run,
         },
         // In the undo window, a change of primary empties the servers that a move can be undone to. Before the cutover,
         // it only repeats the copy, and the cutover may itself need the restart or the new release.
         Upgrade | Restart => match running {
             UndoWindow => Wait,
-            Copy | Cutover | Restore | PendingUpgrade | Upgrade | Restart | PasswordRotation | PaymentTransfer
-            | Drill => Run,
+            Copy | Cutover | Restore | PendingUpgrade | Upgrade | Restart | PasswordRotation | Transfer(_) | Drill => {
+                Run
+            }
         },
         // Each round changes pod templates.
         PasswordRotation => match running {
             PendingUpgrade => Wait,
-            Copy | Cutover | UndoWindow | Restore | Upgrade | Restart | PasswordRotation | PaymentTransfer | Drill => {
-                Run
-            }
+            Copy | Cutover | UndoWindow | Restore | Upgrade | Restart | PasswordRotation | Transfer(_) | Drill => Run,
         },
-        // A move refuses the new tables, and an upgrade could no longer be rolled back.
-        PaymentTransfer => match running {
+        // A move refuses the new tables, and an upgrade could no longer be rolled back. Two transfers share no table.
+        Transfer(_) => match running {
             Copy | Cutover | UndoWindow | Restore | PendingUpgrade | Upgrade => Wait,
-            Restart | PasswordRotation | PaymentTransfer | Drill => Run,
+            Restart | PasswordRotation | Transfer(_) | Drill => Run,
         },
         Drill => match running {
-            Copy | Cutover | UndoWindow | Restore | Upgrade | Restart | PasswordRotation | PaymentTransfer => Refuse,
+            Copy | Cutover | UndoWindow | Restore | Upgrade | Restart | PasswordRotation | Transfer(_) => Refuse,
             // Drills take turns by their own lock.
             PendingUpgrade | Drill => Run,
         },

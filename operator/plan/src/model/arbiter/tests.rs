@@ -1,9 +1,9 @@
 use super::Stage::{
-    Copy, Cutover, Drill, PasswordRotation, PaymentTransfer, PendingUpgrade, Restart, Restore, UndoWindow, Upgrade,
+    Copy, Cutover, Drill, PasswordRotation, PendingUpgrade, Restart, Restore, Transfer, UndoWindow, Upgrade,
 };
 use super::*;
 
-const STAGES: [Stage; 10] = [
+const STAGES: [Stage; 11] = [
     Copy,
     Cutover,
     UndoWindow,
@@ -12,7 +12,8 @@ const STAGES: [Stage; 10] = [
     Upgrade,
     Restart,
     PasswordRotation,
-    PaymentTransfer,
+    Transfer(Subject::Payments),
+    Transfer(Subject::Stock),
     Drill,
 ];
 
@@ -22,7 +23,7 @@ fn waits_to_end(stage: Stage, other: Stage) -> bool {
         Copy => Cutover,
         PendingUpgrade => Upgrade,
         // It waits only before it is in progress.
-        PaymentTransfer => return false,
+        Transfer(_) => return false,
         stage => stage,
     };
     verdict(next, other) == Verdict::Wait

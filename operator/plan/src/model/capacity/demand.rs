@@ -1,8 +1,9 @@
 //! Audience → what customers ask of the shop in a second, and what they leave behind in a year.
 
 use super::measured::{self, MEASURED, Work};
+use super::part::{self, STOCK_POOLERS, STOCK_SERVERS};
 use shop_api::spec::{Audience, Count};
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::event::{
     ORDER_CONFIRMED, ORDER_PLACED, PAYMENT_AUTHORIZED, PAYMENT_CAPTURED, QUEUES, STOCK_CLAIMED,
 };
@@ -20,6 +21,10 @@ pub(super) const ORDERS_PER_USER: f64 = 0.03;
 pub(super) const LOGINS_PER_USER: f64 = 0.1;
 pub(super) const PRODUCTS_PER_USER: f64 = 0.1;
 pub(super) const STORED_PRODUCT: f64 = 8192.0;
+pub(super) const STOCKED_PRODUCT: f64 = 512.0;
+/// What a checkout costs `catalog` was measured with the stock in it. The database `inventory` is sized for all of that,
+/// and `catalog` keeps this share for prices, sales figures and recommendations.
+pub(super) const CHECKOUT_LEFT_IN_CATALOG: f64 = 0.25;
 pub(super) const CACHED_PRODUCT: f64 = 2048.0;
 pub(super) const QUEUED_EVENT: f64 = 1024.0;
 /// All events of an order in the topic `shop.orders`.
@@ -61,6 +66,9 @@ pub struct Demand {
     payments_in_shards: bool,
     /// During a transfer, the payments count in both databases.
     payments_in_own_database: bool,
+    stock_in_shards: bool,
+    /// During a transfer, the stock counts in both databases.
+    stock_in_catalog: bool,
     /// The natural logarithm of a year's factor.
     growth: f64,
 }
@@ -98,6 +106,8 @@ impl Demand {
             users,
             payments_in_shards: false,
             payments_in_own_database: true,
+            stock_in_shards: false,
+            stock_in_catalog: true,
             products: or(audience.products, PRODUCTS_PER_USER),
             growth: (f64::from(audience.growth_percent_per_year.unwrap_or_default()) / 100.0).ln_1p(),
         }
@@ -118,9 +128,49 @@ impl Demand {
         }
     }
 
-    /// The work of a part in the layout of this shop. It was measured with the payments in a database of their own.
+    pub fn with_stock_in_shards(self, stock_in_shards: bool) -> Self {
+        Self {
+            stock_in_shards,
+            stock_in_catalog: !stock_in_shards,
+            ..self
+        }
+    }
+
+    pub fn with_stock_in_catalog(self, is_so: bool) -> Self {
+        Self {
+            stock_in_catalog: is_so || !self.stock_in_shards,
+            ..self
+        }
+    }
+
+    pub(super) fn databases(&self) -> impl Iterator<Item = &'static str> {
+        [CATALOG, ORDERS, PAYMENTS]
+            .into_iter()
+            .chain(self.stock_in_shards.then_some(INVENTORY))
+    }
+
+    /// Whether the figures of checkouts in this database are derived from those of `catalog` by an assumed share.
+    pub(super) fn is_apportioned(&self, database: &str) -> bool {
+        database == INVENTORY || (database == CATALOG && !self.stock_in_catalog)
+    }
+
+    /// The share of a catalogue with stock that the stock is expected to be.
+    pub fn stock_share(&self) -> f64 {
+        let whole = self.with_stock_in_catalog(true).stored(CATALOG, YEARS);
+        (self.stored(INVENTORY, YEARS) / whole).min(1.0)
+    }
+
+    /// The work of a part in the layout of this shop. It was measured with the payments in a database of their own, and
+    /// the stock in `catalog`.
     fn placed(&self, part: &str, measured: impl Fn(&str) -> Option<Work>) -> Option<Work> {
-        let own = measured(part)?;
+        let own = match part {
+            STOCK_SERVERS if self.stock_in_shards => measured(CATALOG)?.only_checkouts(),
+            STOCK_POOLERS if self.stock_in_shards => measured("catalog-pooler")?.only_checkouts(),
+            _ if part.starts_with(CATALOG) && !self.stock_in_catalog => {
+                measured(part)?.with_checkouts(CHECKOUT_LEFT_IN_CATALOG)
+            }
+            _ => measured(part)?,
+        };
         if !self.payments_in_shards {
             return Some(own);
         }
@@ -137,7 +187,7 @@ impl Demand {
     }
 
     pub fn transactions(&self, database: &str) -> Work {
-        let placed = self.placed(database, |it| MEASURED.transactions.get(it).copied());
+        let placed = self.placed(part::of_database(database), |it| MEASURED.transactions.get(it).copied());
         placed.unwrap_or_default()
     }
 
@@ -146,6 +196,8 @@ impl Demand {
         match database {
             ORDERS if self.payments_in_shards => measured[ORDERS] + measured[PAYMENTS],
             PAYMENTS if !self.payments_in_own_database => 0.0,
+            CATALOG if !self.stock_in_catalog => measured[CATALOG] * CHECKOUT_LEFT_IN_CATALOG,
+            INVENTORY => measured[CATALOG],
             _ => measured[database],
         }
     }
@@ -166,10 +218,10 @@ impl Demand {
         } else {
             years
         };
-        let products = if database == CATALOG {
-            self.products * STORED_PRODUCT
-        } else {
-            0.0
+        let products = match database {
+            CATALOG => self.products * STORED_PRODUCT,
+            INVENTORY => self.products * STOCKED_PRODUCT,
+            _ => 0.0,
         };
         products + self.stored_a_day(database) * DAYS_A_YEAR * as_now
     }
@@ -182,6 +234,7 @@ impl Demand {
     pub fn working_set(&self, database: &str) -> f64 {
         let besides_orders = match database {
             CATALOG => self.products * (PRODUCT_KEYS + POPULAR_PRODUCTS * STORED_PRODUCT),
+            INVENTORY => self.products * (PRODUCT_KEYS + POPULAR_PRODUCTS * STOCKED_PRODUCT),
             ORDERS => self.users * ACTIVE_USER,
             _ => 0.0,
         };

@@ -43,6 +43,21 @@ impl Work {
         }
     }
 
+    /// With this share of the work of checkouts.
+    pub fn with_checkouts(self, share: f64) -> Self {
+        Self {
+            checkout: self.checkout * share,
+            ..self
+        }
+    }
+
+    pub fn only_checkouts(self) -> Self {
+        Self {
+            checkout: self.checkout,
+            ..self.at_rest()
+        }
+    }
+
     pub fn at_rest(self) -> Self {
         Self {
             rest: self.rest,

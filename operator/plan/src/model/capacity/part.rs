@@ -6,6 +6,10 @@ use crate::shop::{Replicas, ValidatedShop};
 use crate::{names, pod, quantity};
 use serde::Serialize;
 use serde_json::Value;
+use shop_contract::database::INVENTORY;
+
+pub(crate) const STOCK_SERVERS: &str = "inventory-database";
+pub(crate) const STOCK_POOLERS: &str = "inventory-pooler";
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -81,7 +85,17 @@ pub fn add(parts: &mut Vec<Part>, shop: &ValidatedShop, objects: &[Object], seen
 pub fn name(shop: &ValidatedShop, workload: &Value) -> Option<String> {
     let label = workload["metadata"]["labels"][names::NAME].as_str()?;
     let is_index = |word: &str| word.parse::<u16>().is_ok() && shop.scaled(label).is_none();
-    Some(Vec::from_iter(label.split('-').filter(|word| !is_index(word))).join("-"))
+    let name = Vec::from_iter(label.split('-').filter(|word| !is_index(word))).join("-");
+    Some(if name == label {
+        name
+    } else {
+        of_database(&name).to_owned()
+    })
+}
+
+/// The name of the part that the servers of a database are. A service is already called `inventory`.
+pub fn of_database(database: &str) -> &str {
+    if database == INVENTORY { STOCK_SERVERS } else { database }
 }
 
 fn of(shop: &ValidatedShop, object: &Object, seen: &Observed) -> Option<Part> {

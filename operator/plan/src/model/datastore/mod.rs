@@ -4,12 +4,12 @@
 pub mod external;
 pub mod gateway;
 pub mod observability;
-pub mod payment;
 pub mod postgres;
 pub mod rabbitmq;
 pub mod redis;
 pub mod self_managed;
 pub mod storage;
+pub mod workers;
 
 use crate::task::{Summary, Task};
 use postgres::Database;
@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 /// The validated sections of the datastores.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Datastores {
-    /// `catalog`, `orders`, `payments`, in this order. Empty if they are external.
+    /// `catalog`, `orders`, `payments` and, if the shop has it, `inventory`, in this order. Empty if they are external.
     pub databases: Vec<Database>,
     /// These two are unused while their datastore is external.
     pub redis: redis::Settings,
@@ -45,7 +45,7 @@ pub enum View {
     Gateway(gateway::View),
     SelfManaged(self_managed::View),
     External(external::View),
-    Payment(payment::View),
+    Workers(workers::View),
 }
 
 /// Whom to ask for it.
@@ -61,8 +61,8 @@ pub enum Target {
     Gateway(BTreeMap<String, String>),
     SelfManaged(BTreeMap<String, String>),
     External(external::External),
-    /// The URL of each payment worker's metrics, by pod.
-    Payment(BTreeMap<String, String>),
+    /// The URL of each polled worker's metrics, by pod.
+    Workers(BTreeMap<String, String>),
 }
 
 /// Work on a datastore, carried out by its driver.
@@ -187,9 +187,9 @@ impl View {
         }
     }
 
-    pub fn payment(&self) -> Option<&payment::View> {
+    pub fn workers(&self) -> Option<&workers::View> {
         match self {
-            View::Payment(view) => Some(view),
+            View::Workers(view) => Some(view),
             _ => None,
         }
     }
@@ -204,7 +204,7 @@ impl View {
             | View::Observability(_)
             | View::Gateway(_)
             | View::SelfManaged(_)
-            | View::Payment(_)
+            | View::Workers(_)
             | View::External(_) => Vec::new(),
         }
     }
@@ -219,7 +219,7 @@ impl View {
             | View::Observability(_)
             | View::Gateway(_)
             | View::SelfManaged(_)
-            | View::Payment(_)
+            | View::Workers(_)
             | View::External(_) => Vec::new(),
         }
     }
@@ -235,7 +235,7 @@ impl View {
             | View::Observability(_)
             | View::Gateway(_)
             | View::SelfManaged(_)
-            | View::Payment(_) => self.clone(),
+            | View::Workers(_) => self.clone(),
         }
     }
 }

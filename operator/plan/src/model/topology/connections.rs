@@ -5,7 +5,7 @@ use crate::datastore::postgres::Database;
 use crate::names::ALL_IN_ONE;
 use crate::shop::{Service, ValidatedShop};
 use shop_contract::database;
-use shop_contract::service::{self, Uses};
+use shop_contract::service::{self, Placement, Uses};
 
 /// Connections Postgres keeps for the superuser (`superuser_reserved_connections`), Patroni, migrations, the driver,
 /// the collector and the sentinels.
@@ -101,29 +101,25 @@ pub fn clients(service: &Service, database: &str) -> u32 {
         database::CATALOG => Uses::Catalog,
         database::ORDERS => Uses::Orders,
         database::PAYMENTS => Uses::Payments,
+        database::INVENTORY => Uses::Stock,
         _ => return 0,
     };
-    let Some(known) = service.built_in.filter(|known| known.uses.contains(&wanted)) else {
+    let Some(known) = service.built_in else {
         return 0;
+    };
+    // The budget of `inventory` is checked with the edit that adds it, before the services are given the database.
+    let placement = Placement {
+        has_payments_in_shards: known.uses.contains(&Uses::PaymentTransfer),
+        has_stock_database: wanted == Uses::Stock,
+    };
+    let using = service::all(placement).iter().filter(|it| it.uses.contains(&wanted));
+    // In one process every service and every worker still has a pool of its own.
+    let pools: usize = match known.name {
+        ALL_IN_ONE => using.map(|it| 1 + it.workers.len()).sum(),
+        name => using.filter(|it| it.name == name).count(),
     };
     let workers = known.workers.iter().map(|_| most_pods(service.worker_replicas.max()));
     let pods = most_pods(service.replicas.max()) + workers.sum::<u32>();
-    let pools = if known.name == ALL_IN_ONE {
-        pools_of_all(wanted, known.uses.contains(&Uses::PaymentTransfer))
-    } else {
-        1
-    };
+    let pools = u32::try_from(pools).unwrap_or(u32::MAX);
     pods.saturating_mul(service.pool_size).saturating_mul(pools)
-}
-
-/// In one process every service and every worker still has a pool of its own.
-fn pools_of_all(wanted: Uses, has_payments_in_shards: bool) -> u32 {
-    let using = service::all(service::Placement {
-        has_payments_in_shards,
-        has_stock_database: false,
-    })
-    .iter()
-    .filter(|known| known.uses.contains(&wanted));
-    let pools = using.map(|known| 1 + known.workers.len()).sum::<usize>();
-    u32::try_from(pools).unwrap_or(u32::MAX)
 }

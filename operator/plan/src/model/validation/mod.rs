@@ -17,6 +17,8 @@ pub(crate) use sections::{Section, sections};
 pub use shape::{ImmutableShape, Shape, Volume};
 use shop_api::backup::Phase;
 use shop_api::{ShopDeploymentSpec, ShopDeploymentStatus};
+use shop_contract::database::INVENTORY;
+use shop_contract::service::Placement;
 
 /// What a common node of 64 has left for one pod.
 const MOST_CPU: u64 = 60_000;
@@ -38,7 +40,14 @@ impl Context<'_> {
         self.shape.is_encrypted.unwrap_or(self.spec.tls.enabled)
     }
 
-    /// The upgrade, the restore, the transfer of payments and the known restarts that are in progress or requested.
+    /// The databases that the services are given. One that is added to a running shop has to start first.
+    pub fn placement(&self) -> Placement {
+        let mut placement = self.spec.postgres.placement();
+        placement.has_stock_database &= !self.shape.is_being_added(INVENTORY);
+        placement
+    }
+
+    /// The upgrade, the restore, the transfers and the known restarts that are in progress or requested.
     pub fn operations(&self) -> Vec<Operation> {
         let Some(status) = self.status else { return Vec::new() };
         let point = self.spec.backup.as_ref().and_then(|it| it.restore_to.as_ref());
@@ -52,7 +61,7 @@ impl Context<'_> {
             .filter(|(is_so, _)| *is_so)
             .map(|(_, stage)| Operation::of_shop(stage))
             .chain(restarts.map(|database| Operation::of_database(Stage::Restart, database)))
-            .chain(crate::arbiter::payment_transfer(status))
+            .chain(crate::arbiter::transfers(status))
             .collect()
     }
 

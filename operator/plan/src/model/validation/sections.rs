@@ -3,7 +3,6 @@
 use crate::object::ComponentId;
 use shop_api::ShopDeploymentSpec;
 use shop_api::spec::{Pods, ServiceMetadata};
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use std::sync::LazyLock;
 
 static NO_METADATA: LazyLock<ServiceMetadata> = LazyLock::new(ServiceMetadata::default);
@@ -86,12 +85,7 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
         Section::new("observability", &observability.pods, &observability.service_metadata),
         Section::new("gateway", &gateway.pods, &gateway.service_metadata),
     ];
-    let databases = [
-        (CATALOG, &postgres.catalog),
-        (ORDERS, &postgres.orders.database),
-        (PAYMENTS, &postgres.payments),
-    ];
-    sections.extend(databases.map(|(name, database)| Section {
+    sections.extend(postgres.databases().map(|(name, database)| Section {
         field: format!("spec.postgres.{name}"),
         ..Section::new(&format!("postgres/{name}"), &database.pods, &NO_METADATA)
     }));

@@ -10,6 +10,7 @@ use crate::datastore::postgres::moves::Journal;
 use crate::datastore::postgres::{Floors, MemoryBasis};
 use crate::observed::{Observed, Seen};
 use crate::shop::Bytes;
+use crate::transfer::Subject;
 use crate::volume::CLAIM;
 use crate::{names, pod, quantity};
 use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
@@ -33,8 +34,8 @@ pub struct ImmutableShape {
     pub bytes: BTreeMap<String, Option<u64>>,
     /// The free space on the volume of each PostgreSQL primary that has reported it, by its StatefulSet.
     pub free_percent: BTreeMap<String, u64>,
-    /// A Deployment allows its pods to begin the transfer of payments.
-    pub may_transfer_payments: bool,
+    /// The transfers that a Deployment allows its pods to begin.
+    pub may_transfer: BTreeSet<Subject>,
     /// The datastores were asked.
     pub is_asked: bool,
     /// It was read from a cluster, and not made up for an offline plan.
@@ -99,12 +100,13 @@ impl ImmutableShape {
             moves: seen.moves.clone(),
             free_percent: views.clone().filter_map(free_percent).collect(),
             bytes: views.map(|(set, view)| (set.clone(), bytes(view))).collect(),
-            may_transfer_payments: seen
+            may_transfer: seen
                 .deployments
                 .known()
                 .into_iter()
                 .flatten()
-                .any(may_transfer_payments),
+                .flat_map(may_transfer)
+                .collect(),
             is_asked: seen.datastores.known().is_some(),
             is_live: !seen.is_offline(),
             is_encrypted: certificates::are_in_use(seen),
@@ -117,6 +119,20 @@ impl ImmutableShape {
     pub fn get<T>(&self, stateful_set: &str, part: impl Fn(&Shape) -> Option<T>) -> Option<T> {
         let found = self.stateful_sets.get(stateful_set).and_then(&part);
         found.or_else(|| self.claims.get(stateful_set).and_then(&part))
+    }
+
+    /// Whether a StatefulSet or a claim of this database exists.
+    pub fn has_database(&self, shop: &str, database: &str) -> bool {
+        let prefix = format!("{shop}-{database}-");
+        self.stateful_sets
+            .keys()
+            .chain(self.claims.keys())
+            .any(|it| it.starts_with(&prefix))
+    }
+
+    /// See [`crate::datastore::postgres::Floor::is_being_added`].
+    pub fn is_being_added(&self, database: &str) -> bool {
+        self.floors.get(database).is_some_and(|it| it.is_being_added())
     }
 
     pub fn volume(&self, stateful_set: &str) -> Option<Volume> {
@@ -160,10 +176,12 @@ impl Shape {
     }
 }
 
-fn may_transfer_payments(deployment: &Deployment) -> bool {
+fn may_transfer(deployment: &Deployment) -> impl Iterator<Item = Subject> {
     let pods = deployment.spec.as_ref().and_then(|it| it.template.metadata.as_ref());
-    let mode = pods.and_then(|it| crate::template::annotation(it, names::PAYMENT_TRANSFER_ANNOTATION));
-    mode == Some(shop_contract::env::TRANSFER_START)
+    Subject::ALL.into_iter().filter(move |subject| {
+        let mode = pods.and_then(|it| crate::template::annotation(it, subject.terms().annotation));
+        mode == Some(shop_contract::env::TRANSFER_START)
+    })
 }
 
 fn all<T>(seen: &Seen<Vec<T>>) -> Result<&[T], String> {

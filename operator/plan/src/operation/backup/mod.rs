@@ -19,17 +19,20 @@ use jiff::{SignedDuration, Timestamp};
 use shop_api::backup::{Backup, BackupStatus, Phase};
 use shop_api::condition::{RESTORING, SUSPENDED};
 use shop_api::drill::DrillSummary;
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
 
 pub(super) const FAILS: &str = ", which fails: ";
 const EVERY_SECONDS: i64 = 120;
 pub const TOO_OLD: SignedDuration = SignedDuration::from_mins(5);
 
-/// `catalog` comes last.
+/// The shards that a restore point has. `catalog` comes last. A database that is being added has no data yet, and the
+/// points do not wait for it.
 pub(super) fn shards(shop: &ValidatedShop) -> Vec<Shard<'_>> {
-    [ORDERS, PAYMENTS, CATALOG]
-        .iter()
-        .flat_map(|it| Shard::all_of(shop, shop.database(it)))
+    let in_use = shop.datastores.databases.iter().filter(|it| !it.floor.is_being_added());
+    [ORDERS, INVENTORY, PAYMENTS, CATALOG]
+        .into_iter()
+        .filter_map(|name| in_use.clone().find(|it| it.name == name))
+        .flat_map(|it| Shard::all_of(shop, it))
         .collect()
 }
 

@@ -3,15 +3,14 @@
 
 use crate::arbiter::{Operation, Stage};
 use crate::component::postgres::settings::{self, image_name};
-use crate::component::postgres::size::sizes;
-use crate::component::postgres::{ShardId, names, sentinel};
+use crate::component::postgres::{ShardId, names, sentinel, size};
 use crate::datastore::postgres::Database;
 use crate::datastore::postgres::moves::{MOVER, Move, Pending};
 use crate::shop::{Bytes, Storage};
 use crate::validation::{Context, Problems, Shape, immutable};
 use shop_api::moves::Layout;
 use shop_api::spec;
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::ORDERS;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Of the number of shards in one move: each server has room for only so many streams.
@@ -32,33 +31,21 @@ type Difference = (&'static str, String, String);
 
 /// Validates `spec.postgres`, and finds the servers on which each database runs.
 pub(crate) fn databases(context: &Context, problems: &mut Problems) -> Vec<Database> {
-    let spec = &context.spec.postgres;
-    let shards = spec
-        .orders
-        .shards
-        .map(|it| problems.between("spec.postgres.orders.shards", Some(it), it, (1, 256)));
-    let all = [
-        (CATALOG, &spec.catalog, None),
-        (ORDERS, &spec.orders.database, shards),
-        (PAYMENTS, &spec.payments, None),
-    ];
-    let mut databases = Vec::from_iter(all.into_iter().enumerate().map(|(position, (name, spec, shards))| {
-        let size = problems.bytes(
-            &format!("spec.postgres.{name}.storage.size"),
-            spec.storage.size.as_ref(),
-        );
-        let (wish, new) = (
-            Wish {
-                context,
-                name,
-                shards,
-                size,
-                spec,
-            },
-            sizes(context, shards)[position],
-        );
+    let postgres = &context.spec.postgres;
+    let mut databases = Vec::from_iter(postgres.databases().map(|(name, spec)| {
+        let field = |part| format!("spec.postgres.{name}.{part}");
+        let shards = postgres.shards_of(name);
+        let shards = shards.map(|it| problems.between(&field("shards"), Some(it), it, (1, size::most_shards(name))));
+        let wish = Wish {
+            context,
+            name,
+            shards,
+            size: problems.bytes(&field("storage.size"), spec.storage.size.as_ref()),
+            spec,
+        };
+        let new = size::size(context, name, shards);
         wish.resolve((new.shards, new.storage), problems, |layout, storage, problems| {
-            let size = sizes(context, Some(layout.shards))[position];
+            let size = size::size(context, name, Some(layout.shards));
             let storage = wish.for_restored_shards(layout, storage, size.storage);
             settings::database(context, name, spec, layout, storage, size, problems)
         })
@@ -247,6 +234,9 @@ impl Wish<'_> {
         } = self.context;
         if spec.suspend || !(*status)?.has_sold() {
             return Some("when the shop accepts orders".into());
+        }
+        if shape.is_being_added(self.name) {
+            return Some("when the database is in use".into());
         }
         if let Some(other) = Operation::of_database(Stage::Copy, self.name).blocker(&self.context.operations()) {
             return Some(format!("after {other}"));

@@ -34,7 +34,10 @@ impl Wish<'_> {
     /// A shard whose StatefulSet is being replaced does not speak for the others.
     pub(super) fn volume(&self, layout: Layout) -> Option<Volume> {
         let volumes = self.scopes(layout).filter_map(|it| self.context.shape.volume(&it));
-        volumes.min_by_key(|it| (it.claimed, it.size))
+        // An added database that gets no volumes can neither move nor be removed, so its storage can be corrected in place.
+        let is_being_added = self.context.shape.is_being_added(self.name);
+        let fixed = volumes.filter(|it| !(is_being_added && it.claimed));
+        fixed.min_by_key(|it| (it.claimed, it.size))
     }
 
     /// New servers have the volumes of the `former` unless others are written. Those that are to go are expanded only

@@ -1,6 +1,6 @@
 use super::*;
 use crate::datastore::View;
-use crate::datastore::payment::Report;
+use crate::datastore::workers::Report;
 use crate::fixtures::{datastores, empty_world, inputs, shop_of};
 use crate::observed::Seen;
 use shop_api::condition::Condition;
@@ -27,16 +27,13 @@ fn condition(spec: &str, reports: &[Keys]) -> Condition {
     let mut seen = empty_world();
     let report = |keys: &Keys| Report {
         keys: Some(*keys),
-        transfer: None,
+        ..Report::default()
     };
     let view = reports
         .iter()
         .enumerate()
         .map(|(pod, keys)| (pod.to_string(), report(keys)));
-    datastores(&mut seen).insert(
-        "demo-payment-reports".into(),
-        Seen::Known(View::Payment(view.collect())),
-    );
+    datastores(&mut seen).insert("demo-worker-reports".into(), Seen::Known(View::Workers(view.collect())));
     let mut conditions = Conditions::new(&[], None, inputs().now);
     set(&shop_of(spec), &seen, &mut conditions);
     conditions.done().remove(0)

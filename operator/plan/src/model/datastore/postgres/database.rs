@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Database {
-    /// `catalog`, `orders` or `payments`.
+    /// `catalog`, `orders`, `payments` or `inventory`.
     pub name: String,
     pub image: String,
     /// The installation's image, if the instance manager has to be copied from it into a custom `image`.
@@ -107,6 +107,11 @@ impl Database {
         }
     }
 
+    /// Whether these servers were created together with the shop, and not by a move or for a later section.
+    pub fn is_original(&self) -> bool {
+        self.first == 0 && self.floor.addition.is_none()
+    }
+
     /// Itself, and during a move the servers that do not serve.
     pub fn sides(&self) -> impl Iterator<Item = &Self> {
         [self].into_iter().chain(self.moving.as_ref().map(|it| &it.other))
@@ -131,7 +136,7 @@ impl Database {
     }
 }
 
-/// One database cluster: `catalog` or `payments` , or a shard of `orders`.
+/// One database cluster: `catalog` or `payments`, or a shard of `orders` or `inventory`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ShardId {
     pub database: String,
@@ -169,6 +174,28 @@ pub struct Floor {
     /// The shards of the point in `spec.restoreFrom`, if the shop was created with another number.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restored_shards: Option<u16>,
+    /// Set if the database was added to a shop that had its data in the others.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub addition: Option<Addition>,
+}
+
+/// How far the addition of a database has come. It never goes back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Addition {
+    /// The servers are created, but restore points at the backup path still keep them from starting empty.
+    Requested,
+    /// An order has succeeded without the database, which proves that it replaces no data. It may start empty.
+    Permitted,
+    /// The services and the restore points include the database, and it must never start empty again.
+    InUse,
+}
+
+impl Floor {
+    /// Whether the shop still runs without this database.
+    pub fn is_being_added(&self) -> bool {
+        self.addition.is_some_and(|it| it != Addition::InUse)
+    }
 }
 
 /// By the name of the database.

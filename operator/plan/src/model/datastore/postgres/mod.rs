@@ -8,7 +8,9 @@ mod task;
 mod view;
 
 use crate::object::ComponentId;
-pub use database::{DECLARED_SLOT, Database, FailoverPolicy, Floor, Floors, MemoryBasis, Pooler, ShardId, ids};
+pub use database::{
+    Addition, DECLARED_SLOT, Database, FailoverPolicy, Floor, Floors, MemoryBasis, Pooler, ShardId, ids,
+};
 pub use task::Task;
 pub use view::{CAUGHT_UP, Cluster, Contents, FAR_BEHIND, Member, Patroni, View};
 

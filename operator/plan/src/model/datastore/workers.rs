@@ -1,5 +1,6 @@
-//! What the payment workers report about the keys of the payment provider and the transfer into the shards.
+//! What the workers report about the keys of the payment provider and the transfers into shards.
 
+use crate::transfer::Subject;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -23,7 +24,17 @@ pub enum Transfer {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     pub keys: Option<Keys>,
-    pub transfer: Option<Transfer>,
+    pub payment_transfer: Option<Transfer>,
+    pub stock_transfer: Option<Transfer>,
+}
+
+impl Report {
+    pub fn transfer(&self, subject: Subject) -> Option<Transfer> {
+        match subject {
+            Subject::Payments => self.payment_transfer,
+            Subject::Stock => self.stock_transfer,
+        }
+    }
 }
 
 /// The reports by pod. A pod that has not answered is left out.

@@ -1,6 +1,6 @@
 use super::*;
 use crate::datastore::View;
-use crate::datastore::payment::Report;
+use crate::datastore::workers::Report;
 use crate::fixtures::{datastores, deployment, empty_world, inputs, shop_of, stranded, unknown_world};
 use crate::validate::validate;
 use shop_api::ShopDeploymentStatus;
@@ -36,8 +36,8 @@ fn reporting(all: &[Transfer]) -> Observed {
         let transfer = Some(*progress);
         (pod.to_string(), Report { keys: None, transfer })
     };
-    let view = View::Payment(all.iter().enumerate().map(report).collect());
-    datastores(&mut seen).insert("demo-payment-reports".into(), Seen::Known(view));
+    let view = View::Workers(all.iter().enumerate().map(report).collect());
+    datastores(&mut seen).insert("demo-worker-reports".into(), Seen::Known(view));
     seen
 }
 

@@ -1,26 +1,30 @@
-//! Reads from the metrics of the payment workers whether the payment provider accepts their keys, and how far the
-//! transfer of payments into the shards has come.
+//! Reads from the metrics of the workers whether the payment provider accepts their keys, and how far the transfers
+//! into shards have come.
 
 use crate::statistics::series;
 use crate::{limit, reports};
-use shop_plan::datastore::payment::{Keys, Report, Transfer, View};
+use shop_plan::datastore::workers::{Keys, Report, Transfer, View};
+use shop_plan::transfer::Subject;
 use std::collections::BTreeMap;
 
 const KEY_REFUSED: &str = "shop_payment_provider_key_refused";
 const KEY_MISMATCH: &str = "shop_payment_provider_key_mismatch";
-const TRANSFER: &str = "shop_payment_transfer_percent";
 
 pub async fn read_view(urls: &BTreeMap<String, String>) -> View {
     reports::read_with(urls, limit::METRICS, |page| report(str::from_utf8(page).ok()?)).await
 }
 
 fn report(page: &str) -> Option<Report> {
-    let (keys, transfer) = (keys(page), transfer(page));
-    (keys.is_some() || transfer.is_some()).then_some(Report { keys, transfer })
+    let report = Report {
+        keys: keys(page),
+        payment_transfer: transfer(page, Subject::Payments),
+        stock_transfer: transfer(page, Subject::Stock),
+    };
+    (report != Report::default()).then_some(report)
 }
 
 /// A worker shows two phases for a moment when one ends.
-fn transfer(page: &str) -> Option<Transfer> {
+fn transfer(page: &str, subject: Subject) -> Option<Transfer> {
     let read = |(labels, percent): (&str, f64)| {
         let phase = labels.split(',').find_map(|label| label.strip_prefix("phase="))?;
         match phase.trim_matches('"') {
@@ -31,7 +35,7 @@ fn transfer(page: &str) -> Option<Transfer> {
             _ => None,
         }
     };
-    series(page, TRANSFER).filter_map(read).max()
+    series(page, subject.terms().gauge).filter_map(read).max()
 }
 
 /// A worker that has not exported both gauges has reported nothing, unless one of them already shows a problem.
@@ -52,11 +56,21 @@ mod tests {
 
     #[test]
     fn the_latest_known_phase_of_the_transfer_is_reported() {
-        let line = |phase, percent| format!("{TRANSFER}{{service=\"payment\",phase=\"{phase}\"}} {percent}\n");
-        let read = |page: String| report(&page).map(|it| (it.keys, it.transfer));
+        let line = |phase, percent| {
+            format!("shop_payment_transfer_percent{{service=\"payment\",phase=\"{phase}\"}} {percent}\n")
+        };
+        let read = |page: String| report(&page).map(|it| (it.keys, it.payment_transfer));
         let both = line("copying", 99) + &line("verifying", 3);
         assert_eq!(read(both), Some((None, Some(Transfer::Verifying(3)))));
         assert_eq!(read(line("later", 0)), None);
+    }
+
+    #[test]
+    fn a_process_that_runs_all_services_reports_each_transfer_by_itself() {
+        let page = "shop_payment_transfer_percent{phase=\"completed\"} 100\n\
+                    shop_stock_transfer_percent{phase=\"copying\"} 7\n";
+        let found = Subject::ALL.map(|subject| report(page).unwrap().transfer(subject));
+        assert_eq!(found, [Transfer::Completed, Transfer::Copying(7)].map(Some));
     }
 
     #[test]
