@@ -114,6 +114,15 @@ fn what_a_tiny_shop_consists_of() {
 }
 
 #[test]
+fn what_the_stock_database_adds_to_a_small_shop() {
+    let without = listing(&everything(&shop()));
+    let with = listing(&everything(&fixtures::shop_of("postgres: {inventory: {}}")));
+    assert!(without.lines().all(|line| with.lines().any(|it| it == line)));
+    let added = with.lines().filter(|line| without.lines().all(|it| it != *line));
+    insta::assert_snapshot!(Vec::from_iter(added).join("\n"));
+}
+
+#[test]
 fn services_wait_for_their_datastores_at_first() {
     let plan = planned(&shop(), &empty_world());
     assert!(

@@ -2,7 +2,7 @@
 
 use shop_api::ShopDeploymentSpec;
 use shop_api::spec::{Count, Database, Quantity};
-use shop_contract::database::{CATALOG, ORDERS};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS};
 use std::mem::replace;
 
 /// The first field of an edit of one database is the name of the database. `None` removes the field.
@@ -23,6 +23,7 @@ pub enum Edit {
 pub fn section<'a>(spec: &'a mut ShopDeploymentSpec, database: &str) -> &'a mut Database {
     match database {
         CATALOG => &mut spec.postgres.catalog,
+        INVENTORY => &mut spec.postgres.inventory.get_or_insert_default().database,
         ORDERS => &mut spec.postgres.orders.database,
         _ => &mut spec.postgres.payments,
     }

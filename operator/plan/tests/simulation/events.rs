@@ -40,6 +40,8 @@ pub enum Event {
     /// Sets `restoreTo` to the newest restore point.
     RequestRestore,
     ConfirmRestore,
+    /// Sets `spec.postgres.inventory`, which cannot be reverted.
+    AddStockDatabase,
     RotatePasswords,
     UpgradeOperator,
     RollBackOperator,
@@ -138,6 +140,11 @@ impl World {
                     self.truth.confirmed_restores.insert(code.clone());
                     self.shop.annotations_mut().insert(CONFIRM_ANNOTATION.into(), code);
                 }
+            }
+            Event::AddStockDatabase => {
+                let mut spec = self.shop.spec.clone();
+                spec.postgres.inventory.get_or_insert_default();
+                self.set_spec(spec);
             }
             Event::RotatePasswords => {
                 let request = format!("passwords/{}", self.cluster.new_uid());

@@ -16,6 +16,7 @@ mod reconcile;
 mod regressions;
 mod scenario;
 mod search;
+mod stock;
 mod tasks;
 mod world;
 
@@ -23,7 +24,7 @@ mod world;
 const SEEDS: u64 = 64;
 
 /// How often each of these must happen in a hundred seeds, so that the test cannot pass by doing nothing.
-const MINIMUM_COVERAGE: [(&str, u64); 16] = [
+const MINIMUM_COVERAGE: [(&str, u64); 17] = [
     ("shops converged", 80),
     ("cutovers", 30),
     ("cutovers back", 8),
@@ -32,6 +33,7 @@ const MINIMUM_COVERAGE: [(&str, u64); 16] = [
     ("restores finished", 12),
     ("upgrades finished", 10),
     ("password rotations finished", 5),
+    ("stock transferred", 10),
     ("operations overlapped", 25),
     ("switchovers", 30),
     ("volumes deleted", 50),

@@ -4,10 +4,11 @@
 use crate::cluster::CONFIG_MAP;
 use crate::invariants::Checked;
 use crate::postgres::shard_name;
-use crate::world::{DATABASES, SHOP, World};
+use crate::world::{SHOP, World};
 use jiff::{SignedDuration, Timestamp};
 use shop_api::moves::{Layout, MoveStatus, ORDER_FILE, Order, Phase, Report};
 use shop_contract::bucket::BUCKETS;
+use shop_contract::database::KNOWN;
 use shop_contract::shard_map::{FORMAT, Shard, ShardMap, even_range};
 
 /// The progress of a move, of which every server has a copy.
@@ -96,7 +97,7 @@ impl World {
     }
 
     pub fn step_movers(&mut self) -> Checked {
-        for database in DATABASES {
+        for database in KNOWN {
             let is_running = self.cluster.has_ready_pod(&mover_name(database));
             if let Some(order) = self.order(database).filter(|_| is_running) {
                 let states = all_shards(&order).into_iter();

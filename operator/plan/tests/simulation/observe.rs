@@ -3,7 +3,7 @@
 use crate::cluster::{self, CONFIG_MAP, DEPLOYMENT, POD, STATEFUL_SET, Stored};
 use crate::mover::mover_name;
 use crate::planner::{Journal, Observed, POSTGRES, ROLE_LABEL, Seen, View, accepted, claim_of, if_healthy, names};
-use crate::world::{DATABASES, NAMESPACE, SHOP, World};
+use crate::world::{NAMESPACE, SHOP, World};
 use k8s_openapi::api::apps::v1::{Deployment, DeploymentSpec, StatefulSet, StatefulSetSpec};
 use k8s_openapi::api::core::v1::{
     ConfigMap, ContainerState, ContainerStateTerminated, ContainerStatus, Pod, PodCondition, PodSpec, PodStatus,
@@ -12,6 +12,7 @@ use k8s_openapi::api::core::v1::{
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 use serde::Deserialize;
 use serde_json::Value;
+use shop_contract::database::KNOWN;
 use shop_contract::gateway;
 use shop_contract::shard_map::{self, ShardMap};
 use std::collections::BTreeMap;
@@ -127,7 +128,7 @@ impl World {
             }),
             accepted_spec: accepted::read(&record),
             obstacle: record.known().and_then(accepted::obstacle),
-            moves: DATABASES.into_iter().filter_map(journal).collect(),
+            moves: KNOWN.into_iter().filter_map(journal).collect(),
             synthetic_order: self.memory.synthetic_order.clone().map_or_else(unknown, Seen::Known),
             done: self.memory.done.clone(),
             ..Observed::nothing()
@@ -213,6 +214,7 @@ impl World {
             .pods_of(&name)
             .map(|(pod, _)| (pod.clone(), report.clone()));
         views.insert(name.clone(), Seen::Known(View::Gateway(reports.collect())));
+        views.insert(format!("{SHOP}-worker-reports"), Seen::Known(self.worker_reports()));
         views
     }
 

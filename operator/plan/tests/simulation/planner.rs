@@ -8,6 +8,7 @@ pub use shop_plan::datastore::postgres::moves::Journal;
 pub use shop_plan::datastore::postgres::{
     Contents as ReportedContents, Member, NAME as POSTGRES, Task as PostgresTask, View as PostgresView,
 };
+pub use shop_plan::datastore::workers::{Report as WorkerReport, Transfer};
 pub use shop_plan::datastore::{DatastoreTask, View};
 pub use shop_plan::decide::{self, Planned, Refused};
 pub use shop_plan::inputs::Images;
@@ -15,5 +16,6 @@ pub use shop_plan::object::{Object, Wave};
 pub use shop_plan::observed::{SyntheticOrder, TaskOutcome};
 pub use shop_plan::passwords::{Passwords, Round, Wanted as WantedPasswords};
 pub use shop_plan::report::{Outcome, Running, report};
+pub use shop_plan::transfer::Subject;
 pub use shop_plan::volume::claim_of;
 pub use shop_plan::{Inputs, Observed, Plan, Seen, Task, accepted, names};

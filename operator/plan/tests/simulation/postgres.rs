@@ -7,6 +7,7 @@ use crate::mover::State;
 use crate::planner::{Member, POSTGRES, PostgresView, ReportedContents, claim_of, names};
 use crate::world::{DATABASES, SHOP, World};
 use shop_api::moves::Layout;
+use shop_contract::database::KNOWN;
 use shop_contract::gate::Note;
 
 /// What Patroni and the backup agent know of one shard.
@@ -41,7 +42,7 @@ pub fn shard_name(database: &str, index: u16) -> String {
 }
 
 pub fn database_of(shard: &str) -> Option<&'static str> {
-    DATABASES.into_iter().find(|it| shard.split('-').nth(1) == Some(it))
+    KNOWN.into_iter().find(|it| shard.split('-').nth(1) == Some(it))
 }
 
 impl World {
@@ -190,6 +191,7 @@ impl World {
         if self.truth.serving.is_empty() {
             self.truth.serving = DATABASES.map(|it| (it, self.shards_of(it))).into();
         }
+        self.transfer_stock()?;
         self.check_databases_agree()?;
         self.truth.last_order += 1;
         let order = Some(self.truth.last_order);

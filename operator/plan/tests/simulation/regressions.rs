@@ -7,7 +7,7 @@ use crate::observe::Source;
 use crate::scenario::Start;
 use crate::world::Coverage;
 use shop_api::spec::Count;
-use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
+use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
 
 fn play(start: Start, steps: &[(Event, Pause)]) -> Coverage {
     let steps = Vec::from_iter(steps.iter().cloned().map(|(event, pause)| Step { event, pause }));
@@ -127,5 +127,20 @@ fn the_switchover_before_a_scale_down_waits_for_the_restart_of_another_database(
     assert_eq!(
         play(Start::TinyWithStandbysWithoutBackups, &steps)["shops converged"],
         1
+    );
+}
+
+#[test]
+fn the_stock_database_is_added_restored_and_moved() {
+    let steps = [
+        (Event::AddStockDatabase, Minutes(3)),
+        (Event::RequestRestore, UntilQuiet),
+        (Event::ConfirmRestore, UntilQuiet),
+        (Event::Edit(Edit::Revision(INVENTORY, Some(1))), UntilQuiet),
+    ];
+    let coverage = play(Start::TinyWithStandbys, &steps);
+    assert_eq!(
+        ["stock transferred", "restores finished", "moves completed"].map(|it| coverage[it]),
+        [1; 3]
     );
 }

@@ -189,6 +189,7 @@ fn sizing(database: Database) -> Union<BoxedStrategy<Event>> {
 
 fn administration() -> impl Strategy<Value = Event> {
     prop_oneof![
+        3 => Just(Event::AddStockDatabase),
         2 => Just(Event::RotatePasswords),
         2 => Just(Event::UpgradeOperator),
         1 => Just(Event::RollBackOperator),

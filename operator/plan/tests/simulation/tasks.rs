@@ -116,8 +116,9 @@ impl World {
                 self.has_changed |= std::mem::replace(&mut shard.agent_order, order.clone()) != *order;
             }
             PostgresTask::MakeRestorePoint { primaries, .. } => {
-                let shards = primaries.iter().map(|it| shard_at(&it.host).to_owned());
-                return Ok(self.make_restore_point(shards.collect()));
+                let shards = Vec::from_iter(primaries.iter().map(|it| shard_at(&it.host).to_owned()));
+                self.check_point(&shards)?;
+                return Ok(self.make_restore_point(shards));
             }
             _ => {}
         }

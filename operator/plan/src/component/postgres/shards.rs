@@ -139,3 +139,29 @@ pub(crate) fn addresses(shop: &ValidatedShop, shard: &ShardId) -> (Address, Addr
         at(names::scope(&shop.name, shard), port::POSTGRES),
     )
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn the_shards_of_inventory_share_no_port_with_any_other() {
+        let all = |database: &str, count: u16| {
+            let of = |index| {
+                ports(&ShardId {
+                    database: database.into(),
+                    index,
+                })
+            };
+            BTreeSet::from_iter((0..count).map(of).flat_map(|it| [it.postgres, it.patroni, it.pooler]))
+        };
+        let own = all(INVENTORY, 256);
+        assert_eq!(own.len(), 3 * 256);
+        assert!(
+            [CATALOG, ORDERS, PAYMENTS]
+                .iter()
+                .all(|other| own.is_disjoint(&all(other, 1000)))
+        );
+    }
+}

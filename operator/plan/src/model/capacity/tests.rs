@@ -1,5 +1,7 @@
 //! Sizes, warnings and sums, and that the documentation has the same.
 
+mod stock;
+
 use super::print::{money, number};
 use super::*;
 use crate::datastore::View;

@@ -83,3 +83,8 @@ pub fn announcement(shop: &ValidatedShop) -> Option<String> {
         )
     })
 }
+
+#[cfg(test)]
+mod tests;
+#[cfg(test)]
+mod world;

@@ -2,8 +2,11 @@ use super::*;
 use crate::datastore::View;
 use crate::datastore::workers::Report;
 use crate::fixtures::{datastores, deployment, empty_world, inputs, shop_of, stranded, unknown_world};
+use crate::names;
+use crate::transfer::Subject::Payments;
 use crate::validate::validate;
 use shop_api::ShopDeploymentStatus;
+use shop_contract::database::PAYMENTS;
 
 const IN_SHARDS: &str = "postgres: {paymentsDatabase: orders}";
 
@@ -18,7 +21,7 @@ fn in_phase(phase: TransferPhase) -> Option<TransferStatus> {
 
 fn shop_in(phase: TransferPhase) -> ValidatedShop {
     ValidatedShop {
-        payment_transfer: in_phase(phase),
+        transfers: in_phase(phase).map(|it| (Payments, it)).into_iter().collect(),
         ..shop_of(IN_SHARDS)
     }
 }
@@ -33,8 +36,11 @@ fn with_pods(pods: Vec<Pod>) -> Observed {
 fn reporting(all: &[Transfer]) -> Observed {
     let mut seen = empty_world();
     let report = |(pod, progress): (usize, &Transfer)| {
-        let transfer = Some(*progress);
-        (pod.to_string(), Report { keys: None, transfer })
+        let report = Report {
+            payment_transfer: Some(*progress),
+            ..Report::default()
+        };
+        (pod.to_string(), report)
     };
     let view = View::Workers(all.iter().enumerate().map(report).collect());
     datastores(&mut seen).insert("demo-worker-reports".into(), Seen::Known(view));
@@ -42,7 +48,7 @@ fn reporting(all: &[Transfer]) -> Observed {
 }
 
 /// The pod template of a Deployment, as text.
-fn template(shop: &ValidatedShop, name: &str) -> String {
+pub(super) fn template(shop: &ValidatedShop, name: &str) -> String {
     let seen = empty_world();
     let components = crate::component::all(shop);
     let mut objects = components.iter().flat_map(|it| it.plan(shop, &seen).unwrap().objects);
@@ -53,8 +59,8 @@ fn template(shop: &ValidatedShop, name: &str) -> String {
 #[test]
 fn the_workers_begin_only_when_no_pod_is_left_that_cannot_follow() {
     let shop = shop_in(TransferPhase::Waiting);
-    let phase = |seen: &Observed| status(&shop, seen).unwrap().phase;
-    for name in USERS {
+    let phase = |seen: &Observed| status(Payments, &shop, seen).unwrap().phase;
+    for name in Payments.terms().users {
         let old = crate::fixtures::pod("demo", service::NAME, name, "old");
         let mut new = old.clone();
         let annotations = new.metadata.annotations.get_or_insert_default();
@@ -66,7 +72,7 @@ fn the_workers_begin_only_when_no_pod_is_left_that_cannot_follow() {
         assert_eq!(phase(&with_pods(vec![new, stranded(old)])), TransferPhase::Preparing);
     }
     assert_eq!(phase(&unknown_world()), TransferPhase::Waiting);
-    assert_eq!(status(&shop_of(""), &empty_world()), None);
+    assert_eq!(status(Payments, &shop_of(""), &empty_world()), None);
 }
 
 #[test]
@@ -114,7 +120,7 @@ fn a_transfer_and_a_move_wait_for_each_other_only_before_they_begin() {
 
 #[test]
 fn the_status_follows_the_workers_and_stays_while_they_are_silent() {
-    let next = |phase, reports: &[Transfer]| status(&shop_in(phase), &reporting(reports));
+    let next = |phase, reports: &[Transfer]| status(Payments, &shop_in(phase), &reporting(reports));
     assert_eq!(next(TransferPhase::Copying, &[]), in_phase(TransferPhase::Copying));
     let copying = next(TransferPhase::Preparing, &[Transfer::Preparing, Transfer::Copying(42)]);
     assert_eq!(copying.unwrap().message, "42 % of the payments are copied");
@@ -123,7 +129,7 @@ fn the_status_follows_the_workers_and_stays_while_they_are_silent() {
 
     let mut forgotten = shop_of(IN_SHARDS);
     forgotten.operations = vec![Operation::of_shop(Stage::Upgrade)];
-    let phase = |progress| status(&forgotten, &reporting(&[progress])).unwrap().phase;
+    let phase = |progress| status(Payments, &forgotten, &reporting(&[progress])).unwrap().phase;
     assert_eq!(phase(Transfer::Completed), TransferPhase::Completed);
     assert_eq!(phase(Transfer::Preparing), TransferPhase::Waiting);
 }
@@ -170,14 +176,14 @@ fn the_old_database_keeps_its_resources_until_the_transfer_has_completed() {
     let (before, new) = (shop_of(audience), shop_of(&format!("{audience}\n{IN_SHARDS}")));
     let poolers = |shop: &ValidatedShop| shop.database(PAYMENTS).pooler.replicas;
     assert!(poolers(&new) < poolers(&before));
-    assert!(!status(&new, &empty_world()).unwrap().source_in_use);
+    assert!(!status(Payments, &new, &empty_world()).unwrap().source_in_use);
 
     let mut shape = ImmutableShape::default();
     shape.stateful_sets.insert("demo-payments-0".into(), Default::default());
     for (progress, expected) in [(Transfer::Copying(1), &before), (Transfer::Completed, &new)] {
         let shop = validate(&edited, &inputs(), &shape).unwrap();
         assert_eq!(poolers(&shop), poolers(&before));
-        edited.status.get_or_insert_default().payment_transfer = status(&shop, &reporting(&[progress]));
+        edited.status.get_or_insert_default().payment_transfer = status(Payments, &shop, &reporting(&[progress]));
         assert_eq!(
             poolers(&validate(&edited, &inputs(), &shape).unwrap()),
             poolers(expected)
@@ -196,7 +202,7 @@ fn the_transfer_waits_for_room_in_the_shards() {
             datastores(&mut seen).insert(name.into(), Seen::Known(View::Postgres(view)));
         }
         let shop = shop_of("postgres: {paymentsDatabase: orders, orders: {shards: 2}}");
-        status(&shop, &seen).unwrap().message
+        status(Payments, &shop, &seen).unwrap().message
     };
     assert!(message(3 << 30).contains("waits for 4Gi of free space on orders-0"));
     assert!(!message(5 << 30).contains("waits"));

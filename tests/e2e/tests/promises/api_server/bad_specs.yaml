@@ -224,3 +224,15 @@
 - what: a latency target beyond the timeout
   change: {policies: {services: {order: {timeout: 1s, admissionControl: {latencyTarget: 2s}}}}}
   answer: ["admissionControl.latencyTarget", "shorter than timeout"]
+- what: too many shards of the stock
+  change: {postgres: {inventory: {shards: 33}}}
+  answer: ["spec.postgres.inventory.shards", "32"]
+- what: a stock database beside external databases
+  change:
+    postgres:
+      inventory: {}
+      external:
+        catalog: {endpoint: "db.example.com:5432", secretRef: {name: catalog}}
+        orders: {endpoints: ["db.example.com:5432"], secretRef: {name: orders}}
+        payments: {endpoint: "db.example.com:5432", secretRef: {name: payments}}
+  answer: ["spec.postgres.inventory", "cannot be combined with spec.postgres.external"]

@@ -12,6 +12,7 @@ mod mutating_admission;
 mod newer_records;
 mod refused_pods;
 mod repair;
+mod stock_database;
 mod two_installations;
 mod user_roles;
 mod watched_namespaces;
