@@ -3362,7 +3362,9 @@ spec:
                       limits: {}
                       requests: {}
                     storage: {}
-                description: "Configures the three PostgreSQL databases: `catalog`, `orders` (sharded by customer) and `payments`."
+                description: |-
+                  Configures the PostgreSQL databases: `catalog`, `orders` (sharded by customer), `payments` and, optionally,
+                  `inventory` (sharded by product).
                 properties:
                   catalog:
                     default:
@@ -3372,8 +3374,8 @@ spec:
                         requests: {}
                       storage: {}
                     description: >-
-                      Configures the `catalog` database, which stores products and stock and has a
-                      read-heavy workload.
+                      Configures the `catalog` database, which stores products and, by default, the
+                      stock. Its workload is read-heavy.
                     properties:
                       parameters:
                         additionalProperties:
@@ -3840,6 +3842,341 @@ spec:
                     maxLength: 512
                     minLength: 1
                     type: string
+                  inventory:
+                    description: |-
+                      Gives the stock its own database, `inventory`, which is sharded by product. Checkouts then reserve no stock in
+                      `catalog`. Adding the section transfers the existing stock while the shop stays available. It cannot be removed
+                      after the database has been created, and cannot be combined with `external`.
+                    properties:
+                      parameters:
+                        additionalProperties:
+                          type: string
+                        default: {}
+                        description: "Up to 64 `postgresql.conf` parameters, such as `work_mem: 16MB`."
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: "must not contain a parameter that the operator manages: archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file, data_checksums, data_directory, default_transaction_read_only, fsync, full_page_writes, hba_file, hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command, session_preload_libraries, shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories, unix_socket_group, wal_level, wal_log_hints"
+                          rule: >-
+                            self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
+                            'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
+                            'data_directory', 'default_transaction_read_only', 'fsync', 'full_page_writes',
+                            'hba_file', 'hot_standby', 'ident_file', 'listen_addresses',
+                            'local_preload_libraries', 'max_connections', 'max_replication_slots', 'max_wal_senders', 'port',
+                            'primary_conninfo', 'primary_slot_name', 'recovery_target', 'reserved_connections',
+                            'restore_command', 'session_preload_libraries', 'shared_preload_libraries', 'ssl',
+                            'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names',
+                            'unix_socket_directories', 'unix_socket_group', 'wal_level', 'wal_log_hints']))
+                        - message: >-
+                            parameter names must consist of lower-case letters, digits, '_' and '.', and
+                            start with a letter or '_'
+                          rule: self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))
+                      pods:
+                        description: >-
+                          Scheduling constraints, labels and annotations for this database and its
+                          connection poolers, merged with `spec.postgres.pods`.
+                        properties:
+                          affinity:
+                            properties:
+                              nodeAffinity:
+                                properties:
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    items:
+                                      properties:
+                                        preference:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        weight:
+                                          format: int32
+                                          type: integer
+                                      required:
+                                      - preference
+                                      - weight
+                                      type: object
+                                    type: array
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    properties:
+                                      nodeSelectorTerms:
+                                        items:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        type: array
+                                    required:
+                                    - nodeSelectorTerms
+                                    type: object
+                                type: object
+                            type: object
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: annotations starting with shop-operator.io/ are reserved for the operator
+                              rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                          labels:
+                            additionalProperties:
+                              type: string
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: >-
+                                must not contain a label reserved for the operator or Kubernetes
+                                (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                              rule: >-
+                                self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                                !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                                'role']))
+                          nodeSelector:
+                            additionalProperties:
+                              type: string
+                            maxProperties: 32
+                            type: object
+                          priorityClassName:
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                          tolerations:
+                            items:
+                              properties:
+                                effect:
+                                  type: string
+                                key:
+                                  type: string
+                                operator:
+                                  type: string
+                                tolerationSeconds:
+                                  format: int64
+                                  type: integer
+                                value:
+                                  type: string
+                              type: object
+                            maxItems: 32
+                            type: array
+                        type: object
+                      pooler:
+                        description: Configures the PgBouncer connection poolers of this database.
+                        properties:
+                          resources:
+                            default:
+                              limits: {}
+                              requests: {}
+                            description: >-
+                              The compute resources of each pooler, and of the pod that coordinates a move of
+                              the database.
+                            properties:
+                              limits:
+                                default: {}
+                                properties:
+                                  cpu:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                              requests:
+                                default: {}
+                                properties:
+                                  cpu:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                            type: object
+                        type: object
+                      replicas:
+                        description: The number of standbys for each primary, from 0 to 8.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 0 and 8
+                          rule: self >= 0 && self <= 8
+                      replicationSlots:
+                        description: Up to 8 logical replication slots for your own consumers, such as Debezium.
+                        items:
+                          properties:
+                            name:
+                              description: >-
+                                The name of the slot, which consists of lower-case letters, digits and
+                                underscores.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9_]+$
+                              type: string
+                            plugin:
+                              description: "The output plugin: `pgoutput` or `test_decoding`."
+                              enum:
+                              - pgoutput
+                              - test_decoding
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        maxItems: 8
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      resources:
+                        default:
+                          limits: {}
+                          requests: {}
+                        description: The compute resources of each instance.
+                        properties:
+                          limits:
+                            default: {}
+                            properties:
+                              cpu:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          requests:
+                            default: {}
+                            properties:
+                              cpu:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                        type: object
+                      revision:
+                        description: An arbitrary number, initially 0.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                      shards:
+                        description: |-
+                          The number of shards, each with its own primary, from 1 to 32. The default is derived from `spec.audience` when
+                          the database is created. Changing it starts online resharding (see `spec.postgres.moves`). One change can
+                          increase or decrease the number by a factor of at most 4.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 32
+                          rule: self >= 1 && self <= 32
+                      storage:
+                        default: {}
+                        description: The persistent volume of each instance.
+                        properties:
+                          className:
+                            description: The name of the StorageClass.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          size:
+                            description: The volume size in bytes, such as `20Gi`.
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                      synchronous:
+                        description: Whether synchronous replication is used.
+                        type: boolean
+                      version:
+                        description: "The major version of PostgreSQL: 17 or 18."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be one of 17, 18
+                          rule: self in [17, 18]
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .synchronous
+                      message: "needs replicas of at least 1: a commit waits for a standby"
+                      rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
                   moves:
                     description: |-
                       Configures moves. A move is an online migration of a database to new servers. It starts when the database's
@@ -4729,6 +5066,12 @@ spec:
                         !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
                         'role']))
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .inventory
+                  message: >-
+                    cannot be combined with spec.postgres.external, where the stock stays in the
+                    database catalog
+                  rule: "!has(self.inventory) || !has(self.external)"
               rabbitmq:
                 default:
                   resources:
@@ -5360,8 +5703,9 @@ spec:
               restoreFrom:
                 description: |-
                   Initializes a new shop from a restore point in the backups of another or an earlier shop. Those backups are only
-                  read. By default, a new shop starts empty. The shop must have as many `orders` shards as the restore point. The
-                  field can be removed once the shop is ready, which triggers a rolling restart of the databases.
+                  read. By default, a new shop starts empty. The shop must have as many shards of `orders` and `inventory` as the
+                  restore point. The field can be removed once the shop is ready, which triggers a rolling restart of the
+                  databases.
                 properties:
                   bucket:
                     description: The name of the bucket or Azure container that holds the backups.
@@ -7388,6 +7732,26 @@ spec:
                   The number of `orders` shards that have a primary and the desired number, in
                   the form `ready/desired`.
                 type: string
+              stockTransfer:
+                description: >-
+                  The transfer of the stock into its own database. It is absent unless
+                  `spec.postgres.inventory` is set.
+                properties:
+                  message:
+                    default: ""
+                    type: string
+                  phase:
+                    default: Waiting
+                    enum:
+                    - Waiting
+                    - Copying
+                    - Verifying
+                    - Completed
+                    - Preparing
+                    type: string
+                  sourceInUse:
+                    type: boolean
+                type: object
               summary:
                 default: ""
                 description: The number of ready components out of all components, such as `7/9 ready`.
@@ -7418,6 +7782,14 @@ spec:
           rule: >-
             self.metadata.name.size() <= 30 &&
             self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$')
+        - fieldPath: .spec.postgres.inventory
+          message: >-
+            cannot be removed after the database has been created, because the stock cannot
+            be transferred back to catalog
+          rule: >-
+            has(self.spec.postgres) && has(self.spec.postgres.inventory) ||
+            !(has(oldSelf.spec.postgres) && has(oldSelf.spec.postgres.inventory) && has(oldSelf.status) &&
+            has(oldSelf.status.stockTransfer))
     served: true
     storage: true
     subresources:

@@ -4,8 +4,9 @@
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// A description that occurs this often belongs to a type that most components have, such as `resources`.
-const COMMON: usize = 4;
+/// A description that occurs this often belongs to a type that most components have, such as `resources`. The
+/// fields of a database occur four times.
+const COMMON: usize = 5;
 
 /// A repeated description stays complete where it is nearest to the root. Its other occurrences keep their first
 /// sentence, or are removed if the description is common. In `status`, only the direct fields stay described.

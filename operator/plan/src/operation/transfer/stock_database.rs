@@ -86,5 +86,3 @@ pub fn announcement(shop: &ValidatedShop) -> Option<String> {
 
 #[cfg(test)]
 mod tests;
-#[cfg(test)]
-mod world;

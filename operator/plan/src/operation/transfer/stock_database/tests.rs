@@ -1,4 +1,5 @@
-use super::world::{NOTHING, World};
+mod world;
+
 use crate::arbiter::{Operation, Stage};
 use crate::datastore::workers::Transfer;
 use crate::datastore::{DatastoreTask, View, postgres};
@@ -13,6 +14,7 @@ use shop_api::moves::{MoveStatus, Phase, Report};
 use shop_api::transfer::TransferPhase;
 use shop_contract::database::{CATALOG, INVENTORY};
 use shop_contract::shard_map::{ShardMap, even_range};
+use world::{NOTHING, World};
 
 const STOCK: &str = "postgres: {inventory: {shards: 2}}";
 const SERVERS: &str = "demo-inventory-0";
