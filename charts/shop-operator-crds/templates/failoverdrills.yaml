@@ -292,7 +292,8 @@ spec:
                     description: |-
                       The component to target. For a database (`orders`, `catalog`, `payments` or `inventory`), the drill targets the
                       primary. For any other component, such as `gateway`, `redis`, `rabbitmq` or `order-work`, each run targets the
-                      next pod in turn. Defaults to `orders`.
+                      next pod in turn. `inventory` means the service of that name, unless `shard` is set or the action is
+                      `switchover`, `diskHang` or `move`. Defaults to `orders`.
                     maxLength: 63
                     minLength: 1
                     type: string
