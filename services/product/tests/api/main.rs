@@ -17,6 +17,7 @@ mod price;
 mod real_files;
 mod retention;
 mod roles;
+mod saved_files;
 mod search;
 mod slow_searches;
 mod standby_prices;
