@@ -22,6 +22,7 @@ pub mod probe;
 pub mod problem;
 pub mod redact;
 pub mod request_id;
+pub mod search;
 pub mod seed;
 pub mod service;
 pub mod shard_map;

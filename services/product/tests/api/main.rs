@@ -21,6 +21,7 @@ mod saved_files;
 mod search;
 mod slow_searches;
 mod standby_prices;
+mod stock_availability;
 mod tax_classes;
 mod uploads;
 mod words;

@@ -169,6 +169,11 @@ async fn what_is_sold_out_in_all_its_variants_is_not_recommended() {
     }
     assert_eq!(best(&shop).await, [(1, 1.0), (3, 1.0)]);
     assert_eq!(together(&shop, 1).await, [(3, TOGETHER.to_owned())]);
+
+    // The mirror overrules the slots: 1 is sold out, and 2 and the variant of 4 are back. The slots still decide for 3.
+    let mirror = sqlx::query("select set_stock_availability($1, '{false, true, true}', now())");
+    shop.pool.execute(mirror.bind([1, 2, 15].map(product))).await.unwrap();
+    assert_eq!(best(&shop).await, [(2, 1.0), (3, 1.0), (4, 1.0)]);
 }
 
 #[tokio::test]

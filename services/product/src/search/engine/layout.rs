@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
+use shop_contract::search::PRODUCTS_PER_SHARD;
 use std::collections::BTreeSet;
-use std::sync::LazyLock;
 use uuid::Uuid;
 
 pub const SOURCES: &str = include_str!("sources.sql");
@@ -36,22 +36,19 @@ const STEMMERS: [(&str, &str); 21] = [
 /// Languages that join words.
 const COMPOUNDING: [&str; 8] = ["da", "de", "fi", "hu", "nb", "nl", "no", "sv"];
 
-/// Part of the names of this release's indexes. It changes with the layout, which makes the worker build a new one.
-static LAYOUT: LazyLock<String> = LazyLock::new(|| {
-    let sample = document(json!({"name": "ab 1", "labels": "cd", "description": "ef", "language": "de"}));
-    digest(json!([definition(), SOURCES, DOCUMENTS, sample]))
-});
+/// Part of the names of this release's indexes. Another value makes the worker build a new index, so change it whenever the
+/// mapping changes, or the same data gives another document.
+const LAYOUT: &str = "13980395";
 
 /// The layout of the previous release. Its index stays in use until this release has built its own.
 const PREVIOUS_LAYOUT: &str = "b9c6f8d3";
 
-const PRODUCTS_PER_SHARD: i64 = 20_000_000;
 /// The default limit of OpenSearch.
 const MAX_SHARDS: i64 = 1_024;
 
 /// The names of this release's indexes start with it.
 pub fn prefix(alias: &str) -> String {
-    format!("{alias}-{}-", *LAYOUT)
+    format!("{alias}-{LAYOUT}-")
 }
 
 pub fn new_name(alias: &str) -> String {
@@ -198,9 +195,11 @@ mod tests {
 
     #[test]
     fn the_layout_changes_only_on_purpose() {
-        let advice =
-            "every shop would rebuild its index: adapt PREVIOUS_LAYOUT and to_previous_layout to the last release";
-        assert_eq!(*LAYOUT, "13980395", "{advice}");
+        let sample = document(json!({"name": "ab 1", "labels": "cd", "description": "ef", "language": "de"}));
+        let made_of = digest(json!([definition(), SOURCES, DOCUMENTS, sample]));
+        let advice = "if the mapping or the documents differ, set LAYOUT to the new digest, which makes every shop rebuild \
+            its index, and adapt PREVIOUS_LAYOUT and to_previous_layout to the last release";
+        assert_eq!((LAYOUT, &*made_of), ("13980395", "e4a5d931"), "{advice}");
     }
 
     #[test]

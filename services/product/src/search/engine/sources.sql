@@ -5,9 +5,12 @@ select id, language, brand, price_minor, properties, description, name, categori
         select distinct member from product_categories, unnest(array[slug, parent]) as member
         where slug = any(categories) and member is not null order by 1
     ) as families,
+    -- The test for any row runs once, and spares a shop without the database `inventory` a lookup for each item.
     exists (
-        select from stock_slots where on_hand > reserved and product_id = any(coalesce(
-            nullif(array(select id from product_items where product_id = products.id), '{}'), array[products.id]))
+        select from unnest(coalesce(nullif(array(select id from product_items where product_id = products.id), '{}'), array[products.id])) as item
+        where coalesce(
+            (select in_stock from stock_availability where product_id = item and exists (select from stock_availability)),
+            (select true from stock_slots where product_id = item and on_hand > reserved limit 1))
     ) as is_in_stock,
     floor(ln(1.5::float8 + greatest(0, (select quantity from recommendation_best_sellers where product_id = products.id))) / ln(2)) as sales
 from products where published
