@@ -3,7 +3,7 @@
 use crate::check::Limits;
 use shop_contract::env::REPAIRS_PER_HOUR;
 use shop_kit_config::Env;
-use shop_kit_postgres::{DatabaseSettings, OrdersSettings};
+use shop_kit_postgres::{DatabaseSettings, OrdersSettings, StockSettings};
 use shop_kit_token::Verifier;
 
 #[derive(Clone)]
@@ -18,6 +18,8 @@ pub struct WorkConfig {
     pub orders: OrdersSettings,
     pub catalog: DatabaseSettings,
     pub payments: DatabaseSettings,
+    /// Only in a shop that has the database `inventory`.
+    pub stock: Option<StockSettings>,
 }
 
 impl ApiConfig {
@@ -33,7 +35,7 @@ impl ApiConfig {
 impl WorkConfig {
     pub fn read(env: &Env) -> Option<Self> {
         let (orders, catalog) = (OrdersSettings::read(env), DatabaseSettings::catalog(env));
-        let payments = DatabaseSettings::payments(env);
+        let (payments, stock) = (DatabaseSettings::payments(env), StockSettings::read(env));
         Some(Self {
             limits: Limits {
                 repairs_per_hour: env.parsed_or(REPAIRS_PER_HOUR, Limits::default().repairs_per_hour)?,
@@ -42,6 +44,7 @@ impl WorkConfig {
             orders: orders?,
             catalog: catalog?,
             payments: payments?,
+            stock: stock?,
         })
     }
 }

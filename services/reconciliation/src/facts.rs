@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use shop_contract::api::fulfillment::OrderRecord;
 use shop_contract::api::payment::DisputeStatus;
 use shop_contract::api::{CancelReason, OrderStatus, PricedLine};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -124,6 +124,12 @@ pub struct ReservationRow {
     pub quantities: BTreeMap<Uuid, i64>,
     /// Since it expired; negative before.
     pub expired_seconds: i64,
+    /// The products of the lines that are in this state, if each line has a row of its own, as in the database `inventory`.
+    #[serde(skip)]
+    pub lines: Option<BTreeSet<Uuid>>,
+    /// The order's remaining lines, with one entry for each state.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub other_states: Vec<ReservationRow>,
 }
 
 /// One product's stock, and the sums of its movements and reservations. Claimed units have left `on_hand`.
@@ -180,10 +186,16 @@ impl OrderFacts {
         order || self.payment.as_ref().is_some_and(in_progress)
     }
 
+    /// One entry for each state that a line of the order is in.
+    pub fn reservations(&self) -> impl Iterator<Item = &ReservationRow> {
+        let first = self.reservation.iter();
+        first.flat_map(|first| std::iter::once(first).chain(&first.other_states))
+    }
+
     /// Units reserved and not claimed, by product.
     pub fn reserved(&self) -> BTreeMap<Uuid, i64> {
         let reserved = |row: &&ReservationRow| row.state == ReservationState::Reserved;
-        let reservation = self.reservation.as_ref().filter(reserved);
+        let reservation = self.reservations().find(reserved);
         reservation.map(|row| row.quantities.clone()).unwrap_or_default()
     }
 }

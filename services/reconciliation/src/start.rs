@@ -3,14 +3,14 @@
 use crate::config::{ApiConfig, WorkConfig};
 use crate::job::work::work as run_worker;
 use crate::metrics::ReconciliationMetrics;
-use crate::read::{PaymentLocation, Sources, Standby};
+use crate::read::{PaymentLocation, Sources, Standby, StockLocation};
 use crate::router::{AppState, router};
 use crate::{MIGRATIONS_TABLE, migrator};
 use axum::Router;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use prometheus::Registry;
-use shop_kit_postgres::DatabaseSettings;
+use shop_kit_postgres::{DatabaseSettings, StockSettings};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -45,5 +45,6 @@ pub fn sources(config: &WorkConfig, stop: CancellationToken) -> anyhow::Result<S
         catalog_standby: Standby::of_catalog(&config.catalog),
         payments: config.payments.pool(),
         payment_location: PaymentLocation::default(),
+        stock_location: StockLocation::new(config.stock.as_ref().map(StockSettings::open)),
     })
 }

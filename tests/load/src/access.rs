@@ -69,6 +69,7 @@ pub fn open(access: &Access) -> anyhow::Result<Opened> {
         catalog: Pool::lazy("postgres/catalog", &databases.catalog, &catalog, timeouts),
         catalog_standby: None,
         payment_location: Default::default(),
+        stock_location: Default::default(),
         payments: Pool::lazy("postgres/payments", &databases.payments, &payments, timeouts),
     };
     Ok(Opened {

@@ -1,7 +1,7 @@
 //! Everything that has to hold for one order, whichever databases it spans.
 
 use super::{Finding, Limits, order_object};
-use crate::facts::{OrderFacts, OrderRow, PaymentState, ReservationState, Seen};
+use crate::facts::{OrderFacts, OrderRow, PaymentState, ReservationRow, ReservationState, Seen};
 use crate::invariant::Invariant;
 use shop_contract::api::payment::DisputeStatus;
 use shop_contract::api::{OrderStatus, RESERVATION_TTL};
@@ -42,7 +42,7 @@ pub fn check_order(facts: &OrderFacts, limits: &Limits) -> Option<Vec<Finding>> 
         }
     }
     check.captured();
-    check.reserved();
+    facts.reservations().for_each(|row| check.reserved(row));
     Some(check.findings)
 }
 
@@ -204,8 +204,7 @@ impl Check<'_> {
         }
     }
 
-    fn reserved(&mut self) {
-        let Some(row) = &self.facts.reservation else { return };
+    fn reserved(&mut self, row: &ReservationRow) {
         match row.state {
             ReservationState::Reserved if row.expired_seconds > self.limits.reservation_seconds => {
                 let detail = format!(
@@ -214,15 +213,17 @@ impl Check<'_> {
                 );
                 self.add(Invariant::ReservationExpired, detail);
             }
-            ReservationState::Claimed if row.quantities != self.facts.claimed => {
-                let (row, movements) = (&row.quantities, &self.facts.claimed);
-                let detail = format!("its reservation claims {row:?}, its stock movements {movements:?}");
-                self.add(Invariant::StockMovements, detail);
+            ReservationState::Claimed => {
+                // Each shard removes its old lines in its own time, and keeps their movements.
+                let mut movements = self.facts.claimed.clone();
+                movements.retain(|product, _| row.lines.as_ref().is_none_or(|lines| lines.contains(product)));
+                if row.quantities != movements {
+                    let row = &row.quantities;
+                    let detail = format!("its reservation claims {row:?}, its stock movements {movements:?}");
+                    self.add(Invariant::StockMovements, detail);
+                }
             }
-            ReservationState::Reserved
-            | ReservationState::Claimed
-            | ReservationState::Released
-            | ReservationState::Rejected => {}
+            ReservationState::Reserved | ReservationState::Released | ReservationState::Rejected => {}
         }
     }
 }

@@ -60,7 +60,10 @@ fn reason(known: &Databases, current: &Identified, has_gap: bool) -> Option<Stri
         before != now
     };
     if let Some(tier) = known.keys().chain(current.databases.keys()).find(differs) {
-        return Some(format!("{tier} was moved or restored"));
+        return Some(match known.contains_key(tier) {
+            true => format!("{tier} was moved or restored"),
+            false => format!("{tier} is new"),
+        });
     }
     if let Some(tier) = &current.lost_commits {
         return Some(format!("{tier} has lost commits"));

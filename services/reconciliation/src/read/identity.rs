@@ -1,10 +1,11 @@
 //! Whether the databases are still those in which the closed days were read.
 
-use super::Sources;
 use super::snapshot::{fetch_all, standby_answered};
+use super::{Sources, StockPlace};
 use crate::store::database::{Database, Databases};
 use futures::future::try_join_all;
-use shop_kit_postgres::{Pool, StoreError};
+use shop_contract::database::INVENTORY;
+use shop_kit_postgres::{Pool, Shard, StoreError};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
 use std::ops::Range;
@@ -23,11 +24,19 @@ impl Sources {
         let mut all = Vec::from_iter(shards.map(|shard| (shard.pool, "orders", "outbox")));
         all.push((self.catalog.clone(), "inventory_reservations", "inventory_outbox"));
         all.push((self.payments.clone(), "payments", "payment_outbox"));
+        let mut all = Vec::from_iter(all.into_iter().map(|it| (it.0.tier().to_string(), it)));
+        // These appear when the transfer ends, so all days are then read again without the catalogue's rows.
+        if let StockPlace::Shards(shards) = self.locate_stock().await? {
+            for Shard { index, pool } in shards.all() {
+                let tier = format!("postgres/{INVENTORY}/{index}");
+                all.push((tier, (pool, "inventory_reservations", "inventory_outbox")));
+            }
+        }
         let mut reads = Vec::new();
-        for (pool, table, outbox) in all {
-            let expected = known.get(&**pool.tier()).and_then(|it| it.last_event);
+        for (tier, (pool, table, outbox)) in all {
+            let expected = known.get(&tier).and_then(|it| it.last_event);
             let expected = expected.filter(|id| *id > retained.start);
-            reads.push(read(pool, table, outbox, expected, retained.clone()));
+            reads.push(read(tier, pool, table, outbox, expected, retained.clone()));
         }
         let (mut databases, mut lost_commits) = (Databases::new(), None);
         for (tier, database, has_lost_event) in try_join_all(reads).await? {
@@ -46,6 +55,7 @@ impl Sources {
 /// A move changes the host, and an in-place restore changes the OID of the table. A restore of single orders changes the
 /// table's comment, in `operator/sentinel/src/backup/sql/rows.sql`.
 async fn read(
+    tier: String,
     pool: Pool,
     table: &'static str,
     outbox: &'static str,
@@ -66,7 +76,7 @@ async fn read(
             identity: row.try_get("identity")?,
             last_event: row.try_get("last_event")?,
         };
-        Ok((pool.tier().to_string(), database, row.try_get("has_lost_event")?))
+        Ok((tier.clone(), database, row.try_get("has_lost_event")?))
     };
     let mut rows = fetch_all(&pool, select, read).await?;
     rows.pop().ok_or_else(|| standby_answered(&pool))

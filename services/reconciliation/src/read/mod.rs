@@ -3,6 +3,7 @@
 
 mod changes;
 mod identity;
+mod lines;
 mod location;
 mod orders;
 mod outbox;
@@ -11,18 +12,21 @@ mod shards;
 mod snapshot;
 mod standby;
 mod stock;
+mod stock_location;
+mod stock_shards;
+mod stock_sources;
 mod window;
 
 pub use identity::Identified;
 pub use location::PaymentLocation;
 pub use standby::Standby;
+pub use stock_location::{StockLocation, StockPlace};
 pub use window::Window;
 
-use crate::facts::{OrderFacts, OutboxFacts, Seen, StockFacts};
+use crate::facts::{OrderFacts, OutboxFacts, Seen};
 use futures::future::join_all;
 use shards::ShardedOrders;
 use shop_kit_postgres::{Pool, ShardedPool, StoreError, Time};
-use snapshot::{fetch_ids, fetch_ids_in, snapshot};
 use stock::Reservations;
 use uuid::Uuid;
 
@@ -35,17 +39,24 @@ pub struct Sources {
     /// The database `payments`, which has the tables of this service wherever the payments are.
     pub payments: Pool,
     pub payment_location: PaymentLocation,
+    pub stock_location: StockLocation,
 }
 
 impl Sources {
     /// All that is known of these orders. Fails when the catalogue or the database `payments` does not answer. An
-    /// order is unknown if a shard that does not answer may have the order or its payment.
+    /// order is unknown if a shard that does not answer may have the order, its payment or its stock.
     pub async fn facts(&self, ids: &[Uuid]) -> Result<Vec<OrderFacts>, StoreError> {
         if ids.is_empty() {
             return Ok(Vec::new());
         }
-        let stock = stock::of_orders(snapshot(&self.catalog).await?, ids).await?;
-        self.complete_facts(ids, stock).await
+        let (stock, outage) = self.reservations(ids).await?;
+        let facts = self.complete_facts(ids, stock).await?;
+        let Some(outage) = outage else { return Ok(facts) };
+        let hide = |facts: OrderFacts| OrderFacts {
+            order: outage.hide(facts.order),
+            ..facts
+        };
+        Ok(facts.into_iter().map(hide).collect())
     }
 
     /// The same with the stock from a standby; `None` without one that is up to date.
@@ -72,31 +83,13 @@ impl Sources {
         Ok(facts.collect())
     }
 
-    pub async fn stock(&self, products: &[Uuid]) -> Result<Vec<StockFacts>, StoreError> {
-        stock::levels(snapshot(&self.catalog).await?, products).await
-    }
-
-    /// `None` without a standby that is up to date.
-    pub async fn stock_on_standby(&self, products: &[Uuid]) -> Option<Vec<StockFacts>> {
-        self.on_standby(|it| stock::levels(it, products)).await
-    }
-
-    /// The next products after one, in the order of their ids. May read a standby.
-    pub async fn products_after(&self, product: Uuid, limit: i64) -> Result<Vec<Uuid>, StoreError> {
-        let select = || stock::products_after(product, limit);
-        match self.on_standby(|it| fetch_ids_in(it, select())).await {
-            Some(products) => Ok(products),
-            None => fetch_ids(&self.catalog, select()).await,
-        }
-    }
-
     /// Orders placed long ago that still wait, and orders whose reservation expired long ago, from every source that
     /// answers.
     pub async fn late_orders(&self, order_seconds: i64, reservation_seconds: i64) -> Vec<Uuid> {
         let shards = self.shards.all();
         let late = join_all(shards.iter().map(|shard| orders::late(shard, order_seconds))).await;
-        let expired = stock::expired(&self.catalog, reservation_seconds).await;
-        available(late.into_iter().chain([expired]))
+        let expired = self.expired_reservations(reservation_seconds).await;
+        available(late.into_iter().chain(expired))
     }
 
     /// Every outbox whose database answers.
@@ -105,7 +98,8 @@ impl Sources {
         for (pool, tables) in outbox::all(self) {
             reads.push(outbox::read(pool, tables));
         }
-        available(join_all(reads).await)
+        let (answers, of_stock) = tokio::join!(join_all(reads), outbox::of_stock_shards(self));
+        available(answers.into_iter().chain(of_stock))
     }
 
     /// The first order of a customer after one ID. The search ends early at any such order before `early_enough`.

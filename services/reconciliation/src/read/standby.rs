@@ -1,8 +1,8 @@
 //! Bulk reads at a standby of the catalogue. A read begins only after the standby has replayed everything that the primary
 //! had made durable, so it never misses an earlier change. See docs/decisions/closed-days.md.
 
-use super::Sources;
 use super::snapshot::{fetch_all, standby_answered};
+use super::{Sources, StockPlace};
 use shop_kit_postgres::{DatabaseSettings, Pool, StoreError, Timeouts, Transaction};
 use sqlx::Row;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -75,13 +75,16 @@ impl Standby {
 }
 
 impl Sources {
-    /// `None` if the caller has to read the primary instead.
+    /// `None` if the caller has to read the primaries instead, as it does when the stock has left the catalogue.
     pub(super) async fn on_standby<T, F>(&self, read: impl FnOnce(Transaction) -> F) -> Option<T>
     where
         F: Future<Output = Result<T, StoreError>>,
     {
         let is_usable = |standby: &&Standby| *standby.unused_until() <= Instant::now();
         let standby = self.catalog_standby.as_ref().filter(is_usable)?;
+        if !matches!(self.locate_stock().await, Ok(StockPlace::Catalog)) {
+            return None;
+        }
         let answer = match standby.begin(&self.catalog).await {
             Ok(transaction) => read(transaction).await,
             Err(error) => Err(error),

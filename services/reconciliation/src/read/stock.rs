@@ -1,6 +1,6 @@
-//! Stock and reservations, in the catalogue's database.
+//! Stock and reservations, in the catalogue's database. The shards of `inventory` use the parts that fit their tables too.
 
-use super::snapshot::{fetch_ids, select_ids};
+use super::snapshot::{fetch_ids, select_ids, snapshot};
 use crate::facts::{ReservationRow, StockFacts};
 use shop_kit_postgres::{Pool, StoreError, Transaction, parsed};
 use sqlx::postgres::{PgArguments, PgRow};
@@ -12,7 +12,11 @@ use uuid::Uuid;
 /// Expired reservations read at a time.
 const EXPIRED_BATCH: i64 = 200;
 
+/// An order, a product, and the units that the order has reserved.
+pub(super) type Hold = (Uuid, Uuid, i64);
+
 /// By order.
+#[derive(Default)]
 pub(super) struct Reservations {
     pub rows: HashMap<Uuid, ReservationRow>,
     /// Units by product.
@@ -30,14 +34,7 @@ pub(super) async fn of_orders(mut snapshot: Transaction, orders: &[Uuid]) -> Res
          where order_id = any($1) group by order_id, product_id having sum(quantity) <> 0",
     );
     let rows = snapshot.fetch_all(rows.bind(orders), reservation).await?;
-    let read = |row: &PgRow| {
-        Ok((
-            row.try_get("order_id")?,
-            row.try_get("product_id")?,
-            row.try_get("quantity")?,
-        ))
-    };
-    let movements: Vec<(Uuid, Uuid, i64)> = snapshot.fetch_all(movements.bind(orders), read).await?;
+    let movements = snapshot.fetch_all(movements.bind(orders), units).await?;
     snapshot.commit().await?;
     let mut claimed: HashMap<Uuid, BTreeMap<Uuid, i64>> = HashMap::new();
     for (order, product, quantity) in movements {
@@ -47,7 +44,15 @@ pub(super) async fn of_orders(mut snapshot: Transaction, orders: &[Uuid]) -> Res
     Ok(Reservations { rows, claimed })
 }
 
-fn reservation(row: &PgRow) -> sqlx::Result<(Uuid, ReservationRow)> {
+pub(super) fn units(row: &PgRow) -> sqlx::Result<(Uuid, Uuid, i64)> {
+    Ok((
+        row.try_get("order_id")?,
+        row.try_get("product_id")?,
+        row.try_get("quantity")?,
+    ))
+}
+
+pub(super) fn reservation(row: &PgRow) -> sqlx::Result<(Uuid, ReservationRow)> {
     let (products, units): (Vec<Uuid>, Vec<i32>) = (row.try_get("products")?, row.try_get("quantities")?);
     let mut quantities = BTreeMap::new();
     for (product, units) in products.into_iter().zip(units) {
@@ -57,6 +62,8 @@ fn reservation(row: &PgRow) -> sqlx::Result<(Uuid, ReservationRow)> {
         state: parsed(row, "state")?,
         quantities,
         expired_seconds: row.try_get("expired_seconds")?,
+        lines: None,
+        other_states: Vec::new(),
     };
     Ok((row.try_get("order_id")?, reservation))
 }
@@ -105,18 +112,30 @@ pub(super) async fn levels(mut snapshot: Transaction, products: &[Uuid]) -> Resu
            coalesce(moved.quantity, 0)::bigint as movements, coalesce(held.quantity, 0)::bigint as reservations \
          from level left join moved using (product_id) left join held using (product_id)",
     );
-    let read = |row: &PgRow| {
-        Ok(StockFacts {
-            product: row.try_get("product_id")?,
-            on_hand: row.try_get("on_hand")?,
-            reserved: row.try_get("reserved")?,
-            movements: row.try_get("movements")?,
-            reservations: row.try_get("reservations")?,
-        })
-    };
     // Read first, so that the planner knows how few movements come after it.
     let balanced = sqlx::query("select added_through from stock_balances_cursor");
     let balanced: i64 = snapshot.fetch_one(balanced, |row| row.try_get(0)).await?;
-    let levels = snapshot.fetch_all(select.bind(products).bind(balanced), read).await?;
+    let levels = snapshot.fetch_all(select.bind(products).bind(balanced), level).await?;
     snapshot.commit().await.map(|()| levels)
+}
+
+pub(super) fn level(row: &PgRow) -> sqlx::Result<StockFacts> {
+    Ok(StockFacts {
+        product: row.try_get("product_id")?,
+        on_hand: row.try_get("on_hand")?,
+        reserved: row.try_get("reserved")?,
+        movements: row.try_get("movements")?,
+        reservations: row.try_get("reservations")?,
+    })
+}
+
+pub(super) async fn holds(pool: &Pool, products: &[Uuid]) -> Result<Vec<Hold>, StoreError> {
+    let select = sqlx::query(
+        "select order_id, product_id, quantity::bigint from inventory_reservations, \
+           unnest(products, quantities) as line (product_id, quantity) \
+         where state = 'reserved' and products && $1 and product_id = any($1)",
+    );
+    let mut snapshot = snapshot(pool).await?;
+    let holds = snapshot.fetch_all(select.bind(products), units).await?;
+    snapshot.commit().await.map(|()| holds)
 }

@@ -1,7 +1,7 @@
 //! A window over order ids: the ids that any source has in a range, up to a limit. All sources have to answer, because an
 //! order that is left out would be missing when its day is closed.
 
-use super::snapshot::{fetch_ids, fetch_ids_in};
+use super::snapshot::fetch_ids_in;
 use super::{Sources, orders, payments, stock};
 use futures::future::try_join_all;
 use shop_kit_postgres::StoreError;
@@ -22,7 +22,7 @@ pub struct Window {
 impl Sources {
     /// Orders after one id and before another.
     pub async fn window(&self, after: Uuid, before: Uuid) -> Result<Window, StoreError> {
-        let reserved = fetch_ids(&self.catalog, stock::between(after, before, LIMIT as i64)).await?;
+        let reserved = self.orders_with_stock(after, before, LIMIT as i64).await?;
         self.complete_window(after, before, reserved).await
     }
 
@@ -35,8 +35,8 @@ impl Sources {
         }
     }
 
-    /// The databases without shards decide where the window ends. The shards then return only the orders up to there, which
-    /// are about as many in all as one source returns.
+    /// The stock and the database `payments` decide where the window ends. The shards of `orders` then return only the orders
+    /// up to there, which are about as many in all as one source returns.
     async fn complete_window(&self, after: Uuid, before: Uuid, reserved: Vec<Uuid>) -> Result<Window, StoreError> {
         let (shards, limit) = (self.shards.all(), LIMIT as i64);
         let paid = match self.payment_location.includes_central() {

@@ -36,7 +36,7 @@ pub fn repair_for(invariant: Invariant, facts: &OrderFacts) -> Option<Repair> {
     let cancelled = order.status == OrderStatus::Cancelled;
     match invariant {
         Invariant::OrderSettled => next_step(order, facts),
-        Invariant::PaidClaimed if facts.claimed.is_empty() => {
+        Invariant::PaidClaimed if facts.claimed.is_empty() || has_unclaimed_line(order, facts) => {
             Some((PAYMENT_AUTHORIZED, "paid but not claimed: inventory claims it"))
         }
         Invariant::PaidClaimed if order.lines.iter().any(|it| order.record.restocked(it.product_id) > 0) => {
@@ -113,4 +113,13 @@ fn next_step(order: &OrderRow, facts: &OrderFacts) -> Option<Repair> {
 
 fn all_claimed(order: &OrderRow, facts: &OrderFacts) -> bool {
     facts.claimed == order.quantities()
+}
+
+/// Whether one shard of `inventory` lacks a claim that another one has.
+fn has_unclaimed_line(order: &OrderRow, facts: &OrderFacts) -> bool {
+    let claimed = facts.reservations().find(|row| row.state == ReservationState::Claimed);
+    claimed.and_then(|row| row.lines.as_ref()).is_some_and(|lines| {
+        let mut products = order.quantities().into_keys();
+        products.any(|product| !lines.contains(&product) && !facts.claimed.contains_key(&product))
+    })
 }

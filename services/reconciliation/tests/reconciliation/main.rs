@@ -13,3 +13,5 @@ mod rest;
 mod shards;
 mod shop;
 mod standby;
+mod stock_database;
+mod stock_shop;

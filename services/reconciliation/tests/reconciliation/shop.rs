@@ -94,6 +94,7 @@ impl Shop {
             catalog: catalog.clone(),
             catalog_standby: None,
             payment_location: Default::default(),
+            stock_location: Default::default(),
             payments: payments.clone(),
         };
         let shop = Self {

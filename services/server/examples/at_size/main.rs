@@ -59,6 +59,7 @@ async fn fill(rows: u32) -> Result<Sources> {
         catalog: catalog.pool("postgres/catalog"),
         catalog_standby: None,
         payment_location: Default::default(),
+        stock_location: Default::default(),
         payments: payments.pool("postgres/payments"),
     };
     shop_product::job::seed::seed(&sources.catalog, 10_000).await?;

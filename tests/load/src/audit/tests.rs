@@ -94,6 +94,7 @@ async fn a_good_order_is_found_and_a_tampered_one_is_reported() {
         catalog: catalog.pool("postgres/catalog"),
         catalog_standby: None,
         payment_location: Default::default(),
+        stock_location: Default::default(),
         payments: payments.pool("postgres/payments"),
     };
     let (order, user) = (Uuid::now_v7(), two.user_in(1));
