@@ -32,7 +32,7 @@ pub const ENGINE: Engine = Engine {
 /// Assumed: the bytes of index that a node serves well for each byte of its memory.
 pub(crate) const INDEX_PER_MEMORY: f64 = 30.0;
 /// The service `product` gives a new index one shard for so many, up to `MOST_SHARDS`.
-const PRODUCTS_PER_SHARD: f64 = 20e6;
+const PRODUCTS_PER_SHARD: f64 = shop_contract::search::PRODUCTS_PER_SHARD as f64;
 const MOST_SHARDS: f64 = 1024.0;
 
 pub struct OpenSearch(pub Settings);
