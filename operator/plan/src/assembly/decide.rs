@@ -46,7 +46,7 @@ pub fn validated(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Res
     }
     let mut shape = ImmutableShape::of(seen).map_err(Refused::Blocked)?;
     shape.floors = postgres::floor::of(shop, &shape, seen);
-    stock_database::record(shop, &mut shape.floors, seen);
+    stock_database::record(shop, &mut shape, seen);
     let mut valid = validated_with(shop, inputs, &shape, seen)?;
     if stock_database::is_usable(&valid, seen) {
         shape.floors.entry(INVENTORY.into()).or_default().addition = Some(Addition::InUse);

@@ -4,20 +4,28 @@
 
 use crate::component::postgres::{self, Database, Shard, restored_shards};
 use crate::component::workload_status::services_exist;
-use crate::datastore::postgres::{Addition, Floors};
+use crate::datastore::postgres::Addition;
 use crate::health::State;
 use crate::observed::{Observed, Seen};
 use crate::operation::backup;
 use crate::shop::ValidatedShop;
 use crate::template::annotation;
 use crate::transfer::Subject;
+use crate::validation::ImmutableShape;
 use shop_api::ShopDeployment;
 use shop_api::condition::READY;
-use shop_contract::database::INVENTORY;
+use shop_contract::database::{CATALOG, INVENTORY};
 
 /// Advances the addition as far as that is possible before the spec is validated.
-pub fn record(shop: &ShopDeployment, floors: &mut Floors, seen: &Observed) {
-    let Some(floor) = floors.get_mut(INVENTORY) else { return };
+pub fn record(shop: &ShopDeployment, shape: &mut ImmutableShape, seen: &Observed) {
+    // A shop that is recreated on its volumes has no record, and its manifest may have gained the section meanwhile.
+    let has = |database| shape.has_database(shop.metadata.name.as_deref().unwrap_or_default(), database);
+    if shape.floors.is_empty() && shop.spec.postgres.inventory.is_some() && has(CATALOG) && !has(INVENTORY) {
+        shape.floors.entry(INVENTORY.into()).or_default().addition = Some(Addition::Requested);
+    }
+    let Some(floor) = shape.floors.get_mut(INVENTORY) else {
+        return;
+    };
     // A service without the database does not start once the transfer has begun, so its orders would fail.
     let ready = shop.status.as_ref().and_then(|it| it.condition(READY));
     let sells_without_it = ready.is_some_and(|it| it.status == "True");

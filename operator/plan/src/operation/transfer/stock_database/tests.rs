@@ -124,6 +124,18 @@ fn an_added_database_may_start_empty_only_once_and_only_while_the_shop_sells_wit
 }
 
 #[test]
+fn a_shop_that_is_recreated_with_the_section_starts_without_the_database() {
+    for (before, guards) in [("", false), (STOCK, true)] {
+        let mut world = World::empty();
+        world.seen.stateful_sets = World::running(&backed_up(before)).seen.stateful_sets;
+        world.down = SERVERS;
+        world.settle(&backed_up(STOCK));
+        assert_eq!(world.shop.added_database().is_none(), guards);
+        assert_eq!(world.backup_file(INVENTORY)["guards_creation"] == true, guards);
+    }
+}
+
+#[test]
 fn restore_points_go_on_without_the_database_and_have_it_before_any_service_does() {
     let mut world = World::running(&backed_up(""));
     world.down = SERVERS;
