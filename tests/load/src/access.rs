@@ -7,9 +7,9 @@ use serde::Deserialize;
 use shop_contract::database;
 use shop_contract::shard_map::{Address, FILE, ShardMap};
 use shop_kit_config::Secret;
-use shop_kit_postgres::{Credentials, OrdersSettings, Pool, Timeouts};
+use shop_kit_postgres::{Credentials, OrdersSettings, Pool, ShardedPool, StockSettings, Timeouts};
 use shop_kit_tls::Tls;
-use shop_reconciliation::read::Sources;
+use shop_reconciliation::read::{Sources, StockLocation};
 use std::path::Path;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -22,6 +22,9 @@ pub struct Databases {
     orders: Vec<ShardAddress>,
     pub catalog: Address,
     payments: Address,
+    /// In the order of their buckets. It is empty if the shop keeps its stock in the catalogue.
+    #[serde(default)]
+    inventory: Vec<Address>,
 }
 
 #[derive(Clone, Deserialize)]
@@ -47,6 +50,7 @@ pub fn open(access: &Access) -> anyhow::Result<Opened> {
         serde_json::from_str(&text).with_context(|| format!("{} has an invalid format; see --help", path.display()))?
     };
     let hosts = databases.orders.iter().map(|shard| &shard.host);
+    let hosts = hosts.chain(databases.inventory.iter().map(|shard| &shard.host));
     for host in hosts.chain([&databases.catalog.host, &databases.payments.host]) {
         target::host(host)?;
     }
@@ -69,7 +73,7 @@ pub fn open(access: &Access) -> anyhow::Result<Opened> {
         catalog: Pool::lazy("postgres/catalog", &databases.catalog, &catalog, timeouts),
         catalog_standby: None,
         payment_location: Default::default(),
-        stock_location: Default::default(),
+        stock_location: StockLocation::new(stock_shards(access, &databases.inventory)?),
         payments: Pool::lazy("postgres/payments", &databases.payments, &payments, timeouts),
     };
     Ok(Opened {
@@ -79,6 +83,19 @@ pub fn open(access: &Access) -> anyhow::Result<Opened> {
         _folder: folder,
         _stop: stop.drop_guard(),
     })
+}
+
+fn stock_shards(access: &Access, primaries: &[Address]) -> anyhow::Result<Option<ShardedPool>> {
+    if primaries.is_empty() {
+        return Ok(None);
+    }
+    let address = |position: u16| primaries[usize::from(position)].clone();
+    let settings = StockSettings {
+        credentials: credentials(access, database::INVENTORY, access.inventory_password.as_deref())?,
+        map: ShardMap::even(1, primaries.len().try_into()?, |it| (address(it), address(it))),
+        timeouts: timeouts(),
+    };
+    Ok(Some(settings.open()))
 }
 
 fn timeouts() -> Timeouts {

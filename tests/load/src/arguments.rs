@@ -27,6 +27,7 @@ pub struct Access {
     #[arg(long, global = true, env = "SHOP_LOAD_SHARD_MAP")]
     pub shard_map: Option<PathBuf>,
     /// JSON file with the primaries' addresses: {"orders":[{"shard":0,"host":…,"port":…},…],"catalog":{…},"payments":{…}}.
+    /// A shop with the database inventory also needs "inventory":[{"host":…,"port":…},…], in the order of the shards.
     #[arg(long, global = true, env = "SHOP_LOAD_DATABASES")]
     pub databases: Option<PathBuf>,
     #[arg(long, global = true, env = "SHOP_LOAD_ORDERS_PASSWORD", hide_env_values = true)]
@@ -35,6 +36,8 @@ pub struct Access {
     pub catalog_password: Option<String>,
     #[arg(long, global = true, env = "SHOP_LOAD_PAYMENTS_PASSWORD", hide_env_values = true)]
     pub payments_password: Option<String>,
+    #[arg(long, global = true, env = "SHOP_LOAD_INVENTORY_PASSWORD", hide_env_values = true)]
+    pub inventory_password: Option<String>,
     /// Suffix appended to a database name to form the name of its active login role.
     #[arg(long, global = true, env = "SHOP_LOAD_LOGIN_SUFFIX", default_value = "")]
     pub login_suffix: String,

@@ -62,6 +62,7 @@ fn pairs(text: &str) -> BTreeMap<String, String> {
 }
 
 /// The primaries of all databases: `{"orders": [{"shard": 0, "host": …, "port": 5432}], "catalog": {…}, "payments": {…}}`.
+/// The list `inventory` is empty unless the shop has that database.
 pub fn databases(kube: &Kube, shard_map: &Value) -> Result<Value> {
     let shards = shard_map["shards"]
         .as_array()
@@ -72,17 +73,25 @@ pub fn databases(kube: &Kube, shard_map: &Value) -> Result<Value> {
         let (host, port) = primary(kube, &format!("{NAME}-orders-{index}"))?;
         orders.push(json!({"shard": index, "host": host, "port": port}));
     }
-    let single = |database: &str| -> Result<Value> {
-        let path = format!("jsonpath={{.status.components[?(@.name=='postgres/{database}')].shards[0].index}}");
-        let index: u16 = kube
-            .run(&["-n", NAMESPACE, "get", "shop", NAME, "-o", &path])?
-            .trim()
-            .parse()
-            .unwrap_or_default();
+    let shop = kube.get(NAMESPACE, "shop", NAME)?.context("there is no demo shop")?;
+    let indexes = |database: &str| {
+        let mut components = shop["status"]["components"].as_array().into_iter().flatten();
+        let own = components.find(|it| it["name"] == format!("postgres/{database}"));
+        let shards = own.and_then(|it| it["shards"].as_array()).into_iter().flatten();
+        Vec::from_iter(shards.filter_map(|it| it["index"].as_u64()))
+    };
+    let address = |database: &str, index: u64| -> Result<Value> {
         let (host, port) = primary(kube, &format!("{NAME}-{database}-{index}"))?;
         Ok(json!({"host": host, "port": port}))
     };
-    Ok(json!({"orders": orders, "catalog": single("catalog")?, "payments": single("payments")?}))
+    let single = |database: &str| address(database, indexes(database).first().copied().unwrap_or_default());
+    let inventory = indexes("inventory")
+        .into_iter()
+        .map(|index| address("inventory", index));
+    let inventory = inventory.collect::<Result<Vec<_>>>()?;
+    Ok(
+        json!({"orders": orders, "catalog": single("catalog")?, "payments": single("payments")?, "inventory": inventory}),
+    )
 }
 
 /// Patroni keeps the primary's address in the Endpoints of the shard's Service.

@@ -4,7 +4,7 @@
 use crate::history::{Found, LedgerEntry, Level, Mail, OrderFound, Promises};
 use shop_contract::api::PricedLine;
 use shop_kit_postgres::{Pool, Shard, StoreError, parsed};
-use shop_reconciliation::read::Sources;
+use shop_reconciliation::read::{Sources, StockPlace};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use std::collections::{BTreeSet, HashMap};
@@ -31,11 +31,20 @@ pub async fn found(sources: &Sources, promises: &Promises) -> anyhow::Result<Fou
     );
     let mut ledgers = Vec::from_iter(sources.shards_with_payments().into_iter().map(|shard| shard.pool));
     ledgers.extend(location.includes_central().then(|| sources.payments.clone()));
+    let stocks = match sources.locate_stock().await? {
+        StockPlace::Catalog => vec![sources.catalog.clone()],
+        StockPlace::Shards(shards) => Vec::from_iter(shards.all().into_iter().map(|shard| shard.pool)),
+        StockPlace::Transferring(_) => {
+            anyhow::bail!("the stock is being transferred into its database: audit the shop when that has finished")
+        }
+    };
     for chunk in ids.chunks(CHUNK) {
         for pool in &ledgers {
             found.ledger.extend(ledger(pool, chunk).await?);
         }
-        found.claimed.extend(claimed(&sources.catalog, chunk).await?);
+        for pool in &stocks {
+            found.claimed.extend(claimed(pool, chunk).await?);
+        }
     }
     let products: BTreeSet<Uuid> = found
         .orders

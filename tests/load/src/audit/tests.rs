@@ -3,9 +3,9 @@
 use super::collect::found;
 use crate::history::{Acknowledged, Checkout, End, Promises, check};
 use shop_contract::api::OrderLine;
-use shop_kit_postgres::Pool;
+use shop_kit_postgres::{Pool, ShardedPool};
 use shop_kit_testshards::{OneDatabase, TwoShards};
-use shop_reconciliation::read::Sources;
+use shop_reconciliation::read::{Sources, StockLocation};
 use sqlx::AssertSqlSafe;
 use sqlx::migrate::Migrator;
 use uuid::Uuid;
@@ -24,6 +24,10 @@ fn inventory() -> Migrator {
     shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../../services/inventory/migrations")
 }
 
+fn stock_shard() -> Migrator {
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../../services/inventory/shards/migrations")
+}
+
 fn payment() -> Migrator {
     shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../../services/payment/migrations")
 }
@@ -36,7 +40,7 @@ async fn run(pool: &Pool, statements: &[String]) {
 }
 
 /// One confirmed order of two lamps, as the services leave it.
-async fn confirmed(sources: &Sources, shard: u16, order: Uuid, user: Uuid) {
+async fn confirmed(sources: &Sources, stock: &Pool, shard: u16, order: Uuid, user: Uuid) {
     let pool = sources.shards.get(shard).unwrap().pool;
     run(
         &pool,
@@ -69,7 +73,7 @@ async fn confirmed(sources: &Sources, shard: u16, order: Uuid, user: Uuid) {
         )
     };
     run(
-        &sources.catalog,
+        stock,
         &[
             format!("insert into stock_slots (product_id, slot, on_hand) values ('{LAMP}', 0, 8)"),
             moved("seeded", "null", 10),
@@ -82,6 +86,19 @@ async fn confirmed(sources: &Sources, shard: u16, order: Uuid, user: Uuid) {
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_good_order_is_found_and_a_tampered_one_is_reported() {
+    audit_a_good_and_a_tampered_order(None).await;
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn the_stock_is_audited_in_its_shards_after_the_transfer() {
+    let two = TwoShards::start(&[(stock_shard, "inventory_migrations")])
+        .await
+        .unwrap();
+    audit_a_good_and_a_tampered_order(Some(two.open())).await;
+}
+
+async fn audit_a_good_and_a_tampered_order(stock_shards: Option<ShardedPool>) {
     let two = TwoShards::start(&[(orders, "order_migrations"), (users, "user_migrations")])
         .await
         .unwrap();
@@ -94,11 +111,19 @@ async fn a_good_order_is_found_and_a_tampered_one_is_reported() {
         catalog: catalog.pool("postgres/catalog"),
         catalog_standby: None,
         payment_location: Default::default(),
-        stock_location: Default::default(),
+        stock_location: StockLocation::new(stock_shards.clone()),
         payments: payments.pool("postgres/payments"),
     };
+    let mut stock = sources.catalog.clone();
+    if let Some(shards) = stock_shards {
+        run(&stock, &["select begin_stock_transfer(1)".to_owned()]).await;
+        let refusal = found(&sources, &Promises::default()).await.err().unwrap();
+        assert!(refusal.to_string().contains("being transferred"), "{refusal}");
+        run(&stock, &["update stock_transfer set finished_at = now()".to_owned()]).await;
+        stock = shards.of_key(LAMP.as_bytes()).unwrap().pool;
+    }
     let (order, user) = (Uuid::now_v7(), two.user_in(1));
-    confirmed(&sources, 1, order, user).await;
+    confirmed(&sources, &stock, 1, order, user).await;
     let mut promises = Promises::default();
     promises.customers.insert(user);
     let acknowledged = Acknowledged {
@@ -115,11 +140,7 @@ async fn a_good_order_is_found_and_a_tampered_one_is_reported() {
     let judge = async || check(&promises, &found(&sources, &promises).await.unwrap());
     assert_eq!(judge().await, []);
 
-    run(
-        &sources.catalog,
-        &["update stock_slots set on_hand = on_hand + 1".to_owned()],
-    )
-    .await;
+    run(&stock, &["update stock_slots set on_hand = on_hand + 1".to_owned()]).await;
     run(
         &sources.payments,
         &["update provider_ledger set amount_minor = 999 where operation = 'capture'".to_owned()],

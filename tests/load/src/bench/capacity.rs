@@ -196,5 +196,14 @@ async fn so_far(setup: &Setup<'_>, pods: &BTreeMap<&str, Vec<String>>) -> Result
     for shard in sources.shards.all() {
         add("orders", &shard.pool).await?;
     }
+    for shard in sources
+        .locate_stock()
+        .await?
+        .shards()
+        .into_iter()
+        .flat_map(|it| it.all())
+    {
+        add("inventory", &shard.pool).await?;
+    }
     Ok(amounts)
 }

@@ -122,7 +122,9 @@ fn passwords(kube: &Kube) -> Result<Vec<(&'static str, String)>> {
             .with_context(|| format!("the shop's Secret has no key {key}"))?;
         Ok((*variable, value.clone()))
     };
-    PASSWORDS.iter().map(value).collect()
+    let inventory = secrets.get("inventory-password").cloned();
+    let inventory = inventory.map(|password| Ok(("SHOP_LOAD_INVENTORY_PASSWORD", password)));
+    PASSWORDS.iter().map(value).chain(inventory).collect()
 }
 
 fn brokers(kube: &Kube, is_encrypted: bool) -> Result<Vec<(&'static str, String)>> {
