@@ -22,6 +22,7 @@ const SHARED_TYPES: &[(&str, &str)] = &[
     ("spec.gateway.resources", "Compute resources"),
     ("spec.gateway.resources.limits", "CPU and memory"),
     ("spec.kafka.storage", "Volume"),
+    ("status.paymentTransfer", "Transfer status"),
     ("spec.postgres.external.catalog", "External database"),
     ("spec.observability.alerts.heartbeat", "Alert webhook"),
     (
