@@ -26,7 +26,7 @@ pub fn check_order(facts: &OrderFacts, limits: &Limits) -> Option<Vec<Finding>> 
                 OrderStatus::Confirmed | OrderStatus::Packing | OrderStatus::Shipped | OrderStatus::Delivered => {
                     check.confirmed(order)
                 }
-                OrderStatus::Cancelled => check.cancelled(),
+                OrderStatus::Cancelled => check.cancelled(order),
             }
             let is_paid = facts.ledger.net_minor() > 0 || (order.total_minor == 0 && facts.ledger.captures > 0);
             let has_credits = !order.record.returns.is_empty() || !order.record.cancelled_lines.is_empty();
@@ -174,8 +174,12 @@ impl Check<'_> {
         }
     }
 
-    fn cancelled(&mut self) {
-        let (ledger, claimed, reserved) = (self.facts.ledger, &self.facts.claimed, self.facts.reserved());
+    fn cancelled(&mut self, order: &OrderRow) {
+        let (ledger, claimed, mut reserved) = (self.facts.ledger, &self.facts.claimed, self.facts.reserved());
+        // A shard can hold a line from an earlier attempt with another cart. No cancellation names it, so it has to expire.
+        if self.facts.reservations().any(|row| row.lines.is_some()) {
+            reserved.retain(|product, _| order.lines.iter().any(|line| line.product_id == *product));
+        }
         let is_disputed = self
             .facts
             .payment

@@ -115,11 +115,13 @@ fn all_claimed(order: &OrderRow, facts: &OrderFacts) -> bool {
     facts.claimed == order.quantities()
 }
 
-/// Whether one shard of `inventory` lacks a claim that another one has.
+/// Whether one shard of `inventory` lacks a claim that another one has. A rejected line cannot be claimed again.
 fn has_unclaimed_line(order: &OrderRow, facts: &OrderFacts) -> bool {
-    let claimed = facts.reservations().find(|row| row.state == ReservationState::Claimed);
-    claimed.and_then(|row| row.lines.as_ref()).is_some_and(|lines| {
+    let lines_in = |state| facts.reservations().find(|row| row.state == state)?.lines.as_ref();
+    let is_rejected = |product: &_| lines_in(ReservationState::Rejected).is_some_and(|lines| lines.contains(product));
+    lines_in(ReservationState::Claimed).is_some_and(|lines| {
         let mut products = order.quantities().into_keys();
-        products.any(|product| !lines.contains(&product) && !facts.claimed.contains_key(&product))
+        products
+            .any(|product| !lines.contains(&product) && !facts.claimed.contains_key(&product) && !is_rejected(&product))
     })
 }

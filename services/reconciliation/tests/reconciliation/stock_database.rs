@@ -148,6 +148,20 @@ async fn lines_in_different_states_are_repaired_by_the_event_that_is_missing() {
 
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
+async fn no_event_is_sent_for_a_line_that_it_cannot_change() {
+    let stock = StockShop::transferred().await;
+    let changed_cart = stock.order_in_shards("cancelled", ["released", "reserved"]).await;
+    let remove = format!("delete from order_lines where product_id = '{}'", stock.shade);
+    stock.shop.shard(0, remove).await;
+    let sold_out = stock.order_in_shards("confirmed", ["claimed", "rejected"]).await;
+    stock.finds(&[(PaidClaimed, sold_out.id)]).await;
+    for order in [changed_cart, sold_out] {
+        assert_eq!(reconcile_later(&stock.shop, &stock.shop.sources, order).await, 0);
+    }
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn stock_that_a_silent_shard_may_have_is_not_missing() {
     let stock = StockShop::transferred().await;
     let (shop, silent) = (&stock.shop, &stock.without(stock.shade).await);
