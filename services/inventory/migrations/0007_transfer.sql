@@ -17,7 +17,9 @@ create table stock_transfer (
     copied bigint not null default 0,
     begun_at timestamptz not null default now(),
     finished_at timestamptz,
-    emptied_at timestamptz
+    emptied_at timestamptz,
+    -- After the transfer, the product up to which `stock_availability` has been compared with the shards.
+    compared_through uuid not null default '00000000-0000-0000-0000-000000000000'
 );
 
 create function refuse_transferred_stock() returns trigger language plpgsql as $$

@@ -1,6 +1,7 @@
 //! What the worker runs, and the seed command.
 
 pub mod availability;
+pub mod comparison;
 pub mod events;
 pub mod housekeeping;
 pub mod saga;

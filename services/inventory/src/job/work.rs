@@ -3,6 +3,7 @@
 
 use crate::databases::Databases;
 use crate::job::availability::report_availability;
+use crate::job::comparison::compare_availability;
 use crate::job::events::InventoryHandler;
 use crate::job::housekeeping::keep_house_until_stopped;
 use crate::job::sweep::expire_until_stopped;
@@ -51,6 +52,7 @@ impl Worker {
             Box::pin(relay_shards),
             Box::pin(transfer),
             Box::pin(stop.run_until_cancelled(report_availability(databases))),
+            Box::pin(stop.run_until_cancelled(compare_availability(databases))),
             consumer.metrics(metrics.clone()).run(),
             expire_until_stopped(databases, &self.overdue, &stop),
             keep_house_until_stopped(databases, &stop),

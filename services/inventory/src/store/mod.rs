@@ -3,6 +3,7 @@
 
 pub mod availability;
 pub mod change;
+pub mod comparison;
 pub mod copy;
 pub mod count;
 pub mod execute;

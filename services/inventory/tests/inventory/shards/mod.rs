@@ -1,6 +1,7 @@
 //! The stock in two shards of the database `inventory`, and its transfer there.
 
 mod equivalence;
+mod mirror;
 mod orders;
 mod transfer;
 

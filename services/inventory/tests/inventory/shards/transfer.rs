@@ -1,5 +1,6 @@
 //! What the transfer copies, and what it waits for.
 
+use super::mirror::MIRROR;
 use super::{Sharded, levels, restock, texts_of};
 use crate::counts::{counted, ledger, sell};
 use crate::shop::{Shop, authorized, cancelled, credited};
@@ -13,11 +14,6 @@ use shop_kit_postgres::{Pool, Transaction};
 use shop_kit_testshards::TIMEOUT;
 use std::time::Instant;
 use uuid::Uuid;
-
-/// Stands in for the product service's function.
-const MIRROR: &str = "create table mirror (product_id uuid primary key, in_stock boolean); \
-    create function set_stock_availability(products uuid[], in_stock boolean[], as_of timestamptz) returns void language sql as $$ \
-    insert into mirror select * from unnest($1, $2) on conflict (product_id) do update set in_stock = excluded.in_stock $$";
 
 async fn as_for_a_restore_point(pool: &Pool) -> Transaction {
     let mut transaction = pool.begin().await.unwrap();
@@ -218,7 +214,11 @@ async fn the_old_tables_are_emptied_after_a_week_once_the_catalogue_knows_what_i
 
     let in_stock = async || {
         report_changes(catalog, &sharded.transfer.shards).await.unwrap();
-        texts_of(catalog, "select product_id::text from mirror where in_stock").await
+        texts_of(
+            catalog,
+            "select product_id::text from stock_availability where in_stock",
+        )
+        .await
     };
     let point = as_for_a_restore_point(&sharded.shard(1)).await;
     assert_eq!(in_stock().await, [""; 0]);
