@@ -3,9 +3,10 @@
 
 use super::scan::Round;
 use crate::day::first_id_at;
-use crate::read::Identified;
+use crate::read::{Identified, StockPlace};
 use crate::store::cursor::{self, Cursors};
 use crate::store::database::{self, Databases};
+use crate::store::finding;
 use shop_kit_postgres::{Pool, StoreError};
 use uuid::Uuid;
 
@@ -41,6 +42,11 @@ pub(super) async fn reopen_if_needed(round: Round<'_>, cursors: &Cursors) -> Res
         let mut cursor = cursors.get(name);
         cursor.restart(position);
         cursor.save(pool).await?;
+    }
+    // The shards of `inventory` are not among the databases until its transfer has finished.
+    if !matches!(round.sources.locate_stock().await?, StockPlace::Transferring(_)) {
+        let tiers = Vec::from_iter(current.databases.keys().cloned());
+        finding::resolve_outboxes_of_removed_shards(pool, &tiers).await?;
     }
     // The reasons are removed last, so that an interrupted attempt is repeated.
     if has_gap {

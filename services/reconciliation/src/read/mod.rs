@@ -71,14 +71,17 @@ impl Sources {
         let mut payments = payments::read(self, ids).await?;
         let customers = Vec::from_iter(payments.rows.iter().map(|(order, payment)| (*order, payment.user)));
         let mut orders = ShardedOrders::read(&self.shards, ids, customers).await?;
-        let facts = ids.iter().map(|id| OrderFacts {
-            id: *id,
-            age_seconds: payments.now_seconds - Time::of_id(*id).unwrap_or_default().0.as_second(),
-            order: payments.unknown_in(*id).map_or_else(|| orders.take(*id), Seen::Unknown),
-            payment: payments.rows.remove(id),
-            ledger: payments.ledgers.remove(id).unwrap_or_default(),
-            reservation: stock.rows.remove(id),
-            claimed: stock.claimed.remove(id).unwrap_or_default(),
+        let facts = ids.iter().map(|id| {
+            let (reservation, claimed) = stock.take(*id);
+            OrderFacts {
+                id: *id,
+                age_seconds: payments.now_seconds - Time::of_id(*id).unwrap_or_default().0.as_second(),
+                order: payments.unknown_in(*id).map_or_else(|| orders.take(*id), Seen::Unknown),
+                payment: payments.rows.remove(id),
+                ledger: payments.ledgers.remove(id).unwrap_or_default(),
+                reservation,
+                claimed,
+            }
         });
         Ok(facts.collect())
     }

@@ -72,9 +72,6 @@ impl Sources {
                 *all.claimed.entry(order).or_default().entry(product).or_default() += units;
             }
         }
-        for claimed in all.claimed.values_mut() {
-            claimed.retain(|_, units| *units != 0);
-        }
         let mut frozen = std::mem::take(&mut all.rows);
         let of_order = |id: &Uuid| Some((*id, combine(lines.remove(id).unwrap_or_default(), frozen.remove(id))?));
         all.rows = orders.iter().filter_map(of_order).collect();

@@ -74,6 +74,15 @@ pub async fn record(pool: &Pool, objects: &[String], findings: &[Finding]) -> Re
     })
 }
 
+/// No check reaches the outbox of a shard that resharding has removed. `tiers` are the databases that the shop has now.
+pub async fn resolve_outboxes_of_removed_shards(pool: &Pool, tiers: &[String]) -> Result<(), StoreError> {
+    let update = sqlx::query(
+        "update reconciliation_findings set resolved_at = now() where resolved_at is null \
+         and 'postgres/' || substring(object from '^outbox/(.+)/[^/]+$') <> all($1)",
+    );
+    pool.execute(update.bind(tiers)).await.map(drop)
+}
+
 /// Notes that these invariants were checked, whether or not anything was found.
 pub async fn set_checked(pool: &Pool, invariants: &[Invariant]) -> Result<(), StoreError> {
     let names: Vec<String> = invariants.iter().map(ToString::to_string).collect();

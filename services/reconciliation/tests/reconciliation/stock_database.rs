@@ -162,6 +162,49 @@ async fn no_event_is_sent_for_a_line_that_it_cannot_change() {
 
 #[tokio::test]
 #[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_line_that_was_returned_before_the_transfer_is_not_sold_again() {
+    let stock = StockShop::transferred().await;
+    // The order does not know of the return, as after a restore of its rows.
+    let order = stock.order_in_shards("confirmed", ["claimed"; 2]).await;
+    let (id, shade) = (order.id, stock.shade);
+    let returned = format!(
+        "delete from inventory_reservations where order_id = '{id}'; update stock_slots set on_hand = on_hand + 2; \
+         insert into stock_movements (product_id, order_id, kind, quantity) values ('{shade}', '{id}', 'returned', 2)"
+    );
+    stock.run(shade, returned).await;
+    stock.finds(&[(PaidClaimed, id)]).await;
+    assert_eq!(reconcile_later(&stock.shop, &stock.shop.sources, order).await, 0);
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn the_outbox_of_a_removed_shard_is_no_longer_a_violation() {
+    let stock = StockShop::transferred().await;
+    let (shop, shade) = (&stock.shop, stock.shade);
+    let waiting = "insert into inventory_outbox (id, kind, payload, created_at) \
+         values (gen_random_uuid(), 'stock.claimed', '{}', now() - interval '1 hour')";
+    stock.run(shade, waiting.to_owned()).await;
+    let removed = "insert into reconciliation_findings (invariant, object, detail) values \
+         ('outbox_fresh', 'outbox/orders/7/outbox', ''), ('outbox_fresh', 'outbox/inventory/7/inventory_outbox', ''), \
+         ('money', 'currency/XTS', '')";
+    shop.payments(removed.to_owned()).await;
+    let now = Time::now().0.as_second();
+    run_round(&shop.sources, &Limits::default(), &metrics(), now)
+        .await
+        .unwrap();
+    let open = finding::list(&shop.payments, 10).await.unwrap();
+    let index = stock.shards.of_key(shade.as_bytes()).unwrap().index;
+    assert_eq!(
+        Vec::from_iter(open.into_iter().map(|it| it.object)),
+        [
+            "currency/XTS".to_owned(),
+            format!("outbox/inventory/{index}/inventory_outbox")
+        ]
+    );
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
 async fn stock_that_a_silent_shard_may_have_is_not_missing() {
     let stock = StockShop::transferred().await;
     let (shop, silent) = (&stock.shop, &stock.without(stock.shade).await);
