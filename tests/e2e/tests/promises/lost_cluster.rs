@@ -7,17 +7,21 @@ use serde_json::{Value, json};
 use shop_api::condition::{RECOVERABLE, RESTORED};
 use shop_contract::database::ORDERS;
 use shop_e2e::backup::{self, KEY, next_point, put_secret};
+use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::minutes;
+use shop_e2e::spec::{merge, tiny_inventory};
 use shop_e2e::status::condition;
-use shop_e2e::{Shop, TIMEOUT, eventually, postgres};
+use shop_e2e::{Shop, TIMEOUT, eventually, ledger, postgres};
+use uuid::Uuid;
 
 /// The namespace that stands for the new cluster. The first shop's object store stands for a store outside of it.
 const NEW_CLUSTER: &str = "e2e-new-cluster";
 
 /// Creates a shop with the backup path of `lost`, but not yet its Secret.
-async fn with_the_same_path(lost: &Shop) -> Shop {
-    let backup = backup::repository_of(lost);
-    let shop = Shop::tiny(&lost.cluster, NEW_CLUSTER, json!({"services": null, "backup": backup}));
+async fn with_the_same_path(lost: &Shop, layout: &Value) -> Shop {
+    let mut spec = json!({"services": null, "backup": backup::repository_of(lost)});
+    merge(&mut spec, layout.clone());
+    let shop = Shop::tiny(&lost.cluster, NEW_CLUSTER, spec);
     lost.cluster.create_namespace(NEW_CLUSTER).await;
     shop.create().await;
     shop
@@ -35,16 +39,39 @@ async fn suggested_edit(shop: &Shop) -> anyhow::Result<Value> {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn no_empty_shop_opens_over_the_backups_of_a_lost_one() {
+    loses_the_cluster("lost-cluster", json!({})).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn a_shop_with_sharded_stock_and_payments_is_restored_whole() {
+    let layout = json!({"postgres": {"paymentsDatabase": "orders", "inventory": tiny_inventory(2)}});
+    loses_the_cluster("lost-cluster-sharded", layout).await;
+}
+
+/// Returns the ID of the order, and the units that are then on hand.
+async fn sell(shop: &Shop) -> (Uuid, i64) {
+    let storefront = shop.storefront().await;
+    let customer = eventually(TIMEOUT, "a customer registers", || storefront.register()).await;
+    let order = eventually(TIMEOUT, "the customer buys", || customer.buy()).await.id;
+    eventually(TIMEOUT, "the order is confirmed", || customer.sees_confirmed(order)).await;
+    (order, on_hand(shop).await)
+}
+
+async fn on_hand(shop: &Shop) -> i64 {
+    let stock = eventually(TIMEOUT, "the stock is read", || ledger::stock(shop, PRODUCT)).await;
+    stock.on_hand
+}
+
+async fn loses_the_cluster(name: &str, layout: Value) {
     let test = async |lost: Shop| {
         put_secret(&lost, json!({}), KEY).await;
         lost.comes_up().await;
-        let storefront = lost.storefront().await;
-        let customer = eventually(TIMEOUT, "a customer registers", || storefront.register()).await;
-        let order = eventually(TIMEOUT, "the customer buys", || customer.buy()).await;
+        let (order, left) = sell(&lost).await;
         let after_the_order = Timestamp::now();
 
         next_point(&lost, after_the_order).await;
-        let shop = with_the_same_path(&lost).await;
+        let shop = with_the_same_path(&lost, &layout).await;
         shop.until_condition(RECOVERABLE, "False", &["SecretMissing"]).await;
         put_secret(&shop, backup::access_to_store(&lost).await, KEY).await;
         let edit = eventually(TIMEOUT, "the status gives an edit", || suggested_edit(&shop)).await;
@@ -54,10 +81,14 @@ async fn no_empty_shop_opens_over_the_backups_of_a_lost_one() {
         shop.until_condition(RESTORED, "True", &["PointRestored"]).await;
         shop.settles().await;
         let mut server = postgres::connect(&shop, ORDERS, 0).await.unwrap();
-        let count = sqlx::query_scalar::<_, i64>("select count(*) from orders where id = $1").bind(order.id);
+        let count = sqlx::query_scalar::<_, i64>("select count(*) from orders where id = $1").bind(order);
         assert_eq!(count.fetch_one(&mut server).await.unwrap(), 1, "the order is lost");
+        assert_eq!(on_hand(&shop).await, left);
+        sell(&shop).await;
         next_point(&shop, after_the_order).await;
         lost.cluster.begin_to_delete_namespace(NEW_CLUSTER).await;
     };
-    minutes(20).with_tiny_shop("lost-cluster", backup::spec(), test).await;
+    let mut spec = backup::spec();
+    merge(&mut spec, layout.clone());
+    minutes(20).with_tiny_shop(name, spec, test).await;
 }
