@@ -32,6 +32,9 @@ pub struct OrderFacts {
     pub reservation: Option<ReservationRow>,
     /// Units taken from the stock and not returned, by product, according to the stock movements.
     pub claimed: BTreeMap<Uuid, i64>,
+    /// The products of which all claimed units were returned.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub returned: BTreeSet<Uuid>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -27,6 +27,7 @@ use crate::facts::{OrderFacts, OutboxFacts, Seen};
 use futures::future::join_all;
 use shards::ShardedOrders;
 use shop_kit_postgres::{Pool, ShardedPool, StoreError, Time};
+use std::collections::BTreeMap;
 use stock::Reservations;
 use uuid::Uuid;
 
@@ -72,15 +73,17 @@ impl Sources {
         let customers = Vec::from_iter(payments.rows.iter().map(|(order, payment)| (*order, payment.user)));
         let mut orders = ShardedOrders::read(&self.shards, ids, customers).await?;
         let facts = ids.iter().map(|id| {
-            let (reservation, claimed) = stock.take(*id);
+            let moved = stock.claimed.remove(id).unwrap_or_default();
+            let (returned, claimed): (BTreeMap<_, _>, _) = moved.into_iter().partition(|(_, units)| *units == 0);
             OrderFacts {
                 id: *id,
                 age_seconds: payments.now_seconds - Time::of_id(*id).unwrap_or_default().0.as_second(),
                 order: payments.unknown_in(*id).map_or_else(|| orders.take(*id), Seen::Unknown),
                 payment: payments.rows.remove(id),
                 ledger: payments.ledgers.remove(id).unwrap_or_default(),
-                reservation,
+                reservation: stock.rows.remove(id),
                 claimed,
+                returned: returned.into_keys().collect(),
             }
         });
         Ok(facts.collect())

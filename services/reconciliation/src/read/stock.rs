@@ -1,7 +1,7 @@
 //! Stock and reservations, in the catalogue's database. The shards of `inventory` use the parts that fit their tables too.
 
 use super::snapshot::{fetch_ids, select_ids, snapshot};
-use crate::facts::{ReservationRow, ReservationState, StockFacts};
+use crate::facts::{ReservationRow, StockFacts};
 use shop_kit_postgres::{Pool, StoreError, Transaction, parsed};
 use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::Query;
@@ -21,22 +21,6 @@ pub(super) struct Reservations {
     pub rows: HashMap<Uuid, ReservationRow>,
     /// Units by product, which are zero if all were returned.
     pub claimed: HashMap<Uuid, BTreeMap<Uuid, i64>>,
-}
-
-impl Reservations {
-    /// Removes an order's reservation, and the units that it has claimed and not returned.
-    pub fn take(&mut self, order: Uuid) -> (Option<ReservationRow>, BTreeMap<Uuid, i64>) {
-        let mut row = self.rows.remove(&order);
-        let mut claimed = self.claimed.remove(&order).unwrap_or_default();
-        // The shards have no row for a line that was returned in full before the transfer, but it is not missing.
-        let claimed_row = row.as_mut().filter(|row| row.state == ReservationState::Claimed);
-        if let Some(lines) = claimed_row.and_then(|row| row.lines.as_mut()) {
-            let returned = claimed.iter().filter(|(_, units)| **units == 0);
-            lines.extend(returned.map(|(product, _)| *product));
-        }
-        claimed.retain(|_, units| *units != 0);
-        (row, claimed)
-    }
 }
 
 pub(super) async fn of_orders(mut snapshot: Transaction, orders: &[Uuid]) -> Result<Reservations, StoreError> {

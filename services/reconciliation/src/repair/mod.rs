@@ -36,7 +36,7 @@ pub fn repair_for(invariant: Invariant, facts: &OrderFacts) -> Option<Repair> {
     let cancelled = order.status == OrderStatus::Cancelled;
     match invariant {
         Invariant::OrderSettled => next_step(order, facts),
-        Invariant::PaidClaimed if facts.claimed.is_empty() || has_unclaimed_line(order, facts) => {
+        Invariant::PaidClaimed if has_claimable_line(order, facts) => {
             Some((PAYMENT_AUTHORIZED, "paid but not claimed: inventory claims it"))
         }
         Invariant::PaidClaimed if order.lines.iter().any(|it| order.record.restocked(it.product_id) > 0) => {
@@ -115,13 +115,18 @@ fn all_claimed(order: &OrderRow, facts: &OrderFacts) -> bool {
     facts.claimed == order.quantities()
 }
 
-/// Whether one shard of `inventory` lacks a claim that another one has. A rejected line cannot be claimed again.
-fn has_unclaimed_line(order: &OrderRow, facts: &OrderFacts) -> bool {
+/// Whether a line was never sold and still can be. A returned line must not be sold again, and a rejected one cannot be.
+fn has_claimable_line(order: &OrderRow, facts: &OrderFacts) -> bool {
     let lines_in = |state| facts.reservations().find(|row| row.state == state)?.lines.as_ref();
-    let is_rejected = |product: &_| lines_in(ReservationState::Rejected).is_some_and(|lines| lines.contains(product));
-    lines_in(ReservationState::Claimed).is_some_and(|lines| {
-        let mut products = order.quantities().into_keys();
-        products
-            .any(|product| !lines.contains(&product) && !facts.claimed.contains_key(&product) && !is_rejected(&product))
-    })
+    let (claimed, rejected) = (
+        lines_in(ReservationState::Claimed),
+        lines_in(ReservationState::Rejected),
+    );
+    // Only the shards of `inventory` can claim some lines of an order without the others.
+    let may_be_missing = facts.claimed.is_empty() || claimed.is_some();
+    let decided = [claimed, rejected, Some(&facts.returned)];
+    let is_open = |product: &_| {
+        !facts.claimed.contains_key(product) && !decided.iter().flatten().any(|lines| lines.contains(product))
+    };
+    may_be_missing && order.quantities().keys().any(is_open)
 }

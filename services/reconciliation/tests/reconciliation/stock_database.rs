@@ -154,8 +154,11 @@ async fn no_event_is_sent_for_a_line_that_it_cannot_change() {
     let remove = format!("delete from order_lines where product_id = '{}'", stock.shade);
     stock.shop.shard(0, remove).await;
     let sold_out = stock.order_in_shards("confirmed", ["claimed", "rejected"]).await;
-    stock.finds(&[(PaidClaimed, sold_out.id)]).await;
-    for order in [changed_cart, sold_out] {
+    let all_sold_out = stock.order_in_shards("confirmed", ["rejected"; 2]).await;
+    stock
+        .finds(&[(PaidClaimed, sold_out.id), (PaidClaimed, all_sold_out.id)])
+        .await;
+    for order in [changed_cart, sold_out, all_sold_out] {
         assert_eq!(reconcile_later(&stock.shop, &stock.shop.sources, order).await, 0);
     }
 }
@@ -166,14 +169,16 @@ async fn a_line_that_was_returned_before_the_transfer_is_not_sold_again() {
     let stock = StockShop::transferred().await;
     // The order does not know of the return, as after a restore of its rows.
     let order = stock.order_in_shards("confirmed", ["claimed"; 2]).await;
-    let (id, shade) = (order.id, stock.shade);
-    let returned = format!(
-        "delete from inventory_reservations where order_id = '{id}'; update stock_slots set on_hand = on_hand + 2; \
-         insert into stock_movements (product_id, order_id, kind, quantity) values ('{shade}', '{id}', 'returned', 2)"
-    );
-    stock.run(shade, returned).await;
-    stock.finds(&[(PaidClaimed, id)]).await;
-    assert_eq!(reconcile_later(&stock.shop, &stock.shop.sources, order).await, 0);
+    let id = order.id;
+    for product in [stock.shade, LAMP] {
+        let returned = format!(
+            "delete from inventory_reservations where order_id = '{id}'; update stock_slots set on_hand = on_hand + 2; \
+             insert into stock_movements (product_id, order_id, kind, quantity) values ('{product}', '{id}', 'returned', 2)"
+        );
+        stock.run(product, returned).await;
+        stock.finds(&[(PaidClaimed, id)]).await;
+        assert_eq!(reconcile_later(&stock.shop, &stock.shop.sources, order).await, 0);
+    }
 }
 
 #[tokio::test]
