@@ -39,12 +39,14 @@ pub async fn compare_batch(catalog: &Pool, shards: &ShardedPool, limit: usize) -
     let Some(after) = comparison::position(catalog).await? else {
         return Ok(false);
     };
-    let read = |Shard { pool, .. }| async move { comparison::in_shard(&pool, after, limit).await };
-    let in_shards: Result<Vec<Page>, StoreError> = shards.read_all(read).await.into_iter().collect();
-    let (in_shards, in_catalog) = (in_shards?, comparison::in_catalog(catalog, after, limit).await?);
     // A full page says nothing about the products after its last one.
-    let full_pages = in_shards.iter().chain([&in_catalog]).filter(|page| page.len() == limit);
-    let last = full_pages.filter_map(|page| Some(page.last()?.0)).min();
+    let end_of = |page: &Page| page.get(limit - 1).map(|(product, _)| *product);
+    let in_catalog = comparison::in_catalog(catalog, after, limit).await?;
+    let through = end_of(&in_catalog).unwrap_or(Uuid::max());
+    let read = |Shard { pool, .. }| async move { comparison::in_shard(&pool, after, through, limit).await };
+    let in_shards = shards.read_all(read).await.into_iter();
+    let in_shards = in_shards.collect::<Result<Vec<Page>, StoreError>>()?;
+    let last = in_shards.iter().chain([&in_catalog]).filter_map(end_of).min();
     let mut wrong = differences(in_shards.concat(), in_catalog);
     wrong.retain(|product| last.is_none_or(|last| *product <= last));
     for (shard, products) in shards.group_by_id(wrong, |product| *product)? {

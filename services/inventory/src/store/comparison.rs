@@ -20,21 +20,24 @@ pub async fn set_position(catalog: &Pool, product: Uuid) -> Result<(), StoreErro
 }
 
 pub async fn in_catalog(catalog: &Pool, after: Uuid, limit: usize) -> Result<Page, StoreError> {
-    let select =
-        "select product_id, in_stock from stock_availability where product_id > $1 order by product_id limit $2";
-    page(catalog, select, after, limit).await
+    let select = sqlx::query(
+        "select product_id, in_stock from stock_availability where product_id > $1 order by product_id limit $2",
+    );
+    catalog.fetch_all(select.bind(after).bind(limit as i64), entry).await
 }
 
-pub async fn in_shard(shard: &Pool, after: Uuid, limit: usize) -> Result<Page, StoreError> {
-    let select = "select product_id, bool_or(on_hand > reserved) from stock_slots where product_id > $1 \
-         group by product_id order by product_id limit $2";
-    page(shard, select, after, limit).await
+pub async fn in_shard(shard: &Pool, after: Uuid, through: Uuid, limit: usize) -> Result<Page, StoreError> {
+    let select = sqlx::query(
+        "select product_id, bool_or(on_hand > reserved) from stock_slots where product_id > $1 and product_id <= $2 \
+         group by product_id order by product_id limit $3",
+    );
+    shard
+        .fetch_all(select.bind(after).bind(through).bind(limit as i64), entry)
+        .await
 }
 
-async fn page(pool: &Pool, select: &'static str, after: Uuid, limit: usize) -> Result<Page, StoreError> {
-    let select = sqlx::query(select).bind(after).bind(limit as i64);
-    let read = |row: &PgRow| Ok((row.try_get(0)?, row.try_get(1)?));
-    pool.fetch_all(select, read).await
+fn entry(row: &PgRow) -> sqlx::Result<(Uuid, bool)> {
+    Ok((row.try_get(0)?, row.try_get(1)?))
 }
 
 /// Has the shard send the availability of these products, as if it had changed.
