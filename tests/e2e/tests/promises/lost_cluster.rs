@@ -5,9 +5,10 @@ use anyhow::{Context, ensure};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use shop_api::condition::{RECOVERABLE, RESTORED};
+use shop_contract::bucket::{BUCKETS, bucket_of_key};
 use shop_contract::database::ORDERS;
 use shop_e2e::backup::{self, KEY, next_point, put_secret};
-use shop_e2e::catalogue::PRODUCT;
+use shop_e2e::catalogue::{PRODUCT, add_product};
 use shop_e2e::fixture::minutes;
 use shop_e2e::spec::{merge, tiny_inventory};
 use shop_e2e::status::condition;
@@ -49,25 +50,39 @@ async fn a_shop_with_sharded_stock_and_payments_is_restored_whole() {
     loses_the_cluster("lost-cluster-sharded", layout).await;
 }
 
-/// Returns the ID of the order, and the units that are then on hand.
-async fn sell(shop: &Shop) -> (Uuid, i64) {
+async fn sell(shop: &Shop) -> Uuid {
     let storefront = shop.storefront().await;
     let customer = eventually(TIMEOUT, "a customer registers", || storefront.register()).await;
     let order = eventually(TIMEOUT, "the customer buys", || customer.buy()).await.id;
     eventually(TIMEOUT, "the order is confirmed", || customer.sees_confirmed(order)).await;
-    (order, on_hand(shop).await)
+    order
 }
 
-async fn on_hand(shop: &Shop) -> i64 {
-    let stock = eventually(TIMEOUT, "the stock is read", || ledger::stock(shop, PRODUCT)).await;
-    stock.on_hand
+/// If the stock has two shards, this product is not in that of [`PRODUCT`].
+fn other_product() -> Uuid {
+    let is_in_first_half = |product: &Uuid| bucket_of_key(product.as_bytes()).0 < BUCKETS / 2;
+    let mut products = (1..).map(|number| Uuid::from_u128(PRODUCT.as_u128() + number));
+    products
+        .find(|it| is_in_first_half(it) != is_in_first_half(&PRODUCT))
+        .unwrap()
+}
+
+async fn on_hand(shop: &Shop) -> Vec<i64> {
+    let mut units = Vec::new();
+    for product in [PRODUCT, other_product()] {
+        let stock = eventually(TIMEOUT, "the stock is read", || ledger::stock(shop, product)).await;
+        units.push(stock.on_hand);
+    }
+    units
 }
 
 async fn loses_the_cluster(name: &str, layout: Value) {
     let test = async |lost: Shop| {
         put_secret(&lost, json!({}), KEY).await;
         lost.comes_up().await;
-        let (order, left) = sell(&lost).await;
+        let order = sell(&lost).await;
+        add_product(&lost, other_product(), 7).await.unwrap();
+        let left = on_hand(&lost).await;
         let after_the_order = Timestamp::now();
 
         next_point(&lost, after_the_order).await;
@@ -84,6 +99,12 @@ async fn loses_the_cluster(name: &str, layout: Value) {
         let count = sqlx::query_scalar::<_, i64>("select count(*) from orders where id = $1").bind(order);
         assert_eq!(count.fetch_one(&mut server).await.unwrap(), 1, "the order is lost");
         assert_eq!(on_hand(&shop).await, left);
+        let id = order.to_string();
+        let shown = shop.plugin(&["order", &id, "--no-trace", "-o", "json"]).await.unwrap();
+        assert!(
+            shown.contains("\"captured\"") && shown.contains("\"stock\": \"claimed\""),
+            "{shown}"
+        );
         sell(&shop).await;
         next_point(&shop, after_the_order).await;
         lost.cluster.begin_to_delete_namespace(NEW_CLUSTER).await;
