@@ -14,7 +14,8 @@ use shop_api::condition::DEGRADED;
 use shop_api::status::ComponentState;
 use shop_e2e::customers::under_load;
 use shop_e2e::fixture::minutes;
-use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault};
+use shop_e2e::spec::merge;
+use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault, seed};
 use std::time::{Duration, Instant};
 
 const BOTH: [&str; 2] = ["kafka", "opensearch"];
@@ -135,13 +136,31 @@ async fn long_outages_kills_lost_volumes_and_upgrades_cost_no_order_and_no_event
 /// It prints its times, and judges none.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
-async fn long_catalogues_and_busy_outboxes() {
-    minutes(75)
-        .with_tiny_shop("engines-size", spec(), |shop| async move {
+async fn long_busy_outboxes() {
+    minutes(20)
+        .with_tiny_shop("engines-busy", spec(), |shop| async move {
             shop.comes_up().await;
             are_well(&shop, "the start", 1, &[]).await;
             stream::keeps_up_with_a_hundred_orders_a_second(&shop).await;
-            search::at_size(&shop).await;
+        })
+        .await;
+}
+
+/// It prints its times, and judges none. `SHOP_E2E_PRODUCTS` changes the size of the catalogue.
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn long_catalogues() {
+    let products = seed::number("SHOP_E2E_PRODUCTS").unwrap_or(100_000);
+    let mut spec = spec();
+    if products > 100_000 {
+        let room = json!({"storage": {"size": format!("{}Gi", products / 100_000)}, "resources": {"limits": {"memory": "4Gi"}}});
+        merge(&mut spec, json!({"postgres": {"catalog": room}, "opensearch": room}));
+    }
+    minutes(60 + products / 10_000)
+        .with_tiny_shop("engines-size", spec, |shop| async move {
+            shop.comes_up().await;
+            are_well(&shop, "the start", 1, &[]).await;
+            search::at_size(&shop, products.try_into().unwrap()).await;
         })
         .await;
 }

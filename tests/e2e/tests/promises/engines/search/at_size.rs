@@ -6,6 +6,7 @@ use anyhow::{Context, Result};
 use rand::RngExt;
 use reqwest::Method;
 use serde_json::json;
+use shop_contract::api::product::SearchIndex;
 use shop_contract::database::CATALOG;
 use shop_contract::port;
 use shop_contract::seed::product_id;
@@ -14,14 +15,19 @@ use shop_workload::closed_loop::{ClosedLoop, Pace};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-const SEEDED: u32 = 100_000;
 /// While searches are slow, the load of a new index pauses for 90 % of the time.
 const PACED_REBUILD: Duration = Duration::from_secs(45 * 60);
 
-pub async fn at_size(shop: &Shop) {
-    let products = seeded(shop, SEEDED).await;
+pub async fn at_size(shop: &Shop, count: u32) {
+    let begun = Instant::now();
+    let products = seeded(shop, count).await;
     let (visitor, merchant) = (Visitor::of(shop).await.unwrap(), Merchant::of(shop).await);
-    let old = merchant.index("has the seed", |index| index.pending == 0).await;
+    let has_seed = |index: &SearchIndex| index.pending == 0 && index.products >= Some(count.into());
+    let old = merchant.index_within(PACED_REBUILD, "has the seed", has_seed).await;
+    println!(
+        "search: {count} products were seeded and indexed in {:.0?}",
+        begun.elapsed()
+    );
     let mut random = seed::generator("search at size");
     let queries = Vec::from_iter(products.iter().enumerate().map(|(number, product)| match number % 5 {
         0 => with_typo(&product.name, &mut random),
@@ -31,6 +37,9 @@ pub async fn at_size(shop: &Shop) {
     let search = |number: usize| visitor.request(&queries[number % queries.len()], "");
     open_loop::send("20 searches/s, warming up", 20, 30, search).await;
     open_loop::send("50 searches/s", 50, 30, search).await;
+    let with_facets = |number: usize| visitor.request(&queries[number % queries.len()], "&facets=true");
+    open_loop::send("20 searches/s with facets, warming up", 20, 30, with_facets).await;
+    open_loop::send("50 searches/s with facets", 50, 60, with_facets).await;
     print_time_until_searchable(&visitor, &merchant).await;
 
     let word = new_word();
@@ -53,7 +62,7 @@ pub async fn at_size(shop: &Shop) {
     let writes = async {
         let (mut named, mut worker) = (BTreeSet::new(), load.worker());
         while worker.next_turn().await {
-            let [renamed, withdrawn] = [(); 2].map(|()| product_id(random.random_range(1_000..SEEDED)));
+            let [renamed, withdrawn] = [(); 2].map(|()| product_id(random.random_range(1_000..count)));
             merchant
                 .change(renamed, json!({"name": word, "status": "published"}))
                 .await;
