@@ -14,6 +14,7 @@ use sqlx::types::Json;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
 
 /// Stands in for a cluster that requires replicas, and in which every search of the warm-up fails.
 #[derive(Default)]
@@ -23,6 +24,8 @@ struct Engine {
     asked_replicas: Vec<Value>,
     /// The paths of all requests.
     paths: Vec<String>,
+    /// The range of IDs of each search that has one.
+    compared: Vec<Value>,
     refuses_writes: bool,
 }
 
@@ -30,6 +33,7 @@ impl Engine {
     fn answer(&mut self, method: &Method, path: &str, body: &str) -> Result<Value, StatusCode> {
         self.paths.push(path.to_owned());
         let request: Value = serde_json::from_str(body).unwrap_or_default();
+        self.compared.extend(request.pointer("/query/range/id").cloned());
         let (name, action) = path.split_once('/').unwrap_or((path, ""));
         match (method.as_str(), name, action) {
             (_, "_cluster", _) => {
@@ -152,6 +156,23 @@ async fn a_worker_whose_engine_lacks_the_new_index_writes_nothing_and_releases_t
         };
         until("another worker gets the range", take).await;
         assert!(!paths().iter().any(|path| path.ends_with("_bulk")));
+    })
+    .await;
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_comparison_asks_the_engine_for_one_page_of_ids_at_a_time_and_leaves_none_out() {
+    let pool = &database().await;
+    let ids = fill(pool, 1_001).await;
+    search::keep_lease(pool, HOLDER, Duration::ZERO).await.unwrap();
+    with_worker(pool, async |engine| {
+        let two_pages = async || engine.lock().unwrap().compared.get(..2).map(<[Value]>::to_vec);
+        let expected = [
+            json!({"gt": Uuid::nil(), "lte": ids[999]}),
+            json!({"gt": ids[999], "lte": Uuid::max()}),
+        ];
+        assert_eq!(until("two pages are compared", two_pages).await, expected);
     })
     .await;
 }

@@ -59,8 +59,11 @@ impl Indexer<'_> {
             return Ok(());
         };
         let begun = Instant::now();
+        let wanted = search::digests(self.pool, after, COMPARED).await?;
+        // The engine visits every ID in the range, however few it returns, so the range ends where the database's page does.
+        let through = wanted.get(COMPARED - 1).map_or(Uuid::max(), |(id, _)| *id);
         let request = json!({
-            "size": COMPARED, "sort": ["id"], "query": {"range": {"id": {"gt": after}}},
+            "size": COMPARED, "sort": ["id"], "query": {"range": {"id": {"gt": after, "lte": through}}},
             "stored_fields": "_none_", "docvalue_fields": ["digest"], "track_total_hits": false,
         });
         let answer = self.client.search(&live.name, &request, COMPARISON_TIMEOUT).await?;
@@ -69,7 +72,7 @@ impl Indexer<'_> {
             Some((hit["sort"][0].as_str()?.parse().ok()?, digest.to_owned()))
         };
         let indexed = Vec::from_iter(entries(&answer["hits"]["hits"]).filter_map(read));
-        let pages = [indexed, search::digests(self.pool, after, COMPARED).await?];
+        let pages = [indexed, wanted];
         // Beyond the end of a full page, nothing is known of that side.
         let end = pages.iter().filter_map(|page| Some(page.get(COMPARED - 1)?.0)).min();
         let [indexed, wanted] = pages.map(BTreeSet::from_iter);
