@@ -51,6 +51,12 @@ pub const INVENTORY_USER: &str = "SHOP_INVENTORY_USER";
 pub const INVENTORY_PASSWORD: &str = "SHOP_INVENTORY_PASSWORD";
 /// With that database: [`TRANSFER_PREPARE`], which is the default, or [`TRANSFER_START`].
 pub const STOCK_TRANSFER: &str = "SHOP_STOCK_TRANSFER";
+/// The standbys that reconciliation reads, as `host:port`; unset where it reads the primaries. In the host of a database with
+/// shards, [`SHARD_PLACEHOLDER`] stands for the index of the shard, so that resharding does not change the value.
+pub const ORDERS_STANDBYS: &str = "SHOP_ORDERS_STANDBYS";
+pub const PAYMENTS_STANDBYS: &str = "SHOP_PAYMENTS_STANDBYS";
+pub const INVENTORY_STANDBYS: &str = "SHOP_INVENTORY_STANDBYS";
+pub const SHARD_PLACEHOLDER: &str = "{shard}";
 /// Redis: `host:port`, comma-separated seeds; `cluster` or `single`.
 pub const REDIS_ADDRESSES: &str = "SHOP_REDIS_ADDRESSES";
 pub const REDIS_MODE: &str = "SHOP_REDIS_MODE";

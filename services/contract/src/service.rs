@@ -39,6 +39,8 @@ pub enum Uses {
     StaffLogin,
     Webhooks,
     Repairs,
+    /// The standbys of the databases other than the catalogue, for bulk reads.
+    Standbys,
     Pictures,
     Stream,
     Search,
@@ -134,6 +136,7 @@ pub const RECONCILIATION: BuiltIn = BuiltIn {
         Uses::Payments,
         Uses::TokenPublicKey,
         Uses::Repairs,
+        Uses::Standbys,
     ],
     workers: &["work"],
 };
@@ -160,6 +163,7 @@ const RECONCILIATION_OF_SHARDS: BuiltIn = BuiltIn {
         Uses::PaymentTransfer,
         Uses::TokenPublicKey,
         Uses::Repairs,
+        Uses::Standbys,
     ],
     ..RECONCILIATION
 };
@@ -184,6 +188,7 @@ const RECONCILIATION_OF_STOCK: BuiltIn = BuiltIn {
         Uses::StockTransfer,
         Uses::TokenPublicKey,
         Uses::Repairs,
+        Uses::Standbys,
     ],
     ..RECONCILIATION
 };
@@ -197,6 +202,7 @@ const RECONCILIATION_OF_BOTH: BuiltIn = BuiltIn {
         Uses::StockTransfer,
         Uses::TokenPublicKey,
         Uses::Repairs,
+        Uses::Standbys,
     ],
     ..RECONCILIATION
 };

@@ -1,10 +1,12 @@
 //! The settings of `reconciliation`, read from the environment the operator sets.
 
 use crate::check::Limits;
-use shop_contract::env::REPAIRS_PER_HOUR;
+use shop_contract::env::{INVENTORY_STANDBYS, ORDERS_STANDBYS, PAYMENTS_STANDBYS, REPAIRS_PER_HOUR, SHARD_PLACEHOLDER};
+use shop_contract::shard_map::Address;
 use shop_kit_config::Env;
 use shop_kit_postgres::{DatabaseSettings, OrdersSettings, StockSettings};
 use shop_kit_token::Verifier;
+use std::str::FromStr;
 
 #[derive(Clone)]
 pub struct ApiConfig {
@@ -20,7 +22,14 @@ pub struct WorkConfig {
     pub payments: DatabaseSettings,
     /// Only in a shop that has the database `inventory`.
     pub stock: Option<StockSettings>,
+    pub orders_standbys: Option<StandbyAddress>,
+    pub payments_standbys: Option<StandbyAddress>,
+    pub inventory_standbys: Option<StandbyAddress>,
 }
+
+/// Where the standbys of a database answer. The host may contain [`SHARD_PLACEHOLDER`].
+#[derive(Clone, Debug)]
+pub struct StandbyAddress(Address);
 
 impl ApiConfig {
     pub fn read(env: &Env) -> Option<Self> {
@@ -36,6 +45,9 @@ impl WorkConfig {
     pub fn read(env: &Env) -> Option<Self> {
         let (orders, catalog) = (OrdersSettings::read(env), DatabaseSettings::catalog(env));
         let (payments, stock) = (DatabaseSettings::payments(env), StockSettings::read(env));
+        let [orders_standbys, payments_standbys, inventory_standbys] =
+            [ORDERS_STANDBYS, PAYMENTS_STANDBYS, INVENTORY_STANDBYS]
+                .map(|name| env.optional(name).map_or(Some(None), |_| env.parsed(name).map(Some)));
         Some(Self {
             limits: Limits {
                 repairs_per_hour: env.parsed_or(REPAIRS_PER_HOUR, Limits::default().repairs_per_hour)?,
@@ -45,6 +57,48 @@ impl WorkConfig {
             catalog: catalog?,
             payments: payments?,
             stock: stock?,
+            orders_standbys: orders_standbys?,
+            payments_standbys: payments_standbys?,
+            inventory_standbys: inventory_standbys?,
         })
+    }
+}
+
+impl StandbyAddress {
+    pub fn of_shard(&self, index: u16) -> Address {
+        Address {
+            host: self.0.host.replace(SHARD_PLACEHOLDER, &index.to_string()),
+            port: self.0.port,
+        }
+    }
+}
+
+impl FromStr for StandbyAddress {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let parts = text.rsplit_once(':').filter(|(host, _)| !host.is_empty());
+        let address = parts.and_then(|(host, port)| {
+            Some(Address {
+                host: host.to_owned(),
+                port: port.parse().ok()?,
+            })
+        });
+        address.map(Self).ok_or("must be host:port")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_address_of_standbys_names_each_shard() {
+        let standbys: StandbyAddress = "demo-orders-{shard}-replicas.shop.svc:5432".parse().unwrap();
+        let Address { host, port } = standbys.of_shard(12);
+        assert_eq!((&*host, port), ("demo-orders-12-replicas.shop.svc", 5432));
+        for malformed in ["demo", ":5432", "demo:", "demo:65536"] {
+            assert!(malformed.parse::<StandbyAddress>().is_err(), "{malformed}");
+        }
     }
 }

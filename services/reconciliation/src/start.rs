@@ -1,16 +1,16 @@
 //! Starts the API, the worker and the migrations of this service. Listens nowhere: a process may hold several services.
 
-use crate::config::{ApiConfig, WorkConfig};
+use crate::config::{ApiConfig, StandbyAddress, WorkConfig};
 use crate::job::work::work as run_worker;
 use crate::metrics::ReconciliationMetrics;
-use crate::read::{PaymentLocation, Sources, Standby, StockLocation};
+use crate::read::{PaymentLocation, Sources, StandbySet, Standbys, StockLocation};
 use crate::router::{AppState, router};
 use crate::{MIGRATIONS_TABLE, migrator};
 use axum::Router;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use prometheus::Registry;
-use shop_kit_postgres::{DatabaseSettings, StockSettings};
+use shop_kit_postgres::{Credentials, DatabaseSettings, StockSettings};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -42,9 +42,36 @@ pub fn sources(config: &WorkConfig, stop: CancellationToken) -> anyhow::Result<S
     Ok(Sources {
         shards: config.orders.open(stop)?,
         catalog: config.catalog.pool(),
-        catalog_standby: Standby::of_catalog(&config.catalog),
         payments: config.payments.pool(),
         payment_location: PaymentLocation::default(),
         stock_location: StockLocation::new(config.stock.as_ref().map(StockSettings::open)),
+        standbys: standbys(config),
     })
+}
+
+fn standbys(config: &WorkConfig) -> Standbys {
+    let WorkConfig {
+        catalog,
+        orders,
+        payments,
+        stock,
+        ..
+    } = config;
+    let of_shards = |address: &Option<StandbyAddress>, credentials: &Credentials| {
+        let at = |address: StandbyAddress| StandbySet::at(move |shard| address.of_shard(shard), credentials);
+        address.clone().map(at).unwrap_or_default()
+    };
+    let behind_pooler = catalog
+        .replica
+        .clone()
+        .map(|pooler| StandbySet::at(move |_| pooler.clone(), &catalog.credentials));
+    let inventory = stock
+        .as_ref()
+        .map(|stock| of_shards(&config.inventory_standbys, &stock.credentials));
+    Standbys {
+        catalog: behind_pooler.unwrap_or_default(),
+        orders: of_shards(&config.orders_standbys, &orders.credentials),
+        payments: of_shards(&config.payments_standbys, &payments.credentials),
+        inventory: inventory.unwrap_or_default(),
+    }
 }

@@ -71,7 +71,7 @@ pub fn open(access: &Access) -> anyhow::Result<Opened> {
     let sources = Sources {
         shards: orders.open(stop.clone())?,
         catalog: Pool::lazy("postgres/catalog", &databases.catalog, &catalog, timeouts),
-        catalog_standby: None,
+        standbys: Default::default(),
         payment_location: Default::default(),
         stock_location: StockLocation::new(stock_shards(access, &databases.inventory)?),
         payments: Pool::lazy("postgres/payments", &databases.payments, &payments, timeouts),

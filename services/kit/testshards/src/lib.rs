@@ -42,6 +42,10 @@ impl TwoShards {
             Postgres::shared().await?,
             SECOND.get_or_try_init(Postgres::start).await?,
         ];
+        Self::start_on(servers, migrations).await
+    }
+
+    pub async fn start_on(servers: [&Postgres; 2], migrations: &[Migrations]) -> anyhow::Result<Self> {
         let name = unique_name("test");
         for server in servers {
             create_database(server, &name, migrations).await?;

@@ -75,7 +75,7 @@ pub async fn reconcile_orders(
     Ok((checked, repaired))
 }
 
-/// Like [`reconcile_orders`], but may read a standby. An order that looks wrong there is read again on the primaries, so
+/// Like [`reconcile_orders`], but may read standbys. An order that looks wrong there is read again on the primaries, so
 /// every finding and every repair rests on their data.
 pub async fn reconcile_in_bulk(
     sources: &Sources,
@@ -86,14 +86,15 @@ pub async fn reconcile_in_bulk(
     if ids.is_empty() {
         return Ok(CheckedOrders::default());
     }
-    let facts = match sources.facts_with_standby(ids).await? {
+    let facts = match sources.facts_in_bulk(ids).await? {
         None => sources.facts(ids).await?,
         Some(facts) => {
             // An order of a detached month has no findings of its own, but it can be a lost order that awaits its refund.
             let detached = Vec::from_iter(facts.iter().filter(|it| it.order == Seen::Detached).map(|it| it.id));
             let lost = lost_order::decisions(&sources.payments, &detached).await?;
+            // An order is unknown only if a primary did not answer, so reading it again would only wait a second time.
             let is_fine = |it: &OrderFacts| {
-                !lost.contains_key(&it.id) && check_order(it, limits).is_some_and(|found| found.is_empty())
+                !lost.contains_key(&it.id) && check_order(it, limits).is_none_or(|found| found.is_empty())
             };
             let (mut facts, suspects): (Vec<_>, Vec<_>) = facts.into_iter().partition(is_fine);
             let suspects = Vec::from_iter(suspects.iter().map(|it| it.id));
@@ -188,9 +189,9 @@ pub async fn reconcile_products(sources: &Sources, products: &[Uuid]) -> Result<
     record_stock(sources, products, &sources.stock(products).await?).await
 }
 
-/// Like [`reconcile_products`], but may read a standby. A product that looks wrong there is read again on the primary.
+/// Like [`reconcile_products`], but may read standbys. A product that looks wrong there is read again on the primaries.
 pub async fn reconcile_products_in_bulk(sources: &Sources, products: &[Uuid]) -> Result<(), StoreError> {
-    let Some(facts) = sources.stock_on_standby(products).await else {
+    let Some(facts) = sources.stock_in_bulk(products).await? else {
         return reconcile_products(sources, products).await;
     };
     let suspects = facts.iter().filter(|it| !check_stock(it).is_empty());

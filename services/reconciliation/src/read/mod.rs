@@ -19,7 +19,7 @@ mod window;
 
 pub use identity::Identified;
 pub use location::PaymentLocation;
-pub use standby::Standby;
+pub use standby::{StandbySet, Standbys};
 pub use stock_location::{StockLocation, StockPlace};
 pub use window::Window;
 
@@ -36,22 +36,34 @@ use uuid::Uuid;
 pub struct Sources {
     pub shards: ShardedPool,
     pub catalog: Pool,
-    pub catalog_standby: Option<Standby>,
     /// The database `payments`, which has the tables of this service wherever the payments are.
     pub payments: Pool,
     pub payment_location: PaymentLocation,
     pub stock_location: StockLocation,
+    pub standbys: Standbys,
 }
 
 impl Sources {
     /// All that is known of these orders. Fails when the catalogue or the database `payments` does not answer. An
     /// order is unknown if a shard that does not answer may have the order, its payment or its stock.
     pub async fn facts(&self, ids: &[Uuid]) -> Result<Vec<OrderFacts>, StoreError> {
+        self.facts_at(&Standbys::default(), ids).await
+    }
+
+    /// The same, but may read standbys. Returns `None` if the shop has none that may be read.
+    pub async fn facts_in_bulk(&self, ids: &[Uuid]) -> Result<Option<Vec<OrderFacts>>, StoreError> {
+        match self.standbys.is_empty() {
+            true => Ok(None),
+            false => self.facts_at(&self.standbys, ids).await.map(Some),
+        }
+    }
+
+    async fn facts_at(&self, standbys: &Standbys, ids: &[Uuid]) -> Result<Vec<OrderFacts>, StoreError> {
         if ids.is_empty() {
             return Ok(Vec::new());
         }
-        let (stock, outage) = self.reservations(ids).await?;
-        let facts = self.complete_facts(ids, stock).await?;
+        let (stock, outage) = self.reservations(standbys, ids).await?;
+        let facts = self.complete_facts(standbys, ids, stock).await?;
         let Some(outage) = outage else { return Ok(facts) };
         let hide = |facts: OrderFacts| OrderFacts {
             order: outage.hide(facts.order),
@@ -60,18 +72,15 @@ impl Sources {
         Ok(facts.into_iter().map(hide).collect())
     }
 
-    /// The same with the stock from a standby; `None` without one that is up to date.
-    pub async fn facts_with_standby(&self, ids: &[Uuid]) -> Result<Option<Vec<OrderFacts>>, StoreError> {
-        match self.on_standby(|it| stock::of_orders(it, ids)).await {
-            Some(stock) => self.complete_facts(ids, stock).await.map(Some),
-            None => Ok(None),
-        }
-    }
-
-    async fn complete_facts(&self, ids: &[Uuid], mut stock: Reservations) -> Result<Vec<OrderFacts>, StoreError> {
-        let mut payments = payments::read(self, ids).await?;
+    async fn complete_facts(
+        &self,
+        standbys: &Standbys,
+        ids: &[Uuid],
+        mut stock: Reservations,
+    ) -> Result<Vec<OrderFacts>, StoreError> {
+        let mut payments = payments::read(self, standbys, ids).await?;
         let customers = Vec::from_iter(payments.rows.iter().map(|(order, payment)| (*order, payment.user)));
-        let mut orders = ShardedOrders::read(&self.shards, ids, customers).await?;
+        let mut orders = ShardedOrders::read(&self.shards, &standbys.orders, ids, customers).await?;
         let facts = ids.iter().map(|id| {
             let moved = stock.claimed.remove(id).unwrap_or_default();
             let (returned, claimed): (BTreeMap<_, _>, _) = moved.into_iter().partition(|(_, units)| *units == 0);

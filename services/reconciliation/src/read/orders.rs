@@ -1,18 +1,23 @@
 //! Orders of one shard.
 
-use super::snapshot::{fetch_ids, select_ids, snapshot};
+use super::snapshot::{fetch_ids, select_ids};
 use crate::facts::OrderRow;
 use shop_contract::api::{PricedLine, RESERVATION_TTL};
-use shop_kit_postgres::{Shard, StoreError, Time, parsed, parsed_optional};
-use sqlx::Row;
-use sqlx::postgres::PgRow;
+use shop_kit_postgres::{Shard, StoreError, Time, Transaction, parsed, parsed_optional};
+use sqlx::postgres::{PgArguments, PgRow};
+use sqlx::query::Query;
+use sqlx::{Postgres, Row};
 use std::collections::HashMap;
 use uuid::Uuid;
 
 /// Late orders read at a time.
 const LATE_BATCH: i64 = 200;
 
-pub(super) async fn read(shard: &Shard, ids: &[Uuid]) -> Result<HashMap<Uuid, OrderRow>, StoreError> {
+pub(super) async fn read(
+    mut snapshot: Transaction,
+    shard: u16,
+    ids: &[Uuid],
+) -> Result<HashMap<Uuid, OrderRow>, StoreError> {
     let orders = sqlx::query(
         "select id, user_id, status, total_minor, currency, cancel_reason, payment_token, synthetic, created_at, record, \
          extract(epoch from now() - coalesce((select max(at) from order_history where order_id = orders.id), created_at))\
@@ -23,8 +28,7 @@ pub(super) async fn read(shard: &Shard, ids: &[Uuid]) -> Result<HashMap<Uuid, Or
         "select order_id, product_id, quantity, price_minor from order_lines where order_id = any($1) \
          order by order_id, position",
     );
-    let mut snapshot = snapshot(&shard.pool).await?;
-    let read = |row: &PgRow| Ok((row.try_get("id")?, order(shard.index, row)?));
+    let read = |row: &PgRow| Ok((row.try_get("id")?, order(shard, row)?));
     let orders = snapshot.fetch_all(orders.bind(ids), read).await?;
     let lines = snapshot.fetch_all(lines.bind(ids), line).await?;
     snapshot.commit().await?;
@@ -61,10 +65,9 @@ fn line(row: &PgRow) -> sqlx::Result<(Uuid, PricedLine)> {
     Ok((row.try_get("order_id")?, line))
 }
 
-pub(super) async fn between(shard: &Shard, after: Uuid, before: Uuid, limit: i64) -> Result<Vec<Uuid>, StoreError> {
+pub(super) fn between(after: Uuid, before: Uuid, limit: i64) -> Query<'static, Postgres, PgArguments> {
     let select = select_ids("select id from orders where id > $1 and id < $2 order by id limit $3");
-    let select = select.bind(after).bind(before).bind(limit);
-    fetch_ids(&shard.pool, select).await
+    select.bind(after).bind(before).bind(limit)
 }
 
 /// The first order after this ID that is not a synthetic order.

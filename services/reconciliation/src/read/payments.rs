@@ -1,13 +1,14 @@
 //! Payments and the provider's ledger.
 
-use super::Sources;
 use super::location::IS_TRANSFERRED;
-use super::snapshot::{fetch_ids, select_ids, snapshot};
+use super::snapshot::select_ids;
+use super::{Sources, Standbys};
 use crate::facts::{Ledger, PaymentRow};
 use shop_contract::api::payment::DisputeStatus;
-use shop_kit_postgres::{Pool, StoreError, Time, parsed, parsed_optional};
-use sqlx::postgres::PgRow;
-use sqlx::{AssertSqlSafe, Row};
+use shop_kit_postgres::{Shard, StoreError, Time, Transaction, parsed, parsed_optional};
+use sqlx::postgres::{PgArguments, PgRow};
+use sqlx::query::Query;
+use sqlx::{AssertSqlSafe, Postgres, Row};
 use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 
@@ -58,10 +59,11 @@ impl Payments {
 }
 
 /// Reads the database `payments` before the shards, so that a payment which is copied meanwhile is not missed.
-pub(super) async fn read(sources: &Sources, orders: &[Uuid]) -> Result<Payments, StoreError> {
+pub(super) async fn read(sources: &Sources, standbys: &Standbys, orders: &[Uuid]) -> Result<Payments, StoreError> {
     let (location, mut central) = (&sources.payment_location, Payments::default());
     if location.includes_central() {
-        let (found, is_transferred) = read_in(sources.payments.clone(), orders, IS_TRANSFERRED).await?;
+        let reader = standbys.payments.reader(&sources.payments);
+        let (found, is_transferred) = reader.read(|it| read_in(it, orders, IS_TRANSFERRED)).await?;
         location.learn(is_transferred);
         if is_transferred.is_none() && !location.includes_shards() {
             return Ok(found);
@@ -72,11 +74,11 @@ pub(super) async fn read(sources: &Sources, orders: &[Uuid]) -> Result<Payments,
         now_seconds: Time::now().0.as_second(),
         ..Payments::default()
     };
-    for answer in sources
-        .shards
-        .read_all(|shard| read_in(shard.pool, orders, "true"))
-        .await
-    {
+    let read = |Shard { pool, .. }| async move {
+        let reader = standbys.orders.reader(&pool);
+        reader.read(|it| read_in(it, orders, "true")).await
+    };
+    for answer in sources.shards.read_all(read).await {
         match answer {
             Ok((shard, _)) => all.add_shard(shard),
             Err(error) => all.silent.push(error.tier().to_string()),
@@ -86,8 +88,12 @@ pub(super) async fn read(sources: &Sources, orders: &[Uuid]) -> Result<Payments,
     Ok(all)
 }
 
-/// Also returns the value of the SQL expression `flag` in the same snapshot.
-async fn read_in(pool: Pool, orders: &[Uuid], flag: &str) -> Result<(Payments, Option<bool>), StoreError> {
+/// Also returns the value of the SQL expression `flag`. It is read first, so the payments are at least as recent.
+async fn read_in(
+    mut snapshot: Transaction,
+    orders: &[Uuid],
+    flag: &str,
+) -> Result<(Payments, Option<bool>), StoreError> {
     let now = sqlx::query(AssertSqlSafe(format!(
         "select extract(epoch from clock_timestamp())::bigint, {flag}"
     )));
@@ -109,7 +115,6 @@ async fn read_in(pool: Pool, orders: &[Uuid], flag: &str) -> Result<(Payments, O
          from provider_ledger where order_id = any($1) and outcome = 'done' and took_effect and not synthetic \
          group by order_id",
     );
-    let mut snapshot = snapshot(&pool).await?;
     let (now_seconds, flag) = snapshot
         .fetch_one(now, |row| Ok((row.try_get(0)?, row.try_get(1)?)))
         .await?;
@@ -164,13 +169,12 @@ fn ledger(row: &PgRow) -> sqlx::Result<(Uuid, Ledger)> {
     Ok((row.try_get("order_id")?, ledger))
 }
 
-pub(super) async fn between(pool: &Pool, after: Uuid, before: Uuid, limit: i64) -> Result<Vec<Uuid>, StoreError> {
+pub(super) fn between(after: Uuid, before: Uuid, limit: i64) -> Query<'static, Postgres, PgArguments> {
     let select = select_ids(
         "select order_id from ( \
            (select order_id from payments where order_id > $1 and order_id < $2 order by order_id limit $3) union \
            (select distinct order_id from provider_ledger where order_id > $1 and order_id < $2 order by order_id limit $3) \
          ) ids order by order_id limit $3",
     );
-    let select = select.bind(after).bind(before).bind(limit);
-    fetch_ids(pool, select).await
+    select.bind(after).bind(before).bind(limit)
 }

@@ -1,6 +1,6 @@
 //! Orders of all shards, and whether one that was not found is absent, detached or unknown.
 
-use super::orders;
+use super::{StandbySet, orders};
 use crate::facts::{OrderRow, Seen};
 use futures::future::join_all;
 use shop_kit_postgres::{Shard, ShardedPool, StoreError};
@@ -18,7 +18,12 @@ pub(super) struct ShardedOrders {
 impl ShardedOrders {
     /// `customers` has the customer of each order that has a payment. Such an order is looked up in that customer's shard,
     /// and in all shards only if it is not there.
-    pub async fn read(shards: &ShardedPool, ids: &[Uuid], customers: Vec<(Uuid, Uuid)>) -> Result<Self, StoreError> {
+    pub async fn read(
+        shards: &ShardedPool,
+        standbys: &StandbySet,
+        ids: &[Uuid],
+        customers: Vec<(Uuid, Uuid)>,
+    ) -> Result<Self, StoreError> {
         let mut this = Self {
             known: HashMap::new(),
             first_attached: Uuid::nil(),
@@ -28,7 +33,7 @@ impl ShardedOrders {
         for (shard, orders) in shards.group_by_user(customers, |(_, user)| *user)? {
             lookups.push((shard, Vec::from_iter(orders.into_iter().map(|(order, _)| order))));
         }
-        this.look_up(lookups).await;
+        this.look_up(standbys, lookups).await;
         let missing = Vec::from_iter(ids.iter().copied().filter(|id| !this.known.contains_key(id)));
         if missing.is_empty() {
             return Ok(this);
@@ -36,7 +41,7 @@ impl ShardedOrders {
         let mut shards = shards.all();
         shards.retain(|shard| !this.unavailable.iter().any(|tier| **tier == **shard.pool.tier()));
         let lookups = Vec::from_iter(shards.iter().map(|shard| (shard.clone(), missing.clone())));
-        this.look_up(lookups).await;
+        this.look_up(standbys, lookups).await;
         // After the orders: a month that was attached then may be detached now, but not the other way round.
         if missing.iter().any(|id| !this.known.contains_key(id)) {
             for first in join_all(shards.iter().map(orders::first_attached)).await {
@@ -46,10 +51,11 @@ impl ShardedOrders {
         Ok(this)
     }
 
-    async fn look_up(&mut self, lookups: Vec<(Shard, Vec<Uuid>)>) {
+    async fn look_up(&mut self, standbys: &StandbySet, lookups: Vec<(Shard, Vec<Uuid>)>) {
         let mut reads = Vec::new();
         for (shard, ids) in &lookups {
-            reads.push(orders::read(shard, ids));
+            let reader = standbys.reader(&shard.pool);
+            reads.push(async move { reader.read(|it| orders::read(it, shard.index, ids)).await });
         }
         for orders in join_all(reads).await {
             let orders = self.answer(orders);

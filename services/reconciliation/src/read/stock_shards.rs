@@ -1,10 +1,10 @@
 //! Stock and reservations in one shard of the database `inventory`.
 
-use super::snapshot::{select_ids, snapshot};
+use super::snapshot::select_ids;
 use super::stock::{self, Hold};
 use crate::facts::{ReservationRow, StockFacts};
 use shop_contract::database::FIRST_OWN_MOVEMENT;
-use shop_kit_postgres::{Pool, StoreError};
+use shop_kit_postgres::{StoreError, Transaction};
 use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::Query;
 use sqlx::{AssertSqlSafe, Postgres, Row};
@@ -19,7 +19,11 @@ pub(super) struct Share {
 }
 
 /// During the transfer, this leaves out the movements that were copied from the catalogue.
-pub(super) async fn of_orders(pool: &Pool, orders: &[Uuid], is_transferring: bool) -> Result<Share, StoreError> {
+pub(super) async fn of_orders(
+    mut snapshot: Transaction,
+    orders: &[Uuid],
+    is_transferring: bool,
+) -> Result<Share, StoreError> {
     let lines = sqlx::query(
         "select order_id, product_id, state, products, quantities, \
            extract(epoch from now() - expires_at)::bigint as expired_seconds \
@@ -36,7 +40,6 @@ pub(super) async fn of_orders(pool: &Pool, orders: &[Uuid], is_transferring: boo
     );
     let first_movement = if is_transferring { FIRST_OWN_MOVEMENT } else { 0 };
     let claimed = claimed.bind(orders).bind(first_movement);
-    let mut snapshot = snapshot(pool).await?;
     let share = Share {
         lines: snapshot.fetch_all(lines.bind(orders), line).await?,
         claimed: snapshot.fetch_all(claimed, stock::units).await?,
@@ -64,7 +67,7 @@ const ALL_MOVEMENTS: &str = "(select coalesce(balance.quantity, 0) + coalesce((s
 /// `frozen` is given during the transfer, and has the catalogue's reservations. Those that the shard lacks still count, and
 /// the sum of movements has only those since the transfer began.
 pub(super) async fn levels(
-    pool: &Pool,
+    mut snapshot: Transaction,
     products: &[Uuid],
     frozen: Option<&[Hold]>,
 ) -> Result<Vec<StockFacts>, StoreError> {
@@ -94,7 +97,6 @@ pub(super) async fn levels(
     let (orders, held, units): (Vec<Uuid>, Vec<Uuid>, Vec<i64>) = frozen.unwrap_or_default().iter().copied().collect();
     let select = sqlx::query(AssertSqlSafe(select)).bind(products);
     let select = select.bind(orders).bind(held).bind(units);
-    let mut snapshot = snapshot(pool).await?;
     let levels = snapshot.fetch_all(select, stock::level).await?;
     snapshot.commit().await.map(|()| levels)
 }

@@ -2,9 +2,8 @@
 //! the ledger is that of the catalogue plus the shards' own movements. No result depends on how much has been copied.
 
 use super::lines::{Lines, combine};
-use super::snapshot::{fetch_ids, fetch_ids_in, snapshot};
 use super::stock::{self, Reservations};
-use super::{Sources, StockPlace, stock_shards};
+use super::{Sources, Standbys, StockPlace, stock_shards};
 use crate::facts::{OrderRow, Seen, StockFacts};
 use futures::future::try_join_all;
 use shop_kit_postgres::{Shard, ShardedPool, StoreError};
@@ -38,12 +37,17 @@ impl Outage {
 }
 
 impl Sources {
-    pub(super) async fn reservations(&self, orders: &[Uuid]) -> Result<(Reservations, Option<Outage>), StoreError> {
+    pub(super) async fn reservations(
+        &self,
+        standbys: &Standbys,
+        orders: &[Uuid],
+    ) -> Result<(Reservations, Option<Outage>), StoreError> {
         let place = self.locate_stock().await?;
         let mut all = match place {
             StockPlace::Shards(_) => Reservations::default(),
             StockPlace::Catalog | StockPlace::Transferring(_) => {
-                stock::of_orders(snapshot(&self.catalog).await?, orders).await?
+                let reader = standbys.catalog.reader(&self.catalog);
+                reader.read(|it| stock::of_orders(it, orders)).await?
             }
         };
         let Some(shards) = place.shards() else {
@@ -51,7 +55,10 @@ impl Sources {
         };
         let is_transferring = matches!(place, StockPlace::Transferring(_));
         let read = |Shard { pool, .. }| async move {
-            let share = stock_shards::of_orders(&pool, orders, is_transferring).await?;
+            let reader = standbys.inventory.reader(&pool);
+            let share = reader
+                .read(|it| stock_shards::of_orders(it, orders, is_transferring))
+                .await?;
             Ok((pool.tier().clone(), share))
         };
         let (mut lines, mut answered, mut failed) = (HashMap::<Uuid, Lines>::new(), Vec::new(), Vec::new());
@@ -85,11 +92,24 @@ impl Sources {
 
     /// Fails if a database that has one of the products does not answer.
     pub async fn stock(&self, products: &[Uuid]) -> Result<Vec<StockFacts>, StoreError> {
+        self.stock_at(&Standbys::default(), products).await
+    }
+
+    /// The same, but may read standbys. Returns `None` if the shop has none that may be read.
+    pub async fn stock_in_bulk(&self, products: &[Uuid]) -> Result<Option<Vec<StockFacts>>, StoreError> {
+        match self.standbys.is_empty() {
+            true => Ok(None),
+            false => self.stock_at(&self.standbys, products).await.map(Some),
+        }
+    }
+
+    async fn stock_at(&self, standbys: &Standbys, products: &[Uuid]) -> Result<Vec<StockFacts>, StoreError> {
         let place = self.locate_stock().await?;
         let in_catalog = match place {
             StockPlace::Shards(_) => Vec::new(),
             StockPlace::Catalog | StockPlace::Transferring(_) => {
-                stock::levels(snapshot(&self.catalog).await?, products).await?
+                let reader = standbys.catalog.reader(&self.catalog);
+                reader.read(|it| stock::levels(it, products)).await?
             }
         };
         let (shards, holds) = match place {
@@ -100,7 +120,8 @@ impl Sources {
         let groups = shards.group_by_id(products.iter().copied(), |product| *product)?;
         let mut reads = Vec::new();
         for (shard, products) in &groups {
-            reads.push(stock_shards::levels(&shard.pool, products, holds.as_deref()));
+            let (reader, holds) = (standbys.inventory.reader(&shard.pool), holds.as_deref());
+            reads.push(async move { reader.read(|it| stock_shards::levels(it, products, holds)).await });
         }
         let mut all = BTreeMap::from_iter(in_catalog.into_iter().map(|level| (level.product, level)));
         for mut level in try_join_all(reads).await?.into_iter().flatten() {
@@ -110,49 +131,42 @@ impl Sources {
         Ok(all.into_values().collect())
     }
 
-    /// `None` without a standby that is up to date and has the stock.
-    pub async fn stock_on_standby(&self, products: &[Uuid]) -> Option<Vec<StockFacts>> {
-        self.on_standby(|it| stock::levels(it, products)).await
-    }
-
-    /// The next products after one, in the order of their ids. May read a standby.
+    /// The next products after one, in the order of their ids. May read standbys.
     pub async fn products_after(&self, product: Uuid, limit: i64) -> Result<Vec<Uuid>, StoreError> {
         let select = || stock::products_after(product, limit);
-        match self.on_standby(|it| fetch_ids_in(it, select())).await {
-            Some(products) => Ok(products),
-            None => self.first_ids(select(), select, limit).await,
-        }
+        self.first_ids(&self.standbys, select, select, limit).await
     }
 
     /// The first orders between two IDs that have a reservation or a movement.
     pub(super) async fn orders_with_stock(
         &self,
+        standbys: &Standbys,
         after: Uuid,
         before: Uuid,
         limit: i64,
     ) -> Result<Vec<Uuid>, StoreError> {
         let in_shard = || stock_shards::between(after, before, limit);
-        self.first_ids(stock::between(after, before, limit), in_shard, limit)
-            .await
+        let in_catalog = || stock::between(after, before, limit);
+        self.first_ids(standbys, in_catalog, in_shard, limit).await
     }
 
     /// Each database returns its smallest IDs, so the smallest of them all leave none out. Every database has to answer.
     async fn first_ids(
         &self,
-        in_catalog: Query<'static, Postgres, PgArguments>,
-        in_shard: impl Fn() -> Query<'static, Postgres, PgArguments>,
+        standbys: &Standbys,
+        in_catalog: impl Fn() -> Query<'static, Postgres, PgArguments>,
+        in_shard: impl Fn() -> Query<'static, Postgres, PgArguments> + Copy,
         limit: i64,
     ) -> Result<Vec<Uuid>, StoreError> {
         let place = self.locate_stock().await?;
         let mut ids = match place {
             StockPlace::Shards(_) => Vec::new(),
-            StockPlace::Catalog | StockPlace::Transferring(_) => fetch_ids(&self.catalog, in_catalog).await?,
+            StockPlace::Catalog | StockPlace::Transferring(_) => {
+                standbys.catalog.reader(&self.catalog).ids(in_catalog).await?
+            }
         };
         if let Some(shards) = place.shards() {
-            let read = |Shard { pool, .. }| {
-                let select = in_shard();
-                async move { fetch_ids(&pool, select).await }
-            };
+            let read = |Shard { pool, .. }| async move { standbys.inventory.reader(&pool).ids(in_shard).await };
             for answer in shards.read_all(read).await {
                 ids.extend(answer?);
             }

@@ -1,10 +1,12 @@
 //! A window over order ids: the ids that any source has in a range, up to a limit. All sources have to answer, because an
 //! order that is left out would be missing when its day is closed.
 
-use super::snapshot::fetch_ids_in;
-use super::{Sources, orders, payments, stock};
+use super::{Sources, StandbySet, Standbys, orders, payments};
 use futures::future::try_join_all;
-use shop_kit_postgres::StoreError;
+use shop_kit_postgres::{Shard, StoreError};
+use sqlx::Postgres;
+use sqlx::postgres::PgArguments;
+use sqlx::query::Query;
 use uuid::Uuid;
 
 /// Order ids read from each source at a time.
@@ -22,25 +24,22 @@ pub struct Window {
 impl Sources {
     /// Orders after one id and before another.
     pub async fn window(&self, after: Uuid, before: Uuid) -> Result<Window, StoreError> {
-        let reserved = self.orders_with_stock(after, before, LIMIT as i64).await?;
-        self.complete_window(after, before, reserved).await
+        self.window_at(&Standbys::default(), after, before).await
     }
 
-    /// The same, but may read a standby.
+    /// The same, but may read standbys.
     pub async fn window_in_bulk(&self, after: Uuid, before: Uuid) -> Result<Window, StoreError> {
-        let select = stock::between(after, before, LIMIT as i64);
-        match self.on_standby(|it| fetch_ids_in(it, select)).await {
-            Some(reserved) => self.complete_window(after, before, reserved).await,
-            None => self.window(after, before).await,
-        }
+        self.window_at(&self.standbys, after, before).await
     }
 
     /// The stock and the database `payments` decide where the window ends. The shards of `orders` then return only the orders
     /// up to there, which are about as many in all as one source returns.
-    async fn complete_window(&self, after: Uuid, before: Uuid, reserved: Vec<Uuid>) -> Result<Window, StoreError> {
-        let (shards, limit) = (self.shards.all(), LIMIT as i64);
+    async fn window_at(&self, standbys: &Standbys, after: Uuid, before: Uuid) -> Result<Window, StoreError> {
+        let limit = LIMIT as i64;
+        let reserved = self.orders_with_stock(standbys, after, before, limit).await?;
+        let central = standbys.payments.reader(&self.payments);
         let paid = match self.payment_location.includes_central() {
-            true => payments::between(&self.payments, after, before, limit).await?,
+            true => central.ids(|| payments::between(after, before, limit)).await?,
             false => Vec::new(),
         };
         let last = [&paid, &reserved]
@@ -48,19 +47,27 @@ impl Sources {
             .filter_map(|ids| ids.get(LIMIT - 1))
             .min();
         let end = last.map_or(before, |id| Uuid::from_u128(id.as_u128() + 1));
-        let mut lists = try_join_all(shards.iter().map(|shard| orders::between(shard, after, end, limit))).await?;
-        let shards = self.shards_with_payments();
-        lists.extend(
-            try_join_all(
-                shards
-                    .iter()
-                    .map(|shard| payments::between(&shard.pool, after, end, limit)),
-            )
-            .await?,
+        let (orders, payments) = (
+            || orders::between(after, end, limit),
+            || payments::between(after, end, limit),
         );
+        let mut lists = ids_in(self.shards.all(), &standbys.orders, orders).await?;
+        lists.extend(ids_in(self.shards_with_payments(), &standbys.orders, payments).await?);
         lists.extend([paid, reserved]);
         Ok(unite(lists, LIMIT, before))
     }
+}
+
+async fn ids_in(
+    shards: Vec<Shard>,
+    standbys: &StandbySet,
+    select: impl Fn() -> Query<'static, Postgres, PgArguments> + Copy,
+) -> Result<Vec<Vec<Uuid>>, StoreError> {
+    let mut reads = Vec::new();
+    for shard in shards {
+        reads.push(async move { standbys.reader(&shard.pool).ids(select).await });
+    }
+    try_join_all(reads).await
 }
 
 /// A source that gave as many as it was asked for may have more, so nothing after its last id is complete.

@@ -5,7 +5,7 @@ use serde_json::json;
 use shop_contract::api::PricedLine;
 use shop_kit_postgres::{Pool, ShardedPool};
 use shop_kit_testbed::Postgres;
-use shop_kit_testshards::{OneDatabase, TwoShards};
+use shop_kit_testshards::{Migrations, OneDatabase, TwoShards};
 use shop_reconciliation::metrics::ReconciliationMetrics;
 use shop_reconciliation::read::Sources;
 use sqlx::AssertSqlSafe;
@@ -16,6 +16,11 @@ use uuid::{NoContext, Timestamp, Uuid};
 pub const LAMP: Uuid = Uuid::from_u128(7);
 pub const TOTAL: i64 = 1_000;
 const QUANTITY: i32 = 2;
+const OF_ORDERS: [Migrations; 2] = [(orders, "order_migrations"), (users, "user_migrations")];
+const OF_PAYMENTS: [Migrations; 2] = [
+    (payment, "payment_migrations"),
+    (shop_reconciliation::migrator, shop_reconciliation::MIGRATIONS_TABLE),
+];
 
 fn orders() -> Migrator {
     shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../order/migrations")
@@ -72,15 +77,29 @@ impl Shop {
     }
 
     /// Each pool has so many connections.
-    pub async fn start_with(mut catalog: OneDatabase, connections: u32) -> Self {
-        let mut two = TwoShards::start(&[(orders, "order_migrations"), (users, "user_migrations")])
-            .await
-            .unwrap();
-        let payments = OneDatabase::start(&[
-            (payment, "payment_migrations"),
-            (shop_reconciliation::migrator, shop_reconciliation::MIGRATIONS_TABLE),
-        ]);
-        let mut payments = payments.await.unwrap();
+    pub async fn start_with(catalog: OneDatabase, connections: u32) -> Self {
+        let two = TwoShards::start(&OF_ORDERS).await.unwrap();
+        Self::of(
+            two,
+            catalog,
+            OneDatabase::start(&OF_PAYMENTS).await.unwrap(),
+            connections,
+        )
+        .await
+    }
+
+    /// Each server has a shard, and the first has the other databases too. Each pool has one connection. Also returns the
+    /// database `payments`.
+    pub async fn start_on(servers: [&Postgres; 2]) -> (Self, OneDatabase) {
+        let two = TwoShards::start_on(servers, &OF_ORDERS).await.unwrap();
+        let payments = OneDatabase::start_on(servers[0], &OF_PAYMENTS).await.unwrap();
+        (
+            Self::of(two, catalog_on(servers[0]).await, payments.clone(), 1).await,
+            payments,
+        )
+    }
+
+    async fn of(mut two: TwoShards, mut catalog: OneDatabase, mut payments: OneDatabase, connections: u32) -> Self {
         for timeouts in [
             &mut two.settings.timeouts,
             &mut catalog.timeouts,
@@ -92,7 +111,7 @@ impl Shop {
         let sources = Sources {
             shards: two.open(),
             catalog: catalog.clone(),
-            catalog_standby: None,
+            standbys: Default::default(),
             payment_location: Default::default(),
             stock_location: Default::default(),
             payments: payments.clone(),

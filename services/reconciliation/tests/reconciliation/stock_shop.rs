@@ -12,7 +12,7 @@ use sqlx::migrate::Migrator;
 use std::time::Duration;
 use uuid::Uuid;
 
-fn inventory_shard() -> Migrator {
+pub fn inventory_shard() -> Migrator {
     shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../inventory/shards/migrations")
 }
 
@@ -21,15 +21,18 @@ pub struct StockShop {
     pub shards: ShardedPool,
     /// A product that is not in the shard of [`LAMP`].
     pub shade: Uuid,
-    two: TwoShards,
+    pub two: TwoShards,
 }
 
 impl StockShop {
     /// The catalogue has 100 units of each product, and the transfer has not begun.
     pub async fn start() -> Self {
-        let mut shop = Shop::start().await;
         let two = TwoShards::start(&[(inventory_shard, "inventory_migrations")]);
-        let two = two.await.unwrap();
+        Self::of(Shop::start().await, two.await.unwrap()).await
+    }
+
+    /// The same with these shards of `inventory`.
+    pub async fn of(mut shop: Shop, two: TwoShards) -> Self {
         let shards = two.open();
         let index = |product: Uuid| shards.of_key(product.as_bytes()).unwrap().index;
         let shade = (8..100).map(Uuid::from_u128).find(|it| index(*it) != index(LAMP));
@@ -47,11 +50,15 @@ impl StockShop {
     /// The same after the transfer.
     pub async fn transferred() -> Self {
         let this = Self::start().await;
-        this.begin_transfer().await;
-        this.copy("stock_slots", &[LAMP, this.shade]).await;
-        this.copy("stock_movements", &[LAMP, this.shade]).await;
-        this.finish_transfer().await;
+        this.transfer().await;
         this
+    }
+
+    pub async fn transfer(&self) {
+        self.begin_transfer().await;
+        self.copy("stock_slots", &[LAMP, self.shade]).await;
+        self.copy("stock_movements", &[LAMP, self.shade]).await;
+        self.finish_transfer().await;
     }
 
     pub async fn begin_transfer(&self) {

@@ -57,7 +57,7 @@ async fn fill(rows: u32) -> Result<Sources> {
     let sources = Sources {
         shards: shards.open(),
         catalog: catalog.pool("postgres/catalog"),
-        catalog_standby: None,
+        standbys: Default::default(),
         payment_location: Default::default(),
         stock_location: Default::default(),
         payments: payments.pool("postgres/payments"),

@@ -109,7 +109,7 @@ async fn audit_a_good_and_a_tampered_order(stock_shards: Option<ShardedPool>) {
     let sources = Sources {
         shards: two.open(),
         catalog: catalog.pool("postgres/catalog"),
-        catalog_standby: None,
+        standbys: Default::default(),
         payment_location: Default::default(),
         stock_location: StockLocation::new(stock_shards.clone()),
         payments: payments.pool("postgres/payments"),

@@ -1,10 +1,10 @@
 //! The environment in which a service finds its databases: those with shards by a shard map, the others by their
-//! pooler, their primary for migrations, and, for the catalogue, the standbys that may be read.
+//! pooler, their primary for migrations, and the standbys that may be read.
 
-use super::{ShardId, credentials, names, shards};
+use super::{Database, ShardId, credentials, names, shards};
 use crate::component::fragment::env::{plain, secret};
 use crate::component::fragment::passwords::login;
-use crate::names::host;
+use crate::names::{ALL_IN_ONE, address, host};
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
 use k8s_openapi::api::core::v1::EnvVar;
@@ -92,4 +92,28 @@ fn readers(shop: &ValidatedShop) -> Vec<EnvVar> {
         plain(env::CATALOG_REPLICA_HOST, host(&shop.namespace, &pooler)),
         plain(env::CATALOG_REPLICA_PORT, port::PGBOUNCER.to_string()),
     ]
+}
+
+/// Reconciliation connects to these standbys without a pooler, because only one of its workers reads at a time. A shop in a
+/// single process has too little history to gain from them, and would restart whenever a database gets its second standby.
+pub fn standbys_environment(shop: &ValidatedShop) -> Vec<EnvVar> {
+    if shop.services.iter().any(|service| service.name == ALL_IN_ONE) {
+        return Vec::new();
+    }
+    let variable = |database: &Database| {
+        let of_any_shard = || names::replicas_of_any_shard(&shop.name, &database.name);
+        let (name, service) = match database.name.as_str() {
+            ORDERS => (env::ORDERS_STANDBYS, of_any_shard()),
+            INVENTORY => (env::INVENTORY_STANDBYS, of_any_shard()),
+            PAYMENTS => (
+                env::PAYMENTS_STANDBYS,
+                names::replicas(&shop.name, &ShardId::only(database)),
+            ),
+            _ => return None,
+        };
+        Some(plain(name, address(&shop.namespace, &service, port::POSTGRES)))
+    };
+    let databases = shop.datastores.databases.iter();
+    let readable = databases.filter(|it| it.has_readable_standbys() && !it.floor.is_being_added());
+    readable.filter_map(variable).collect()
 }

@@ -41,6 +41,7 @@ use crate::names::pod as pod_name;
 use crate::object::{ComponentId, Waiting};
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
+pub use client::standbys_environment;
 pub use config::{
     DATA, FOLDER, MEMBER_ZONES, MONITOR, PATRONI_PORT, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY, ROLE_LABEL,
     START_SCRIPT, SUPERUSER,

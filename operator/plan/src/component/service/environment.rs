@@ -3,7 +3,7 @@
 
 use super::{Program, wake};
 use crate::component::fragment::env::{optional_secret, plain, secret};
-use crate::component::{external, kafka, observability, opensearch, provider, storage};
+use crate::component::{external, kafka, observability, opensearch, postgres, provider, storage};
 use crate::names::{self, key};
 use crate::shop::{self, ValidatedShop};
 use crate::task::SecretRef;
@@ -102,6 +102,7 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
         Uses::StaffLogin => shop.spec.staff_login.iter().flat_map(oidc).collect(),
         Uses::Webhooks => webhooks(&shop.spec.webhooks),
         Uses::Repairs => Vec::from_iter(number(env::REPAIRS_PER_HOUR, shop.spec.repairs_per_hour)),
+        Uses::Standbys => postgres::standbys_environment(shop),
         // Whatever is neither here nor an engine's fails a test.
         _ => Vec::new(),
     }

@@ -11,7 +11,7 @@ use crate::object::{Body, ComponentId};
 use crate::observed::Seen;
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
-use shop_contract::service::ALL;
+use shop_contract::service::{ALL, Uses};
 use std::collections::{BTreeMap, BTreeSet};
 
 fn service(name: &str) -> Service {
@@ -55,7 +55,7 @@ fn everything_a_service_uses_is_in_its_environment() {
         "{email: {host: smtp.example.com, from: orders@example.com}, payment: {provider: stripe, secretRef: {name: a}}, \
          staffLogin: {issuer: 'https://a', clientId: a, secretRef: {name: a}, redirectUrl: 'https://a', roles: []}, \
          webhooks: [{name: a, url: 'http://a', secretRef: {name: a}}], repairsPerHour: 0, kafka: {}, opensearch: {}, \
-         staff: {}, erasure: {evidenceDays: 0}, \
+         staff: {}, erasure: {evidenceDays: 0}, postgres: {orders: {replicas: 2}}, \
          storage: {buckets: [abc], pictureBucket: abc}}",
     );
     for (service, uses) in ALL
@@ -115,6 +115,41 @@ fn standbys_of_the_catalogue_are_read_where_there_are_any() {
         "demo-catalog-0-readers-pooler.default.svc"
     );
     assert_eq!(product["SHOP_CATALOG_REPLICA_PORT"], "6432");
+}
+
+#[test]
+fn reconciliation_finds_the_standbys_of_each_database_that_has_several() {
+    let standbys = |spec: &str| {
+        let variables = environment::of(Uses::Standbys, &shop_of(spec)).into_iter();
+        Vec::from_iter(variables.map(|it| format!("{}={}", it.name, it.value.unwrap())))
+    };
+    assert_eq!(standbys("postgres: {catalog: {replicas: 2}}"), [""; 0]);
+    assert_eq!(
+        standbys("audience: {dailyActiveUsers: 10k}\npostgres: {orders: {replicas: 2}}"),
+        [""; 0]
+    );
+    let spec = "postgres: {orders: {replicas: 2, shards: 3}, payments: {replicas: 2}, inventory: {replicas: 3}}";
+    let mut found = standbys(spec);
+    found.sort();
+    assert_eq!(
+        found,
+        [
+            "SHOP_INVENTORY_STANDBYS=demo-inventory-{shard}-replicas.default.svc:5432",
+            "SHOP_ORDERS_STANDBYS=demo-orders-{shard}-replicas.default.svc:5432",
+            "SHOP_PAYMENTS_STANDBYS=demo-payments-0-replicas.default.svc:5432",
+        ]
+    );
+    let shop = shop_of(spec);
+    assert!(environment(&shop, "reconciliation").contains_key("SHOP_ORDERS_STANDBYS"));
+    let plan = crate::plan(&shop, &crate::fixtures::empty_world()).unwrap();
+    for name in ["demo-orders-2-replicas", "demo-inventory-0-replicas"] {
+        assert!(
+            plan.objects
+                .iter()
+                .any(|it| it.kind() == "Service" && it.name() == name),
+            "{name}"
+        );
+    }
 }
 
 #[test]

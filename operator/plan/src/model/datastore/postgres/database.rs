@@ -129,10 +129,15 @@ impl Database {
         super::component(&self.name)
     }
 
-    /// Whether standbys answer reads that may lag: the catalogue's do, if there are several. A single one takes over
-    /// when the primary is lost, and nobody would be left to answer.
+    /// Standbys are read only if there are several. A single one takes over when the primary is lost, and nobody would be
+    /// left to answer.
+    pub fn has_readable_standbys(&self) -> bool {
+        self.replicas > 1
+    }
+
+    /// Whether standbys answer the services' reads that may lag, through a pooler. Only those of the catalogue do.
     pub fn reads_standbys(&self) -> bool {
-        self.name == CATALOG && self.replicas > 1
+        self.name == CATALOG && self.has_readable_standbys()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::ShardId;
 use crate::names::INSTANCE;
+use shop_contract::env::SHARD_PLACEHOLDER;
 
 /// Label of a Patroni's pods and Endpoints: the scope that holds them together.
 pub const SCOPE_LABEL: &str = "shop-operator.io/scope";
@@ -23,6 +24,10 @@ pub fn pods(shop: &str, shard: &ShardId) -> String {
 }
 pub fn replicas(shop: &str, shard: &ShardId) -> String {
     format!("{}-replicas", scope(shop, shard))
+}
+/// Like [`replicas`], with a placeholder for the index of the shard.
+pub fn replicas_of_any_shard(shop: &str, database: &str) -> String {
+    format!("{shop}-{database}-{SHARD_PLACEHOLDER}-replicas")
 }
 /// What Patroni keeps its state in, beside the scope itself: Endpoints, each held by a Service of the same name.
 pub fn state(shop: &str, shard: &ShardId) -> [String; 3] {
