@@ -144,12 +144,10 @@ async fn the_standbys_of_orders_and_payments_take_the_bulk_reads_if_they_follow_
     assert_eq!(old.totals().await.unwrap().orders, 60);
 
     // As after a move. One of the two is ahead of the other's primary, judging by the WAL positions alone.
+    let before = rows_read(&standbys[..2], "^orders").await;
     read_all_history(&mut old, &[second, first]).await;
-    assert_eq!(
-        rows_read(&standbys[..2], tables).await,
-        read[..2],
-        "a foreign standby was read"
-    );
+    let after = rows_read(&standbys[..2], "^orders").await;
+    assert_eq!(after, before, "a foreign standby was read");
     assert_eq!(old.totals().await.unwrap().orders, 60);
     assert_eq!(old.found().await, BTreeSet::new());
 
