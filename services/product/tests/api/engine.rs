@@ -1,6 +1,6 @@
 //! What needs no running search engine: synonyms are kept, and PostgreSQL answers in its place.
 
-use crate::catalogue::{Answer, Catalogue};
+use crate::catalogue::{Answer, Catalogue, TIMEOUT};
 use futures::future::join_all;
 use serde_json::{Value, json};
 use shop_contract::api::Role;
@@ -115,6 +115,30 @@ async fn slow_suggestions_and_searches_that_postgres_overtakes_keep_no_search_fr
         assert!(is_asked, "after {slow}");
         assert!(requests.iter().all(|request| request["stats"] == json!(["customers"])));
     }
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn searches_stay_with_an_engine_that_answers_late() {
+    let answer = async || {
+        tokio::time::sleep(Duration::from_secs(2)).await;
+        axum::Json(json!({"hits": {"hits": [{"sort": [1.0, Uuid::nil()]}]}}))
+    };
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let shop = Catalogue::with_engine(&format!("http://{}", listener.local_addr().unwrap())).await;
+    tokio::spawn(async move { axum::serve(listener, axum::Router::new().fallback(answer)).await });
+    note_index(&shop).await;
+    // PostgreSQL overtakes the engine until its first answer has arrived.
+    let search = async {
+        loop {
+            let answer = get(&shop, "?q=kettle").await;
+            if !answer.headers.contains_key(DEGRADED) {
+                return answer;
+            }
+        }
+    };
+    let answer = tokio::time::timeout(TIMEOUT, search).await;
+    assert_eq!(answer.expect("PostgreSQL has answered every search").status, 200);
 }
 
 #[tokio::test]

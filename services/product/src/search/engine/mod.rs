@@ -17,7 +17,7 @@ use super::{Filter, PostgresSearch, SearchPage, SearchQuery, suggestions, words}
 use crate::store::product;
 use breaker::Breaker;
 use client::entries;
-use hedge::{Winner, hedge};
+use hedge::{LateAnswers, Winner, hedge};
 use prometheus::{Histogram, HistogramOpts, IntCounterVec, Registry};
 use query::Context;
 use reqwest::StatusCode;
@@ -30,7 +30,7 @@ use sqlx::types::Json;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// After this time, PostgreSQL is asked.
+/// After this time, an answer is late, and PostgreSQL is asked unless the engine is busy.
 const TIMEOUT: Duration = Duration::from_secs(1);
 /// For all that one search asks of the engine. The engine may answer for as long as PostgreSQL may search.
 const SEARCH_TIMEOUT: Duration = TIMEOUT.saturating_add(super::postgres::TIMEOUT);
@@ -52,6 +52,7 @@ pub struct Engine {
     search_breaker: Breaker,
     /// Suggestions have less time than searches, so their timeouts must not keep searches from the engine.
     suggestion_breaker: Breaker,
+    late_answers: LateAnswers,
     searches: IntCounterVec,
     duration: Histogram,
 }
@@ -67,6 +68,7 @@ impl Engine {
             postgres,
             search_breaker: Breaker::default(),
             suggestion_breaker: Breaker::default(),
+            late_answers: LateAnswers::default(),
             searches: counters(registry, "shop_searches_total", help, "answer", ["engine", "postgres"])?,
             duration,
         })
@@ -97,10 +99,14 @@ impl Engine {
         };
         let (engine, readings, asked) = (self.clone(), context.readings(&terms), query.clone());
         let mut in_engine = Box::pin(async move {
+            let begun = Instant::now();
             let answer = engine.first_that_finds(readings, &asked, with_facets).await?;
+            if begun.elapsed() > TIMEOUT {
+                engine.late_answers.note(Instant::now());
+            }
             Some((page::hits(&answer, asked.sort)?, page::facets(&answer)))
         });
-        let (mut hits, facets) = match hedge(&mut in_engine, TIMEOUT, in_postgres).await {
+        let (mut hits, facets) = match hedge(&mut in_engine, TIMEOUT, &self.late_answers, in_postgres).await {
             Winner::Engine(found) => found,
             Winner::Fallback(result) => return Ok(Answer::Postgres(result)),
             Winner::Overtaken(found) => {
