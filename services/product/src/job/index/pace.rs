@@ -2,9 +2,10 @@
 
 use crate::search::engine::{CUSTOMERS, Client};
 use reqwest::StatusCode;
+use serde_json::json;
 use std::time::Duration;
 
-/// Searches are slow if a shard takes longer than this for one on average.
+/// Searches are slow if a shard takes longer than this for one on average, or if they wait longer than this for a thread.
 const SLOW_MILLISECONDS: u64 = 100;
 /// While searches are slow, a task pauses this many times as long as it has worked.
 const SLOWEST: u32 = 9;
@@ -36,10 +37,11 @@ impl Pace {
                 // The group is absent until a customer has searched.
                 let group = &answer["_all"]["total"]["search"]["groups"][CUSTOMERS];
                 let counter = |name: &str| group[name].as_u64().unwrap_or_default();
-                self.note(Searches {
+                let now = Searches {
                     count: counter("query_total"),
                     milliseconds: counter("query_time_in_millis"),
-                });
+                };
+                self.note(now, now.count > self.seen.count && has_queue(client).await);
             }
             Err(error) if error.status == Some(StatusCode::NOT_FOUND) => self.factor = 0,
             Err(_) => self.factor = SLOWEST,
@@ -47,17 +49,24 @@ impl Pace {
         tokio::time::sleep((worked * self.factor).min(LONGEST_PAUSE)).await;
     }
 
-    fn note(&mut self, now: Searches) {
+    fn note(&mut self, now: Searches, has_queue: bool) {
         // The counters start again when a node restarts.
         let count = now.count.saturating_sub(self.seen.count);
         let milliseconds = now.milliseconds.saturating_sub(self.seen.milliseconds);
         self.seen = now;
         self.factor = match count {
             0 => self.factor / 2,
-            _ if milliseconds > count * SLOW_MILLISECONDS => SLOWEST,
+            _ if has_queue || milliseconds > count * SLOW_MILLISECONDS => SLOWEST,
             _ => (self.factor / 2).max(1),
         };
     }
+}
+
+/// The counters leave out the time for which a search waits for a thread, so this times a search that has nothing to do.
+async fn has_queue(client: &Client) -> bool {
+    let request = json!({"size": 0, "track_total_hits": false});
+    let limit = Duration::from_millis(SLOW_MILLISECONDS);
+    client.search(client.alias(), &request, limit).await.is_err()
 }
 
 #[cfg(test)]
@@ -78,9 +87,24 @@ mod tests {
             (2, 9),
         ];
         let factors = counters.map(|(count, milliseconds)| {
-            pace.note(Searches { count, milliseconds });
+            pace.note(Searches { count, milliseconds }, false);
             pace.factor
         });
         assert_eq!(factors, [0, 1, 9, 4, 2, 1, 1, 0]);
+    }
+
+    #[tokio::test]
+    async fn a_build_slows_down_while_fast_searches_wait_in_a_queue() {
+        let counters = json!({"query_total": 10, "query_time_in_millis": 50});
+        let statistics = json!({"_all": {"total": {"search": {"groups": {CUSTOMERS: counters}}}}});
+        let engine = axum::Router::new()
+            .route("/products/_stats/search", axum::routing::get(axum::Json(statistics)))
+            .fallback(std::future::pending::<()>);
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let client = Client::new(&format!("http://{}", listener.local_addr().unwrap()), None).unwrap();
+        tokio::spawn(axum::serve(listener, engine).into_future());
+        let mut pace = Pace::default();
+        pace.pause(&client, Duration::ZERO).await;
+        assert_eq!((pace.seen.count, pace.factor), (10, SLOWEST));
     }
 }
