@@ -3,7 +3,7 @@
 use crate::check::Limits;
 use shop_contract::env::{INVENTORY_STANDBYS, ORDERS_STANDBYS, PAYMENTS_STANDBYS, REPAIRS_PER_HOUR, SHARD_PLACEHOLDER};
 use shop_contract::shard_map::Address;
-use shop_kit_config::Env;
+use shop_kit_config::{Env, HostPort};
 use shop_kit_postgres::{DatabaseSettings, OrdersSettings, StockSettings};
 use shop_kit_token::Verifier;
 use std::str::FromStr;
@@ -29,7 +29,7 @@ pub struct WorkConfig {
 
 /// Where the standbys of a database answer. The host may contain [`SHARD_PLACEHOLDER`].
 #[derive(Clone, Debug)]
-pub struct StandbyAddress(Address);
+pub struct StandbyAddress(HostPort);
 
 impl ApiConfig {
     pub fn read(env: &Env) -> Option<Self> {
@@ -74,17 +74,10 @@ impl StandbyAddress {
 }
 
 impl FromStr for StandbyAddress {
-    type Err = &'static str;
+    type Err = String;
 
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let parts = text.rsplit_once(':').filter(|(host, _)| !host.is_empty());
-        let address = parts.and_then(|(host, port)| {
-            Some(Address {
-                host: host.to_owned(),
-                port: port.parse().ok()?,
-            })
-        });
-        address.map(Self).ok_or("must be host:port")
+    fn from_str(text: &str) -> Result<Self, String> {
+        text.parse().map(Self)
     }
 }
 
@@ -97,8 +90,5 @@ mod tests {
         let standbys: StandbyAddress = "demo-orders-{shard}-replicas.shop.svc:5432".parse().unwrap();
         let Address { host, port } = standbys.of_shard(12);
         assert_eq!((&*host, port), ("demo-orders-12-replicas.shop.svc", 5432));
-        for malformed in ["demo", ":5432", "demo:", "demo:65536"] {
-            assert!(malformed.parse::<StandbyAddress>().is_err(), "{malformed}");
-        }
     }
 }

@@ -121,7 +121,7 @@ async fn slow_suggestions_and_searches_that_postgres_overtakes_keep_no_search_fr
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn searches_stay_with_an_engine_that_answers_late() {
     let answer = async || {
-        tokio::time::sleep(Duration::from_secs(2)).await;
+        tokio::time::sleep(Duration::from_millis(1_600)).await;
         axum::Json(json!({"hits": {"hits": [{"sort": [1.0, Uuid::nil()]}]}}))
     };
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();

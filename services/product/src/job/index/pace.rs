@@ -9,6 +9,7 @@ use std::time::Duration;
 const SLOW_MILLISECONDS: u64 = 100;
 /// While searches are slow, a task pauses this many times as long as it has worked.
 const SLOWEST: u32 = 9;
+const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Keeps a pause well within the lease of a range.
 const LONGEST_PAUSE: Duration = Duration::from_secs(15);
 
@@ -62,11 +63,12 @@ impl Pace {
     }
 }
 
-/// The counters leave out the time for which a search waits for a thread, so this times a search that has nothing to do.
+/// The counters leave out the time for which a search waits for a thread, so this sends a search that has nothing to do. The
+/// engine's own figure for it includes that wait, but not the network.
 async fn has_queue(client: &Client) -> bool {
     let request = json!({"size": 0, "track_total_hits": false});
-    let limit = Duration::from_millis(SLOW_MILLISECONDS);
-    client.search(client.alias(), &request, limit).await.is_err()
+    let answer = client.search(client.alias(), &request, PROBE_TIMEOUT).await;
+    !answer.is_ok_and(|answer| answer["took"].as_u64() <= Some(SLOW_MILLISECONDS))
 }
 
 #[cfg(test)]
@@ -99,7 +101,7 @@ mod tests {
         let statistics = json!({"_all": {"total": {"search": {"groups": {CUSTOMERS: counters}}}}});
         let engine = axum::Router::new()
             .route("/products/_stats/search", axum::routing::get(axum::Json(statistics)))
-            .fallback(std::future::pending::<()>);
+            .fallback(async || axum::Json(json!({"took": 300})));
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let client = Client::new(&format!("http://{}", listener.local_addr().unwrap()), None).unwrap();
         tokio::spawn(axum::serve(listener, engine).into_future());

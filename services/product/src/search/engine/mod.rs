@@ -6,6 +6,7 @@ pub(crate) mod client;
 mod hedge;
 pub(crate) mod layout;
 mod page;
+mod patience;
 mod query;
 mod warm;
 
@@ -17,7 +18,8 @@ use super::{Filter, PostgresSearch, SearchPage, SearchQuery, suggestions, words}
 use crate::store::product;
 use breaker::Breaker;
 use client::entries;
-use hedge::{LateAnswers, Winner, hedge};
+use hedge::{Winner, hedge};
+use patience::Patience;
 use prometheus::{Histogram, HistogramOpts, IntCounterVec, Registry};
 use query::Context;
 use reqwest::StatusCode;
@@ -30,8 +32,8 @@ use sqlx::types::Json;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// After this time, an answer is late, and PostgreSQL is asked unless the engine is busy.
-const TIMEOUT: Duration = Duration::from_secs(1);
+/// After this time, PostgreSQL is asked.
+const TIMEOUT: Duration = patience::USUAL;
 /// For all that one search asks of the engine. The engine may answer for as long as PostgreSQL may search.
 const SEARCH_TIMEOUT: Duration = TIMEOUT.saturating_add(super::postgres::TIMEOUT);
 /// Suggestions are taken from so many products.
@@ -52,7 +54,7 @@ pub struct Engine {
     search_breaker: Breaker,
     /// Suggestions have less time than searches, so their timeouts must not keep searches from the engine.
     suggestion_breaker: Breaker,
-    late_answers: LateAnswers,
+    patience: Patience,
     searches: IntCounterVec,
     duration: Histogram,
 }
@@ -68,7 +70,7 @@ impl Engine {
             postgres,
             search_breaker: Breaker::default(),
             suggestion_breaker: Breaker::default(),
-            late_answers: LateAnswers::default(),
+            patience: Patience::default(),
             searches: counters(registry, "shop_searches_total", help, "answer", ["engine", "postgres"])?,
             duration,
         })
@@ -101,12 +103,11 @@ impl Engine {
         let mut in_engine = Box::pin(async move {
             let begun = Instant::now();
             let answer = engine.first_that_finds(readings, &asked, with_facets).await?;
-            if begun.elapsed() > TIMEOUT {
-                engine.late_answers.note(Instant::now());
-            }
+            engine.patience.note_answer(begun, Instant::now());
             Some((page::hits(&answer, asked.sort)?, page::facets(&answer)))
         });
-        let (mut hits, facets) = match hedge(&mut in_engine, TIMEOUT, &self.late_answers, in_postgres).await {
+        let patience = self.patience.at(Instant::now());
+        let (mut hits, facets) = match hedge(&mut in_engine, patience, in_postgres).await {
             Winner::Engine(found) => found,
             Winner::Fallback(result) => return Ok(Answer::Postgres(result)),
             Winner::Overtaken(found) => {
