@@ -93,10 +93,7 @@ impl WorkConfig {
 
 /// `None` is a problem, `Some(None)` is all months.
 fn keep_months(env: &Env) -> Option<Option<u32>> {
-    match env.optional(KEEP_MONTHS) {
-        Some(_) => env.parsed(KEEP_MONTHS).map(|months: NonZeroU32| Some(months.get())),
-        None => Some(None),
-    }
+    Some(env.parsed_if_set(KEEP_MONTHS)?.map(NonZeroU32::get))
 }
 
 #[cfg(test)]

@@ -8,6 +8,9 @@ use shop_kit_events::Broker;
 use shop_kit_postgres::DatabaseSettings;
 use shop_kit_tls::Tls;
 use shop_kit_token::Verifier;
+use std::num::NonZeroU16;
+
+const HISTORY_KEEP_MONTHS: &str = "PRODUCT_HISTORY_KEEP_MONTHS";
 
 #[derive(Clone)]
 pub struct ApiConfig {
@@ -26,6 +29,8 @@ pub struct WorkConfig {
     pub pictures: Option<Bucket>,
     pub search: Option<Client>,
     pub broker: Broker,
+    /// None: the history of edits is kept forever.
+    pub history_months: Option<NonZeroU16>,
 }
 
 #[derive(Clone, Debug)]
@@ -56,13 +61,14 @@ impl ApiConfig {
 impl WorkConfig {
     pub fn read(env: &Env) -> Option<Self> {
         let (catalog, redis) = (DatabaseSettings::catalog(env), RedisSettings::read(env));
-        let broker = Broker::read(env);
+        let (broker, history_months) = (Broker::read(env), env.parsed_if_set(HISTORY_KEEP_MONTHS));
         Some(Self {
             pictures: Bucket::read(env)?,
             search: Client::read(env)?,
             catalog: catalog?,
             redis: redis?,
             broker: broker?,
+            history_months: history_months?,
         })
     }
 }

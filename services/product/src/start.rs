@@ -65,7 +65,8 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
         let pictures = job::picture::work(pool.clone(), config.pictures, stop.clone());
         let stream = config.broker.stream.clone();
         let rest = job::work::work(pool.clone(), cache, config.broker, metrics.clone(), stop.clone());
-        let rest = join(pictures, rest);
+        let history = job::expire_history::work(pool.clone(), config.history_months, stop.clone());
+        let rest = join(join(pictures, history), rest);
         let Some(client) = config.search else {
             rest.await;
             return Ok(());

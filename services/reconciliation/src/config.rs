@@ -46,8 +46,7 @@ impl WorkConfig {
         let (orders, catalog) = (OrdersSettings::read(env), DatabaseSettings::catalog(env));
         let (payments, stock) = (DatabaseSettings::payments(env), StockSettings::read(env));
         let [orders_standbys, payments_standbys, inventory_standbys] =
-            [ORDERS_STANDBYS, PAYMENTS_STANDBYS, INVENTORY_STANDBYS]
-                .map(|name| env.optional(name).map_or(Some(None), |_| env.parsed(name).map(Some)));
+            [ORDERS_STANDBYS, PAYMENTS_STANDBYS, INVENTORY_STANDBYS].map(|name| env.parsed_if_set(name));
         Some(Self {
             limits: Limits {
                 repairs_per_hour: env.parsed_or(REPAIRS_PER_HOUR, Limits::default().repairs_per_hour)?,

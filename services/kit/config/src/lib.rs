@@ -94,6 +94,18 @@ impl Env {
         self.parse(name, &value)
     }
 
+    /// A variable that may be left out, which gives `Some(None)`.
+    pub fn parsed_if_set<T>(&self, name: &str) -> Option<Option<T>>
+    where
+        T: FromStr,
+        T::Err: fmt::Display,
+    {
+        match self.optional(name) {
+            None => Some(None),
+            Some(value) => self.parse(name, &value).map(Some),
+        }
+    }
+
     /// A comma-separated list that must not be empty, such as the nodes of RabbitMQ.
     pub fn host_ports(&self, name: &str) -> Option<Vec<HostPort>> {
         let value = self.text(name)?;

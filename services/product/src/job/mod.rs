@@ -1,5 +1,6 @@
 //! What runs beside the API.
 
+pub mod expire_history;
 pub mod import;
 pub mod index;
 pub mod picture;

@@ -7,6 +7,7 @@ use sqlx::Row;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use std::collections::HashMap;
+use std::num::NonZeroU16;
 use uuid::Uuid;
 
 /// Directive 98/6/EC, Article 6a.
@@ -41,6 +42,19 @@ pub async fn list(pool: &Pool, product: Uuid, before: i64, limit: i64) -> Result
         Ok((row.try_get("id")?, revision))
     };
     pool.fetch_all(sqlx::query(select).bind(product).bind(before).bind(limit), read)
+        .await
+}
+
+/// Deletes the expired ones among the thousand revisions that follow the position `after`, and returns the position of the
+/// last one that it deleted. Positions grow with time, so this needs no index on the time.
+pub async fn delete_expired(pool: &Pool, after: i64, months: NonZeroU16) -> Result<Option<i64>, StoreError> {
+    let delete = sqlx::query(
+        "with deleted as (delete from product_revisions \
+             where id = any(array(select id from product_revisions where id > $1 order by id limit 1000)) \
+             and at < now() - make_interval(months => $2) returning id) \
+         select max(id) from deleted",
+    );
+    pool.fetch_one(delete.bind(after).bind(i32::from(months.get())), |row| row.try_get(0))
         .await
 }
 

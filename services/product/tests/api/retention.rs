@@ -3,7 +3,9 @@
 use crate::catalogue::Catalogue;
 use serde_json::{Value, json};
 use shop_contract::api::Role;
+use shop_product::job::expire_history::expire;
 use shop_product::job::sweep::sweep;
+use std::num::NonZeroU16;
 
 const REMOVED: &str = "/internal/v1/removed-vouchers";
 
@@ -94,4 +96,38 @@ async fn past_prices_and_records_that_were_set_aside_are_kept_for_30_days() {
         count(&shop, "select sum(at_offset)::bigint from product_set_aside").await,
         29
     );
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn edits_expire_only_after_the_chosen_number_of_months() {
+    let shop = Catalogue::uncached().await;
+    let product = format!("/api/v1/products/{}", shop.create(json!({"price_minor": 100})).await);
+    let edit = async |price: i64| {
+        let body = json!({"price_minor": price, "currency": "EUR"});
+        assert_eq!(shop.send("PUT", &format!("{product}/price"), body).await.status, 200);
+    };
+    let age = "update product_revisions set at = at - interval '11 months'";
+    shop.pool.execute(age).await.unwrap();
+    // They fill several batches.
+    let copies = "insert into product_revisions (product_id, version, actor, at, changes) \
+        select gen_random_uuid(), 1, gen_random_uuid(), now() - interval '2 months', '[]' from generate_series(1, 2500)";
+    shop.pool.execute(copies).await.unwrap();
+    edit(200).await;
+    shop.pool.execute(age).await.unwrap();
+    edit(300).await;
+
+    let revisions = "select count(*) from product_revisions";
+    let all = count(&shop, revisions).await;
+    sweep(&shop.pool).await.unwrap();
+    expire(&shop.pool, NonZeroU16::MAX).await.unwrap();
+    assert_eq!(count(&shop, revisions).await, all);
+
+    expire(&shop.pool, NonZeroU16::new(12).unwrap()).await.unwrap();
+    assert_eq!(count(&shop, revisions).await, 2);
+    let path = format!("{product}/history");
+    let history = shop.ask("GET", &path, Some(Role::Merchant), None, &[]).await;
+    let items = history.body["items"].as_array().unwrap();
+    assert_eq!(Vec::from_iter(items.iter().map(|it| &it["version"])), [3, 2]);
+    assert_eq!(shop.get(&product).await.1["price_minor"], 300);
 }
