@@ -2,6 +2,7 @@
 //! alone. Then the mix of `./shop load`, which neither these figures nor the model's were made from, tests both.
 
 use super::meter::SHOP;
+use super::prediction::Shape;
 use super::report::median;
 use super::{Setup, saga};
 use crate::arguments::{CANCELLED_PERCENT, JOURNEYS_PER_SECOND, PAYMENTS};
@@ -15,6 +16,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 use shop_contract::api::PRODUCTS;
 use shop_kit_postgres::Pool;
+use shop_plan::capacity::{Load, Measured};
 use shop_workload::open_loop;
 use sqlx::Row;
 use std::collections::BTreeMap;
@@ -53,6 +55,8 @@ pub async fn run(setup: &Setup<'_>) -> Result<()> {
         pods.contains_key("order-work"),
         "it takes the demo shop in the size small"
     );
+    let model = std::fs::read(setup.bench.model.as_ref().context("no --model")?)?;
+    let model = serde_json::from_slice(&model).context("--model does not have the format of measured.json")?;
     let plan = |rate| arrivals(rand::random(), rate, setup.bench.lasting, setup.customers.len());
     let mut rounds = Vec::new();
     for round in 1..=setup.bench.rounds {
@@ -71,32 +75,46 @@ pub async fn run(setup: &Setup<'_>) -> Result<()> {
     }
     let measured = figures(setup, &pods, &rounds).await?;
     println!("{measured:#}");
-    let model = std::fs::read(setup.bench.model.as_ref().context("no --model")?)?;
-    let model = serde_json::from_slice(&model)?;
+    let sources = &setup.opened.sources;
+    sources.locate_payments().await?;
+    let shape = Shape {
+        pods: pods.iter().map(|(part, pods)| (*part, pods.len())).collect(),
+        has_payments_in_shards: !sources.shards_with_payments().is_empty(),
+        has_stock_in_shards: sources.locate_stock().await?.shards().is_some(),
+    };
+    let measured = match shape.is_that_of_the_model() {
+        true => Some(serde_json::from_value(measured)?),
+        false => {
+            eprintln!(
+                "this shop has other databases or standbys than the demo, so its figures cannot replace the model's"
+            );
+            None
+        }
+    };
     for [.., mix] in &rounds {
-        let cpu = mix.used.iter().filter(|((what, _), _)| *what == "cpu");
-        let used = cpu.map(|(_, millis)| millis).sum::<f64>();
-        let error = |figures: &Value| 100.0 * (predicted(figures, &pods, mix) / used - 1.0);
-        eprintln!(
-            "{:.1} requests and {:.1} checkouts a second took {:.0} millicores; the model is off by {:+.0} %, these figures by {:+.0} % (goal: 20)",
-            mix.requests / mix.seconds,
-            mix.checkouts / mix.seconds,
-            used / mix.seconds,
-            error(&model),
-            error(&measured),
-        );
+        compare(&shape, mix, &model, measured.as_ref());
     }
     Ok(())
 }
 
-/// Milliseconds of CPU.
-fn predicted(figures: &Value, pods: &BTreeMap<&str, Vec<String>>, mix: &Phase) -> f64 {
-    let of_part = |(part, pods): (&&str, &Vec<String>)| {
-        let figure = |name| figures["cpu"][part][name].as_f64().unwrap_or_default();
-        let at_rest = figure("rest") * pods.len() as f64 * mix.seconds;
-        at_rest + figure("request") * mix.requests + figure("checkout") * mix.checkouts
+/// Prints how far the model, and the figures of this run if there are any, are from what the mixed load has used.
+fn compare(shape: &Shape<'_>, mix: &Phase, model: &Measured, measured: Option<&Measured>) {
+    let load = Load {
+        requests: mix.requests / mix.seconds,
+        checkouts: mix.checkouts / mix.seconds,
+        logins: 0.0,
     };
-    pods.iter().map(of_part).sum()
+    let cpu = mix.used.iter().filter(|((what, _), _)| *what == "cpu");
+    let used = cpu.map(|(_, millis)| millis).sum::<f64>() / mix.seconds;
+    let error = |figures| 100.0 * (shape.millicores(figures, load).values().sum::<f64>() / used - 1.0);
+    let of_this_run = measured.map(|it| format!(", these figures by {:+.0} %", error(it)));
+    eprintln!(
+        "{:.1} requests and {:.1} checkouts a second took {used:.0} millicores; the model is off by {:+.0} %{} (goal: 20)",
+        load.requests,
+        load.checkouts,
+        error(model),
+        of_this_run.unwrap_or_default(),
+    );
 }
 
 /// In the layout of the model's file.

@@ -14,6 +14,7 @@ mod noise;
 pub mod overhead;
 mod overload;
 mod pairs;
+mod prediction;
 mod processes;
 mod raw;
 mod reads;

@@ -1,7 +1,7 @@
 //! Audience → what customers ask of the shop in a second, and what they leave behind in a year.
 
-use super::measured::{self, MEASURED, Work};
-use super::part::{self, STOCK_POOLERS, STOCK_SERVERS};
+use super::measured::{self, MEASURED, Measured, Work};
+use super::part::{self, STOCK_POOLERS, STOCK_SERVERS, STOCK_STANDBYS};
 use shop_api::spec::{Audience, Count};
 use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::event::{
@@ -165,6 +165,7 @@ impl Demand {
     fn placed(&self, part: &str, measured: impl Fn(&str) -> Option<Work>) -> Option<Work> {
         let own = match part {
             STOCK_SERVERS if self.stock_in_shards => measured(CATALOG)?.only_checkouts(),
+            STOCK_STANDBYS if self.stock_in_shards => measured("catalog-standby")?.only_checkouts(),
             STOCK_POOLERS if self.stock_in_shards => measured("catalog-pooler")?.only_checkouts(),
             _ if part.starts_with(CATALOG) && !self.stock_in_catalog => {
                 measured(part)?.with_checkouts(CHECKOUT_LEFT_IN_CATALOG)
@@ -183,7 +184,12 @@ impl Demand {
 
     /// In milliseconds. `None`: the part was not measured.
     pub fn cpu(&self, part: &str) -> Option<Work> {
-        self.placed(part, |it| MEASURED.cpu.get(it).copied())
+        self.cpu_from(&MEASURED, part)
+    }
+
+    /// Like [`Self::cpu`], from the figures of another run of the benchmark.
+    pub fn cpu_from(&self, figures: &Measured, part: &str) -> Option<Work> {
+        self.placed(part, |it| figures.cpu.get(it).copied())
     }
 
     pub fn transactions(&self, database: &str) -> Work {

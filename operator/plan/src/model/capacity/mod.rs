@@ -13,10 +13,10 @@ pub(crate) mod print;
 mod tests;
 
 pub use cost::{Cost, Prices};
-pub use demand::{Demand, TARGET_PERCENT, YEARS};
+pub use demand::{Demand, Load, TARGET_PERCENT, YEARS};
 pub use figures::Figure;
 pub(crate) use figures::figures;
-pub use measured::BROKER_NODES;
+pub use measured::{BROKER_NODES, Measured};
 pub use need::{Need, ONE_THREAD, Resource};
 pub use part::Part;
 

@@ -9,6 +9,7 @@ use serde_json::Value;
 use shop_contract::database::INVENTORY;
 
 pub(crate) const STOCK_SERVERS: &str = "inventory-database";
+pub(crate) const STOCK_STANDBYS: &str = "inventory-database-standby";
 pub(crate) const STOCK_POOLERS: &str = "inventory-pooler";
 
 #[derive(Clone, Debug, PartialEq, Serialize)]

@@ -133,8 +133,31 @@ impl Target {
 fn component_and_uid(pod: &Value) -> Option<String> {
     let labels = &pod["metadata"]["labels"];
     let name = labels["app.kubernetes.io/name"].as_str();
-    let words = name.or(pod["spec"]["containers"][0]["name"].as_str())?.split('-');
-    let mut words = Vec::from_iter(words.filter(|word| word.parse::<u16>().is_err()));
+    let name = name.or(pod["spec"]["containers"][0]["name"].as_str())?;
+    let mut words = Vec::from_iter(name.split('-').filter(|word| word.parse::<u16>().is_err()));
+    // Without its index, a shard of the stock would have the name of the service.
+    words.extend((words == ["inventory"] && name != "inventory").then_some("database"));
     words.extend((labels["role"] == "replica").then_some("standby"));
     Some(format!("{}={}", words.join("-"), pod["metadata"]["uid"].as_str()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn the_servers_of_the_stock_are_not_counted_as_the_inventory_service() {
+        for (name, role, component) in [
+            ("inventory", "", "inventory"),
+            ("inventory-work", "", "inventory-work"),
+            ("inventory-1", "primary", "inventory-database"),
+            ("inventory-1", "replica", "inventory-database-standby"),
+            ("inventory-1-pooler", "", "inventory-pooler"),
+            ("orders-1", "replica", "orders-standby"),
+        ] {
+            let pod = json!({"metadata": {"uid": "u", "labels": {"app.kubernetes.io/name": name, "role": role}}});
+            assert_eq!(component_and_uid(&pod), Some(format!("{component}=u")));
+        }
+    }
 }
