@@ -7,8 +7,8 @@
 mod searches;
 mod service;
 
-use anyhow::{Context, Result};
-use searches::Searches;
+use anyhow::{Context, Result, ensure};
+use searches::{Answers, Searches};
 use service::Service;
 use std::time::{Duration, Instant};
 
@@ -17,6 +17,8 @@ const RATE: u32 = 50;
 const WARM_UP_RATE: u32 = 20;
 const ROUND: Duration = Duration::from_secs(60);
 const ROUNDS: u32 = 3;
+/// An index that is built more slowly than this has stalled.
+const LEAST_PRODUCTS_PER_ROUND: u32 = 5_000;
 
 #[tokio::main]
 async fn main() -> Result<()> {
@@ -30,8 +32,16 @@ async fn main() -> Result<()> {
     let begun = Instant::now();
     let service = Service::start(&engine, products).await?;
     println!("Seeded {products} products in {:.0?}.", begun.elapsed());
+    let longest_build = ROUND * (5 + products / LEAST_PRODUCTS_PER_ROUND);
+    let is_building = async |begun: Instant| {
+        ensure!(
+            begun.elapsed() < longest_build,
+            "the index was not built within {longest_build:?}; see OpenSearch's log"
+        );
+        service.is_building().await
+    };
     let begun = Instant::now();
-    while service.is_building().await? {
+    while is_building(begun).await? {
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
     println!("Built the index in {:.0?}.", begun.elapsed());
@@ -44,9 +54,14 @@ async fn main() -> Result<()> {
 
     let begun = Instant::now();
     service.rebuild().await?;
-    let mut answers = searches.send(RATE, ROUND).await;
-    while service.is_building().await? {
-        answers.append(searches.send(RATE, ROUND).await);
+    let mut answers = Answers::default();
+    for round in 1.. {
+        let of_round = searches.send(RATE, ROUND).await;
+        of_round.print(&format!("Round {round} of the rebuild"));
+        answers.append(of_round);
+        if !is_building(begun).await? {
+            break;
+        }
     }
     answers.print(&format!("During a rebuild of at most {:.0?}", begun.elapsed()));
     // The replaced index is deleted during this round.

@@ -1,5 +1,6 @@
 //! The CPU time that the capacity model predicts for the pods of a running shop.
 
+use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use shop_plan::capacity::{Demand, Load, Measured};
 use std::collections::BTreeMap;
 
@@ -15,7 +16,9 @@ pub struct Shape<'a> {
 impl Shape<'_> {
     /// Whether figures that are measured on this shop mean what those of the model do.
     pub fn is_that_of_the_model(&self) -> bool {
-        let has_one_standby = self.pods.keys().all(|part| self.copies(part) == 1.0);
+        let has_one_standby = [CATALOG, ORDERS, PAYMENTS]
+            .into_iter()
+            .all(|database| self.pods.get(&*format!("{database}{STANDBY}")) == self.pods.get(database));
         has_one_standby && !self.has_payments_in_shards && !self.has_stock_in_shards
     }
 
@@ -80,6 +83,7 @@ mod tests {
         assert_eq!(of_one, [("orders", 32.0), ("orders-standby", 12.0)]);
         assert_eq!(of_two, [("orders", 52.0), ("orders-standby", 44.0)]);
         assert!(one.is_that_of_the_model() && !two.is_that_of_the_model());
+        assert!(!shape(&[("orders", 2)], false).is_that_of_the_model());
     }
 
     #[test]
