@@ -235,6 +235,10 @@ async fn the_old_tables_are_emptied_after_a_week_once_the_catalogue_knows_what_i
     cut_off.handle(&[cancelled(order, &[(products[0], 2)])]).await;
     sell(&cut_off, products[1], 2).await;
     assert!(report_changes(&cut_off.pool, &sharded.transfer.shards).await.is_err());
+    // The failed senders roll back in the background, and a report skips a shard whose lock they still hold.
+    sharded
+        .execute("select pg_advisory_xact_lock(hashtext('stock_availability'))")
+        .await;
     assert_eq!(in_stock().await, [products[0].to_string()]);
     sharded.check().await;
 }
