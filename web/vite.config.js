@@ -2,7 +2,6 @@
 const shop = process.env.SHOP_URL ?? "http://198.18.0.11:30080";
 
 export default {
-  esbuild: { jsx: "automatic" },
   build: { target: "es2022", modulePreload: { polyfill: false }, reportCompressedSize: false },
   server: { proxy: { "^/(api/|pictures/|storefront.json|manifest)": shop } },
 };

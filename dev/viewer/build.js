@@ -43,7 +43,7 @@ await Promise.all([
     entryPoints: ["main.ts"],
     outdir: "dist",
     platform: "node",
-    target: "node18",
+    target: "node26",
     packages: "external",
   }),
   build({

@@ -31,7 +31,7 @@ pub fn build(place: &Place, name: &str, source: &str, say: &dyn Fn(&str)) -> Res
         say(&format!("installing the {name}'s packages (first time or changed)"));
         command::logged(user::command("npm").arg("ci").current_dir(&packages), &log).map_err(|_| {
             Failure::new(format!("the {name}'s packages cannot be installed"))
-                .way_out("Node.js 18 or newer, npm and a reachable npm registry are needed")
+                .way_out("Node.js 26 or newer, npm and a reachable npm registry are needed")
                 .log(&log)
                 .into()
         })

@@ -1,6 +1,6 @@
 // A product's pictures. Files go straight to the store: see docs/pictures.md.
 
-import { sha256 } from "@noble/hashes/sha2";
+import { sha256 } from "@noble/hashes/sha2.js";
 import { useState } from "react";
 import { api, byId, data } from "../api";
 import { send } from "../api/send";
