@@ -12,8 +12,8 @@ use crate::failure::Failure;
 use crate::place::Place;
 use crate::user;
 
-/// Debian's own: a newer one on the PATH may have no packages built for it yet.
-const PYTHON: &str = "/usr/bin/python3";
+/// The version in `.python-version`, for which the pins are resolved.
+const PYTHON: &str = "python3.15";
 const FINISHED: &str = "finished";
 
 /// The programs of `name`, installed when they are not there yet.
@@ -29,12 +29,8 @@ pub fn ensure(place: &Place, name: &str, folder: &Path, log: &Path) -> Result<Pa
         std::fs::remove_dir_all(&home).with_context(|| format!("cannot remove {}", home.display()))?;
     }
     user::make_folder(&place.tools())?;
-    command::logged(user::command(PYTHON).args(["-m", "venv"]).arg(&home), log).map_err(|error| {
-        way_out(
-            error,
-            "Debian's package python3-venv is needed, with Python 3.11 or newer",
-        )
-    })?;
+    command::logged(user::command(PYTHON).args(["-m", "venv"]).arg(&home), log)
+        .map_err(|error| way_out(error, &format!("{PYTHON} must be on the PATH, with its module venv")))?;
     let mut install = user::command(home.join("bin/python"));
     install.args(["-m", "pip", "install", "--quiet", "--disable-pip-version-check"]);
     // Nothing is built here unless the pins say so.
@@ -59,7 +55,7 @@ fn way_out(error: anyhow::Error, way: &str) -> anyhow::Error {
 }
 
 fn digest(pins: &[u8]) -> String {
-    Sha256::digest(pins)
+    Sha256::digest([PYTHON.as_bytes(), pins].concat())
         .iter()
         .take(6)
         .map(|byte| format!("{byte:02x}"))

@@ -9,7 +9,7 @@ hang() {
 }
 heal() { for uid in $victims; do firewall "$uid" 'add table inet fault; delete table inet fault'; done; }
 ask() {
-    /usr/bin/python3 -c 'import resource, socket, sys
+    python3 -c 'import resource, socket, sys
 resource.setrlimit(resource.RLIMIT_NOFILE, (2048, 2048))
 host, _, port = sys.argv[1].rpartition(":")
 clients = [socket.create_connection((host.strip("[]"), port), 30) for _ in range(int(sys.argv[2]))]

@@ -1,5 +1,5 @@
 # Twelve more shops, all suspended, are in a namespace whose admission webhook never answers.
-serve /usr/bin/python3 -c 'import signal, socket, sys
+serve python3 -c 'import signal, socket, sys
 family, *_, address = socket.getaddrinfo(sys.argv[1], 9443)[0]
 server = socket.create_server(address, family=family)
 signal.pause()' "$HOST_ADDRESS"

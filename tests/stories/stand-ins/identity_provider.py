@@ -16,34 +16,30 @@ import sys
 
 import flask
 import oidc_provider_mock
-from authlib import jose
+from joserfc import jwk, jwt
 from oidc_provider_mock._app import OpenIDCode
 from werkzeug.serving import make_server
 
 os.environ["AUTHLIB_INSECURE_TRANSPORT"] = "1"
 app = oidc_provider_mock.app()
 behaviour = {}
-all_claims, jwt_config = OpenIDCode.generate_user_info, OpenIDCode.get_jwt_config
+issue_id_token = OpenIDCode.encode_id_token
 
 
 def new_key():
-    return jose.RSAKey.generate_key(is_private=True)
+    return jwk.RSAKey.generate_key(private=True)
 
 
-def id_token_claims(self, user, scope):
+def altered_id_token(self, token, request):
+    key = flask.g.oidc_provider_mock_storage.jwk
+    issued = jwt.decode(issue_id_token(self, token, request), key)
     withheld = behaviour.get("userinfo_only", [])
-    claims = {name: value for name, value in all_claims(self, user, scope).items() if name not in withheld}
-    return claims | behaviour.get("id_token", {})
+    claims = {name: value for name, value in issued.claims.items() if name not in withheld}
+    claims |= behaviour.get("id_token", {})
+    return jwt.encode(issued.header, claims, new_key() if behaviour.get("unpublished_key") else key)
 
 
-def signing_config(self, grant, client=None):
-    config = jwt_config(self, grant, client)
-    if behaviour.get("unpublished_key"):
-        config["key"] = new_key().as_dict(is_private=True) | {"kid": config["key"]["kid"]}
-    return config
-
-
-OpenIDCode.generate_user_info, OpenIDCode.get_jwt_config = id_token_claims, signing_config
+OpenIDCode.encode_id_token = altered_id_token
 
 
 @app.put("/behaviour")

@@ -39,7 +39,7 @@ pub(super) fn round(round: &Round<'_>) -> Result<String> {
 }
 
 fn script(round: &Round<'_>, name: &str, args: &[&str]) -> Result<String> {
-    let mut python = Command::new("/usr/bin/python3");
+    let mut python = Command::new("python3");
     python
         .arg("-B")
         .arg(round.place.checkout.join("tests/e2e/network").join(name));
