@@ -37,7 +37,7 @@ async fn main() -> Result<()> {
 async fn run() -> Result<()> {
     let logs = tracing_subscriber::fmt().json().flatten_event(true);
     logs.with_env_filter("off,shop_gateway_agent=info").init();
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    let _ = shop_kit_tls::crypto_provider().install_default();
     let client = kubernetes::client().await?;
     let (report, reported) = watch::channel(Report::default());
     let discovery = discovery::Discovery::new(endpoints::follow(client.clone(), variable("SLICES")?));

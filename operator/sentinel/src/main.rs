@@ -32,6 +32,15 @@ const AUTHORITIES: &str = "ca.crt";
 const CERTIFICATE: &str = "tls.crt";
 const KEY: &str = "tls.key";
 
+/// The same provider as in `shop-kit-tls`, on which this small binary does not depend. A second call changes nothing.
+#[expect(
+    deprecated,
+    reason = "ring has no post-quantum key exchange, but the whole workspace is built with it"
+)]
+fn install_crypto_provider() {
+    let _ = rustls::crypto::ring::default_provider().install_default();
+}
+
 #[tokio::main(flavor = "current_thread")]
 async fn main() {
     let words = Vec::from_iter(std::env::args());

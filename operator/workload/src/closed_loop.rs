@@ -73,7 +73,7 @@ impl ClosedLoop {
 
     fn take_turn(&self) -> bool {
         let take = |left: u64| left.checked_sub(1);
-        !self.is_stopped() && self.turns_left.fetch_update(Relaxed, Relaxed, take).is_ok()
+        !self.is_stopped() && self.turns_left.try_update(Relaxed, Relaxed, take).is_ok()
     }
 }
 

@@ -49,7 +49,7 @@ where
     let mut ticks = interval(period);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
     let mut running = JoinSet::new();
-    for number in 0_usize.. {
+    for number in 0..=usize::MAX {
         ticks.tick().await;
         while running.try_join_next().is_some() {}
         running.spawn(request(number));

@@ -112,7 +112,7 @@ impl Checkout {
             if !self.synthetic && failure.error.kind != OUT_OF_STOCK {
                 self.release_unless_placed(shard, id, lines.to_vec(), ticket, voucher, failure.certain);
             }
-            return Err(failure.error);
+            return Err(*failure.error);
         }
         let detail = "the reservation ended at once";
         Err(ApiError::unavailable("service/inventory", detail))
@@ -223,7 +223,7 @@ impl Checkout {
             Err(PlaceError::Unknown(error)) => (error, "look at your orders"),
         };
         Err(Failure {
-            error: outcome_unknown(error, advice),
+            error: Box::new(outcome_unknown(error, advice)),
             certain: false,
         })
     }
@@ -291,14 +291,17 @@ impl Checkout {
 }
 
 struct Failure {
-    error: ApiError,
+    error: Box<ApiError>,
     /// This request has not placed the order.
     certain: bool,
 }
 
 impl Failure {
     fn certain(error: ApiError) -> Self {
-        Self { error, certain: true }
+        Self {
+            error: Box::new(error),
+            certain: true,
+        }
     }
 }
 

@@ -2,9 +2,7 @@
 //! of milliseconds, so it runs on blocking threads, no more at a time than there are cores: a flood of log-ins queues
 //! instead of taking the process's memory.
 
-use argon2::password_hash::rand_core::OsRng;
-use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
-use argon2::{Algorithm, Argon2, Params, Version};
+use argon2::{Algorithm, Argon2, Params, PasswordHash, PasswordHasher, PasswordVerifier, Version};
 use shop_kit_http::ApiError;
 use std::sync::Arc;
 use std::time::Duration;
@@ -41,9 +39,8 @@ impl Passwords {
     /// A PHC string to keep.
     pub async fn hash(&self, password: String) -> Result<String, ApiError> {
         self.run(move || {
-            let salt = SaltString::generate(&mut OsRng);
             argon2()?
-                .hash_password(normalised(&password).as_bytes(), &salt)
+                .hash_password(normalised(&password).as_bytes())
                 .map(|hash| hash.to_string())
         })
         .await
@@ -137,7 +134,7 @@ mod tests {
             (nobody.algorithm, nobody.version, &nobody.params),
             (real.algorithm, real.version, &real.params)
         );
-        let length = |hash: &PasswordHash<'_>| hash.hash.map(|hash| hash.len());
+        let length = |hash: &PasswordHash| hash.hash.map(|hash| hash.len());
         assert_eq!(length(&nobody), length(&real));
     }
 }

@@ -15,8 +15,8 @@ use sqlx::postgres::{PgConnectOptions, PgConnection, PgSslMode};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsAcceptor;
+use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
-use tokio_rustls::rustls::{ServerConfig, crypto};
 
 use crate::{Shop, receiver};
 
@@ -48,7 +48,7 @@ impl Provider {
         let key = KeyPair::generate()?;
         let certificate =
             CertificateParams::new([format!("*.{}.svc", shop.namespace())])?.signed_by(&key, &authority)?;
-        let config = ServerConfig::builder_with_provider(crypto::ring::default_provider().into())
+        let config = ServerConfig::builder_with_provider(shop_kit_tls::crypto_provider().into())
             .with_safe_default_protocol_versions()?
             .with_no_client_auth()
             .with_single_cert(

@@ -12,8 +12,8 @@ use kube::api::{Api, Patch, PatchParams};
 use kube::{Resource, api::ApiResource};
 use serde_json::{Value, json};
 use tokio::net::{TcpListener, TcpStream};
+use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
-use tokio_rustls::rustls::{ServerConfig, crypto};
 use tokio_rustls::{TlsAcceptor, server::TlsStream};
 
 use crate::Cluster;
@@ -23,7 +23,7 @@ use crate::Cluster;
 pub async fn install(cluster: &Cluster, namespace: &str, kinds: &[ApiResource], mutate: fn(&mut Value)) -> Result<()> {
     let identity = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()])?;
     let key = PrivateKeyDer::Pkcs8(identity.signing_key.serialize_der().into());
-    let config = ServerConfig::builder_with_provider(crypto::ring::default_provider().into())
+    let config = ServerConfig::builder_with_provider(shop_kit_tls::crypto_provider().into())
         .with_safe_default_protocol_versions()?
         .with_no_client_auth()
         .with_single_cert(vec![identity.cert.der().clone()], key)?;

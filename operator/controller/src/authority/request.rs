@@ -128,7 +128,7 @@ impl Request {
     }
 
     fn verify(&self, root: CertificateDer<'_>, chain: &[CertificateDer<'_>], at: Timestamp) -> anyhow::Result<()> {
-        let (mut roots, provider) = (RootCertStore::empty(), rustls::crypto::ring::default_provider());
+        let (mut roots, provider) = (RootCertStore::empty(), shop_kit_tls::crypto_provider());
         roots.add(root)?;
         let at = UnixTime::since_unix_epoch(at.as_duration().unsigned_abs());
         if !self.hosts.is_empty() {

@@ -20,7 +20,7 @@ const BATCHES: usize = 10;
 pub async fn report_availability(databases: &Databases) {
     let shards = databases.wait_for_shards().await;
     let (alarm, mut backoff) = (Alarm::new(AVAILABILITY), Backoff::new(INTERVAL, LONGEST_BACKOFF));
-    for round in 1_u64.. {
+    for round in 1..=u64::MAX {
         let mut delay = INTERVAL;
         if alarm.is_owner() || round.is_multiple_of(BACKUP_ROUND_EVERY) {
             match report_changes(&databases.catalog, shards).await {

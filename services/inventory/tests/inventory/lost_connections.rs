@@ -57,7 +57,7 @@ async fn nothing_is_lost_or_sold_twice_when_connections_die() {
     let batchers = [shop.another_batcher(), shop.another_batcher()];
     let (mut asking, mut held, mut killed, begun) = (JoinSet::new(), 0, 0, Instant::now());
     // As many orders as it takes: those that find nothing left use a connection all the same.
-    for order in 0.. {
+    for order in 0..=usize::MAX {
         if order >= 100 && killed >= 10 {
             break;
         }

@@ -14,7 +14,16 @@ use rustls::{
 };
 use std::sync::{Arc, LazyLock};
 
-static PROVIDER: LazyLock<Arc<CryptoProvider>> = LazyLock::new(|| Arc::new(ring::default_provider()));
+static PROVIDER: LazyLock<Arc<CryptoProvider>> = LazyLock::new(|| Arc::new(crypto_provider()));
+
+/// The cryptography of every connection. It has no post-quantum key exchange, which is why rustls deprecates it.
+#[expect(
+    deprecated,
+    reason = "the other TLS libraries of the workspace are also built with ring"
+)]
+pub fn crypto_provider() -> CryptoProvider {
+    ring::default_provider()
+}
 
 impl Tls {
     /// For one connection. It refuses clients without a certificate of the shop.

@@ -12,7 +12,7 @@ pub use body::{BodyError, read_body};
 pub use clients::{
     amqp_config, http_client, plain_http_client, postgres_options, public_http_client, redis_address, scheme,
 };
-pub use config::{public_client_config, signing_key};
+pub use config::{crypto_provider, public_client_config, signing_key};
 
 use shop_contract::env;
 use shop_contract::tls::{AUTHORITIES, CERTIFICATE, KEY};

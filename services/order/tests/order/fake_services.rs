@@ -207,7 +207,7 @@ pub async fn behind_proxy(services: &FakeServices, closed: usize) -> (String, Ar
         Arc::clone(&requests),
     );
     tokio::spawn(async move {
-        for connection in 0.. {
+        for connection in 0..=usize::MAX {
             let (mut client, _) = listener.accept().await.unwrap();
             if connection < closed {
                 let mut buffer = vec![0; 4096];

@@ -158,7 +158,7 @@ fn read(message: &Message) -> Result<Option<(FunnelStep, Uuid, Reached)>, Handle
             // The event has no time, but its id has one.
             let Time(at) = Time::of_id(user.event_id).unwrap_or_else(Time::now);
             let reached = (FunnelStep::Registered, user.user_id, Reached { at, order: None });
-            return Ok(Some(reached).filter(|_| !user.synthetic));
+            return Ok((!user.synthetic).then_some(reached));
         }
         ORDER_PLACED => FunnelStep::Placed,
         ORDER_CONFIRMED => FunnelStep::Confirmed,
@@ -172,7 +172,7 @@ fn read(message: &Message) -> Result<Option<(FunnelStep, Uuid, Reached)>, Handle
     let order: Box<OrderEvent> = Box::new(message.read()?);
     let (at, id, synthetic) = (time(&order.at)?, order.order_id, order.synthetic);
     let reached = (step, id, Reached { at, order: Some(order) });
-    Ok(Some(reached).filter(|_| !synthetic))
+    Ok((!synthetic).then_some(reached))
 }
 
 fn consumer(step: FunnelStep) -> String {

@@ -55,7 +55,7 @@ async fn main() -> Result<()> {
     let begun = Instant::now();
     service.rebuild().await?;
     let mut answers = Answers::default();
-    for round in 1.. {
+    for round in 1..=u32::MAX {
         let of_round = searches.send(RATE, ROUND).await;
         of_round.print(&format!("Round {round} of the rebuild"));
         answers.append(of_round);
