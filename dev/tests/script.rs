@@ -5,8 +5,8 @@
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
-/// Runs `./shop up` with one program replaced by a script, and returns what it printed.
-fn refusal_with(program: &str, script: &str) -> String {
+/// Runs `./shop VERB` with one program replaced by a script, and returns what it printed.
+fn refusal_with(verb: &str, program: &str, script: &str) -> String {
     let folder = tempfile::tempdir().unwrap();
     // If the refusal is missing, the script must not get as far as starting a cluster.
     for (name, body) in [
@@ -21,7 +21,7 @@ fn refusal_with(program: &str, script: &str) -> String {
     }
     let path = format!("{}:{}", folder.path().display(), std::env::var("PATH").unwrap());
     let done = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../shop"))
-        .arg("up")
+        .arg(verb)
         .env("PATH", path)
         .env("SHOP_CACHE", folder.path().join("cache"))
         .output()
@@ -33,8 +33,12 @@ fn refusal_with(program: &str, script: &str) -> String {
 
 /// One test: a process that another thread starts would hold these scripts open for writing while they are run.
 #[test]
-fn another_system_or_a_full_disk_is_refused_in_one_sentence() {
-    assert!(refusal_with("uname", "echo Darwin").contains("this needs Linux"));
+fn another_system_a_full_disk_or_an_old_interpreter_is_refused_in_one_sentence() {
+    assert!(refusal_with("up", "uname", "echo Darwin").contains("this needs Linux"));
     let full = "echo header; echo disk 99999999 97902847 2097152 98% /";
-    assert!(refusal_with("df", full).contains("has 2 GiB free, but ./shop up needs 15 GiB"));
+    assert!(refusal_with("up", "df", full).contains("has 2 GiB free, but ./shop up needs 15 GiB"));
+    for node in ["echo v24.11.0", "exit 127"] {
+        assert!(refusal_with("browser", "node", node).contains("needs Node.js 26 or newer"));
+    }
+    assert!(refusal_with("fuzz", "python3.15", "exit 127").contains("needs python3.15"));
 }
