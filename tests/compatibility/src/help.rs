@@ -29,18 +29,12 @@ pub struct Entry {
 
 /// Call it only for a binary that does nothing but print when it gets `--help`.
 pub fn run(binary: &str, words: &[String]) -> Result<Output> {
-    // The test executable is in target/<profile>/deps.
+    // Cargo puts the binaries in target/<profile>, and the test executable somewhere below it.
     let executable = std::env::current_exe()?;
-    let directory = executable
-        .ancestors()
-        .nth(2)
-        .context("the test is not in a target directory")?;
-    let path = directory.join(binary);
-    ensure!(
-        path.is_file(),
-        "{} is missing: run `cargo build --workspace --bins` first, with the same profile as the tests",
-        path.display()
-    );
+    let mut candidates = executable.ancestors().skip(1).map(|directory| directory.join(binary));
+    let path = candidates.find(|path| path.is_file()).with_context(|| {
+        format!("{binary} is missing: run `cargo build --workspace --bins` first, with the same profile as the tests")
+    })?;
     // Clap would print the values of environment variables, and wrap long lines.
     Command::new(&path)
         .args(words)

@@ -67,14 +67,10 @@ async fn is_ready(port: u16) -> Result<()> {
 }
 
 fn binary() -> Result<PathBuf> {
-    // The test executable is in target/<profile>/deps.
+    // Cargo puts the binaries in target/<profile>, and the test executable somewhere below it.
     let executable = std::env::current_exe()?;
-    let profile = executable.ancestors().nth(2);
-    let path = profile.context("the test is not in a target directory")?.join(NAME);
-    ensure!(
-        path.is_file(),
-        "{} is missing: run `cargo build --workspace --bins` first, with the same profile as the tests",
-        path.display()
-    );
-    Ok(path)
+    let mut candidates = executable.ancestors().skip(1).map(|directory| directory.join(NAME));
+    candidates.find(|path| path.is_file()).with_context(|| {
+        format!("{NAME} is missing: run `cargo build --workspace --bins` first, with the same profile as the tests")
+    })
 }
