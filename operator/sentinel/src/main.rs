@@ -32,13 +32,13 @@ const AUTHORITIES: &str = "ca.crt";
 const CERTIFICATE: &str = "tls.crt";
 const KEY: &str = "tls.key";
 
-/// The same provider as in `shop-kit-tls`, on which this small binary does not depend. A second call changes nothing.
+/// The same provider as in `shop-kit-tls`, on which this small binary does not depend.
 #[expect(
     deprecated,
     reason = "ring has no post-quantum key exchange, but the whole workspace is built with it"
 )]
-fn install_crypto_provider() {
-    let _ = rustls::crypto::ring::default_provider().install_default();
+fn crypto_provider() -> rustls::crypto::CryptoProvider {
+    rustls::crypto::ring::default_provider()
 }
 
 #[tokio::main(flavor = "current_thread")]

@@ -23,7 +23,7 @@ use anyhow::{Result, bail};
 pub async fn run(arguments: &[&str]) -> Result<()> {
     // Faults and administrators find the failover sentinel by the name of this binary.
     crate::name_process("shop-instance");
-    crate::install_crypto_provider();
+    let _ = crate::crypto_provider().install_default();
     match arguments {
         // The preflight check runs this to find out whether the image has an instance manager.
         ["check"] => Ok(()),

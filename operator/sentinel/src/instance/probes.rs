@@ -54,7 +54,9 @@ async fn serve<T>(listener: TcpListener, tls: Option<TlsAcceptor>, work: impl Fu
 fn acceptor(folder: &Path) -> Result<TlsAcceptor> {
     let chain = CertificateDer::pem_file_iter(folder.join(CERTIFICATE))?.collect::<Result<_, _>>()?;
     let key = PrivateKeyDer::from_pem_file(folder.join(KEY))?;
-    let config = ServerConfig::builder().with_no_client_auth();
+    let config = ServerConfig::builder_with_provider(crate::crypto_provider().into())
+        .with_safe_default_protocol_versions()?
+        .with_no_client_auth();
     Ok(Arc::new(config.with_single_cert(chain, key)?).into())
 }
 

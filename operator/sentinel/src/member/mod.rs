@@ -34,7 +34,7 @@ const OWN_WRITE: Duration = Duration::from_secs(1);
 const PATRONI: &str = "/usr/bin/patroni";
 
 pub async fn run() -> Result<()> {
-    crate::install_crypto_provider();
+    let _ = crate::crypto_provider().install_default();
     let (me, api) = (variable("POD_NAME")?, Kubernetes::new(variable("SCOPE")?)?);
     let (mut server, mut judge, mut reason) = (Server::new()?, Judge::default(), Once::default());
     let (tell, mut deletions) = mpsc::channel(1);

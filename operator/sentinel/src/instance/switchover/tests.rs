@@ -188,7 +188,7 @@ async fn a_database_that_has_started_is_complete() {
 }
 
 async fn patroni() -> (TcpListener, Pod) {
-    crate::install_crypto_provider();
+    let _ = crate::crypto_provider().install_default();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let pod = Pod {
         name: "demo-orders-0-1".into(),
