@@ -9,6 +9,7 @@ use crate::permits::{Permit, Permits};
 use crate::pool::FRESH;
 use crate::spare::Spare;
 use sqlx::pool::PoolConnection;
+use sqlx::postgres::PgConnectOptions;
 use sqlx::{Connection, PgConnection, PgPool, Postgres};
 use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -74,6 +75,13 @@ impl Connections {
         &self.pool
     }
 
+    /// Options that read the certificate files again. sqlx keeps what it has read until a TLS option is set, and would
+    /// present an expired certificate after a renewal.
+    pub(crate) fn fresh_options(&self) -> PgConnectOptions {
+        let options = self.pool.connect_options();
+        options.as_ref().clone().ssl_mode(options.get_ssl_mode())
+    }
+
     /// For one request, however many connections it needs until its statement is executed.
     pub(crate) fn attempts(&self) -> Attempts {
         Attempts::within(self.acquire_timeout().at(Instant::now()))
@@ -126,6 +134,7 @@ impl Connections {
     fn log_in(self: &Arc<Self>, permit: Permit) -> oneshot::Receiver<(sqlx::Result<PoolConnection<Postgres>>, Permit)> {
         let (home, (request, outcome)) = (self.clone(), oneshot::channel());
         tokio::spawn(async move {
+            home.pool.set_connect_options(home.fresh_options());
             let connection = match &home.spare {
                 Some(spare) => spare.race(&home.pool).await,
                 None => home.pool.acquire().await,

@@ -193,7 +193,7 @@ impl Pool {
     }
 
     pub fn connect_options(&self) -> PgConnectOptions {
-        self.connections.pool().connect_options().as_ref().clone()
+        self.connections.fresh_options()
     }
 
     /// Names this pool's tier in an error of one of its statements.

@@ -229,6 +229,11 @@ mod tests {
     }
 
     #[test]
+    fn the_domain_of_the_sender_may_contain_an_underscore() {
+        assert!(read(&[("SHOP_SMTP_HOST", "mail"), ("SHOP_SMTP_FROM", "shop@my_host.local")]).is_ok());
+    }
+
+    #[test]
     fn the_port_follows_from_the_protection() {
         let from = ("SHOP_SMTP_FROM", "Shop <shop@example.com>");
         let server = |tls| read(&[("SHOP_SMTP_HOST", "mail"), ("SHOP_SMTP_TLS", tls), from]);

@@ -1,6 +1,7 @@
 //! What comes back into the pool is fit for the next one who asks, over a real Postgres.
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
+mod certificates;
 mod external;
 mod logins;
 
