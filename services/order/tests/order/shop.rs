@@ -214,7 +214,7 @@ pub async fn call(
         request = request.header("authorization", bearer);
     }
     for (name, value) in headers {
-        request = request.header(*name, *value);
+        request = request.header(*name, value.as_bytes());
     }
     let content = match body {
         None => Body::empty(),
