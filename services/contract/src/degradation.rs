@@ -19,12 +19,13 @@ pub enum Degradation {
     OutboxFull,
     Overloaded,
     BreakerOpen,
+    NoDescriptions,
 }
 
 crate::text_enum!(Degradation);
 
 impl Degradation {
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::Stale,
         Self::Fallback,
         Self::Default,
@@ -36,6 +37,7 @@ impl Degradation {
         Self::OutboxFull,
         Self::Overloaded,
         Self::BreakerOpen,
+        Self::NoDescriptions,
     ];
 
     /// After the name of a service.
@@ -52,6 +54,7 @@ impl Degradation {
             Self::OutboxFull => "an outbox is full; checkouts in its shard are refused",
             Self::Overloaded => "is overloaded and sheds requests",
             Self::BreakerOpen => "a circuit breaker refuses its calls of another service",
+            Self::NoDescriptions => "a shard of the database content is down or slow; lists lack descriptions",
         }
     }
 

@@ -51,6 +51,21 @@ pub const INVENTORY_USER: &str = "SHOP_INVENTORY_USER";
 pub const INVENTORY_PASSWORD: &str = "SHOP_INVENTORY_PASSWORD";
 /// With that database: [`TRANSFER_PREPARE`], which is the default, or [`TRANSFER_START`].
 pub const STOCK_TRANSFER: &str = "SHOP_STOCK_TRANSFER";
+/// The `content` database: its shard map as JSON, and the role and password of every shard.
+pub const CONTENT_SHARDS: &str = "SHOP_CONTENT_SHARDS";
+pub const CONTENT_USER: &str = "SHOP_CONTENT_USER";
+pub const CONTENT_PASSWORD: &str = "SHOP_CONTENT_PASSWORD";
+/// With that database: [`TRANSFER_PREPARE`], which is the default, or [`TRANSFER_START`].
+pub const CONTENT_TRANSFER: &str = "SHOP_CONTENT_TRANSFER";
+/// The `analytics` database: its pooler, and its primary for migrations.
+pub const ANALYTICS_HOST: &str = "SHOP_ANALYTICS_HOST";
+pub const ANALYTICS_PORT: &str = "SHOP_ANALYTICS_PORT";
+pub const ANALYTICS_PRIMARY_HOST: &str = "SHOP_ANALYTICS_PRIMARY_HOST";
+pub const ANALYTICS_PRIMARY_PORT: &str = "SHOP_ANALYTICS_PRIMARY_PORT";
+pub const ANALYTICS_USER: &str = "SHOP_ANALYTICS_USER";
+pub const ANALYTICS_PASSWORD: &str = "SHOP_ANALYTICS_PASSWORD";
+/// With that database: [`TRANSFER_PREPARE`], which is the default, or [`TRANSFER_START`].
+pub const ANALYTICS_TRANSFER: &str = "SHOP_ANALYTICS_TRANSFER";
 /// The standbys that reconciliation reads, as `host:port`; unset where it reads the primaries. In the host of a database with
 /// shards, [`SHARD_PLACEHOLDER`] stands for the index of the shard, so that resharding does not change the value.
 pub const ORDERS_STANDBYS: &str = "SHOP_ORDERS_STANDBYS";

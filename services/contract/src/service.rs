@@ -1,5 +1,7 @@
 //! The built-in services: their names, what the gateway sends to them and what they connect to.
 
+use std::sync::LazyLock;
+
 /// One built-in service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BuiltIn {
@@ -23,6 +25,14 @@ pub enum Uses {
     Stock,
     /// The service follows the stock into that database.
     StockTransfer,
+    /// The database `content`.
+    Content,
+    /// The service follows descriptions and history into that database.
+    ContentTransfer,
+    /// The database `analytics`.
+    Analytics,
+    /// The service follows its tables into that database.
+    AnalyticsTransfer,
     Redis,
     RabbitMq,
     TokenSeed,
@@ -142,89 +152,66 @@ pub const RECONCILIATION: BuiltIn = BuiltIn {
 };
 pub const ALL: &[BuiltIn] = &[USER, PRODUCT, ORDER, INVENTORY, PAYMENT, RECOMMENDATION, RECONCILIATION];
 
-const PAYMENT_IN_SHARDS: BuiltIn = BuiltIn {
-    uses: &[
-        Uses::Payments,
-        Uses::Orders,
-        Uses::PaymentTransfer,
-        Uses::RabbitMq,
-        Uses::Stream,
-        Uses::TokenPublicKey,
-        Uses::WebhookSecret,
-        Uses::PaymentProvider,
-    ],
-    ..PAYMENT
-};
-const RECONCILIATION_OF_SHARDS: BuiltIn = BuiltIn {
-    uses: &[
-        Uses::Orders,
-        Uses::Catalog,
-        Uses::Payments,
-        Uses::PaymentTransfer,
-        Uses::TokenPublicKey,
-        Uses::Repairs,
-        Uses::Standbys,
-    ],
-    ..RECONCILIATION
-};
-
-const INVENTORY_WITH_DATABASE: BuiltIn = BuiltIn {
-    uses: &[
-        Uses::Catalog,
-        Uses::Stock,
-        Uses::StockTransfer,
-        Uses::RabbitMq,
-        Uses::Stream,
-        Uses::TokenPublicKey,
-    ],
-    ..INVENTORY
-};
-const RECONCILIATION_OF_STOCK: BuiltIn = BuiltIn {
-    uses: &[
-        Uses::Orders,
-        Uses::Catalog,
-        Uses::Payments,
-        Uses::Stock,
-        Uses::StockTransfer,
-        Uses::TokenPublicKey,
-        Uses::Repairs,
-        Uses::Standbys,
-    ],
-    ..RECONCILIATION
-};
-const RECONCILIATION_OF_BOTH: BuiltIn = BuiltIn {
-    uses: &[
-        Uses::Orders,
-        Uses::Catalog,
-        Uses::Payments,
-        Uses::PaymentTransfer,
-        Uses::Stock,
-        Uses::StockTransfer,
-        Uses::TokenPublicKey,
-        Uses::Repairs,
-        Uses::Standbys,
-    ],
-    ..RECONCILIATION
-};
-
 /// Where a shop stores the data that has a choice of databases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Placement {
     pub has_payments_in_shards: bool,
     pub has_stock_database: bool,
+    pub has_content_database: bool,
+    pub has_analytics_database: bool,
+}
+
+impl Placement {
+    /// Every possible placement.
+    pub fn all() -> impl Iterator<Item = Self> {
+        (0..16).map(|bits| Self {
+            has_payments_in_shards: bits & 1 != 0,
+            has_stock_database: bits & 2 != 0,
+            has_content_database: bits & 4 != 0,
+            has_analytics_database: bits & 8 != 0,
+        })
+    }
+
+    /// The service with the further databases that it needs, which follow its usual ones.
+    fn apply(self, service: BuiltIn) -> BuiltIn {
+        use Uses::*;
+        let (payments, stock) = (self.has_payments_in_shards, self.has_stock_database);
+        let additions = [
+            (payments, PAYMENT, &[Orders, PaymentTransfer][..]),
+            (payments, RECONCILIATION, &[PaymentTransfer]),
+            (stock, INVENTORY, &[Stock, StockTransfer]),
+            (stock, RECONCILIATION, &[Stock, StockTransfer]),
+            (self.has_content_database, PRODUCT, &[Content, ContentTransfer]),
+            (
+                self.has_analytics_database,
+                RECOMMENDATION,
+                &[Analytics, AnalyticsTransfer],
+            ),
+        ];
+        let added = additions
+            .iter()
+            .filter(|(is_chosen, to, _)| *is_chosen && *to == service);
+        let usual = service
+            .uses
+            .iter()
+            .take_while(|it| matches!(it, Catalog | Orders | Payments));
+        let (databases, rest) = service.uses.split_at(usual.count());
+        let uses = databases.iter().chain(added.flat_map(|(.., uses)| *uses)).chain(rest);
+        BuiltIn {
+            uses: Vec::from_iter(uses.copied()).leak(),
+            ..service
+        }
+    }
 }
 
 /// The services of [`ALL`] as a shop runs them. A service is admitted only to the databases that the shop has chosen for it.
 pub fn all(placement: Placement) -> &'static [BuiltIn] {
-    const fn with(inventory: BuiltIn, payment: BuiltIn, reconciliation: BuiltIn) -> [BuiltIn; 7] {
-        [USER, PRODUCT, ORDER, inventory, payment, RECOMMENDATION, reconciliation]
-    }
-    match (placement.has_payments_in_shards, placement.has_stock_database) {
-        (false, false) => ALL,
-        (true, false) => &const { with(INVENTORY, PAYMENT_IN_SHARDS, RECONCILIATION_OF_SHARDS) },
-        (false, true) => &const { with(INVENTORY_WITH_DATABASE, PAYMENT, RECONCILIATION_OF_STOCK) },
-        (true, true) => &const { with(INVENTORY_WITH_DATABASE, PAYMENT_IN_SHARDS, RECONCILIATION_OF_BOTH) },
-    }
+    static PLACED: LazyLock<Vec<(Placement, Vec<BuiltIn>)>> = LazyLock::new(|| {
+        let services = |placement: Placement| ALL.iter().map(|it| placement.apply(*it)).collect();
+        Placement::all().map(|it| (it, services(it))).collect()
+    });
+    let found = PLACED.iter().find(|(it, _)| *it == placement);
+    &found.expect("`Placement::all` has every placement").1
 }
 
 /// The name of the service that answers at a path.
@@ -247,20 +234,21 @@ mod tests {
 
     #[test]
     fn a_placement_adds_its_databases_and_takes_nothing_away() {
-        for (has_payments_in_shards, has_stock_database) in [(true, false), (false, true), (true, true)] {
-            let placement = Placement {
-                has_payments_in_shards,
-                has_stock_database,
-            };
+        for placement in Placement::all() {
             assert_eq!(all(placement).len(), ALL.len());
             for (usual, placed) in ALL.iter().zip(all(placement)) {
                 assert_eq!(usual.name, placed.name);
                 assert!(usual.uses.iter().all(|used| placed.uses.contains(used)));
-                let pays = has_payments_in_shards && usual.uses.contains(&Uses::Payments);
+                let pays = placement.has_payments_in_shards && usual.uses.contains(&Uses::Payments);
                 assert_eq!(placed.uses.contains(&Uses::PaymentTransfer), pays);
-                let stocks = has_stock_database && [INVENTORY.name, RECONCILIATION.name].contains(&usual.name);
+                let stocks =
+                    placement.has_stock_database && [INVENTORY.name, RECONCILIATION.name].contains(&usual.name);
                 assert_eq!(placed.uses.contains(&Uses::Stock), stocks);
                 assert_eq!(placed.uses.contains(&Uses::StockTransfer), stocks);
+                let describes = placement.has_content_database && usual.name == PRODUCT.name;
+                assert_eq!(placed.uses.contains(&Uses::Content), describes);
+                let counts = placement.has_analytics_database && usual.name == RECOMMENDATION.name;
+                assert_eq!(placed.uses.contains(&Uses::Analytics), counts);
             }
         }
     }

@@ -4,14 +4,14 @@ use crate::databases::Databases;
 use shop_contract::env;
 use shop_kit_config::Env;
 use shop_kit_events::Broker;
-use shop_kit_postgres::{DatabaseSettings, StockSettings};
+use shop_kit_postgres::{DatabaseSettings, ProductShardSettings, may_begin_transfer};
 use shop_kit_token::Verifier;
 
 #[derive(Clone)]
 pub struct Storage {
     pub catalog: DatabaseSettings,
     /// Only in a shop that has the database `inventory`.
-    pub shards: Option<StockSettings>,
+    pub shards: Option<ProductShardSettings>,
     pub may_begin_transfer: bool,
 }
 
@@ -29,16 +29,8 @@ pub struct WorkConfig {
 
 impl Storage {
     pub fn read(env: &Env) -> Option<Self> {
-        let (catalog, shards) = (DatabaseSettings::catalog(env), StockSettings::read(env));
-        let may_begin_transfer = match env.optional(env::STOCK_TRANSFER).as_deref() {
-            None | Some(env::TRANSFER_PREPARE) => false,
-            Some(env::TRANSFER_START) => true,
-            Some(other) => {
-                let allowed = format!("{} or {}", env::TRANSFER_PREPARE, env::TRANSFER_START);
-                env.problem(env::STOCK_TRANSFER, format!("is `{other}`: must be {allowed}"));
-                return None;
-            }
-        };
+        let (catalog, shards) = (DatabaseSettings::catalog(env), ProductShardSettings::inventory(env));
+        let may_begin_transfer = may_begin_transfer(env, env::STOCK_TRANSFER)?;
         Some(Self {
             catalog: catalog?,
             shards: shards?,
@@ -48,7 +40,10 @@ impl Storage {
 
     /// Must be called inside a runtime.
     pub fn open(&self) -> Databases {
-        Databases::new(self.catalog.pool(), self.shards.as_ref().map(StockSettings::open))
+        Databases::new(
+            self.catalog.pool(),
+            self.shards.as_ref().map(ProductShardSettings::open),
+        )
     }
 }
 

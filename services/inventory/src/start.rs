@@ -16,7 +16,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use prometheus::Registry;
 use shop_kit_events::EventMetrics;
-use shop_kit_postgres::{Reads, StockSettings};
+use shop_kit_postgres::{ProductShardSettings, Reads};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -39,7 +39,7 @@ pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> B
 pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<()>> {
     async move {
         let storage = config.storage;
-        let shards = storage.shards.as_ref().map(StockSettings::open);
+        let shards = storage.shards.as_ref().map(ProductShardSettings::open);
         let databases = Databases::new(storage.catalog.pool(), shards.clone());
         let transfer = match storage.shards.zip(shards) {
             Some((settings, shards)) => Some(Transfer {

@@ -4,7 +4,7 @@ use crate::check::Limits;
 use shop_contract::env::{INVENTORY_STANDBYS, ORDERS_STANDBYS, PAYMENTS_STANDBYS, REPAIRS_PER_HOUR, SHARD_PLACEHOLDER};
 use shop_contract::shard_map::Address;
 use shop_kit_config::{Env, HostPort};
-use shop_kit_postgres::{DatabaseSettings, OrdersSettings, StockSettings};
+use shop_kit_postgres::{DatabaseSettings, OrdersSettings, ProductShardSettings};
 use shop_kit_token::Verifier;
 use std::str::FromStr;
 
@@ -21,7 +21,7 @@ pub struct WorkConfig {
     pub catalog: DatabaseSettings,
     pub payments: DatabaseSettings,
     /// Only in a shop that has the database `inventory`.
-    pub stock: Option<StockSettings>,
+    pub stock: Option<ProductShardSettings>,
     pub orders_standbys: Option<StandbyAddress>,
     pub payments_standbys: Option<StandbyAddress>,
     pub inventory_standbys: Option<StandbyAddress>,
@@ -44,7 +44,7 @@ impl ApiConfig {
 impl WorkConfig {
     pub fn read(env: &Env) -> Option<Self> {
         let (orders, catalog) = (OrdersSettings::read(env), DatabaseSettings::catalog(env));
-        let (payments, stock) = (DatabaseSettings::payments(env), StockSettings::read(env));
+        let (payments, stock) = (DatabaseSettings::payments(env), ProductShardSettings::inventory(env));
         let [orders_standbys, payments_standbys, inventory_standbys] =
             [ORDERS_STANDBYS, PAYMENTS_STANDBYS, INVENTORY_STANDBYS].map(|name| env.parsed_if_set(name));
         Some(Self {

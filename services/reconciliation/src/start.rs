@@ -10,7 +10,7 @@ use axum::Router;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use prometheus::Registry;
-use shop_kit_postgres::{Credentials, DatabaseSettings, StockSettings};
+use shop_kit_postgres::{Credentials, DatabaseSettings, ProductShardSettings};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -44,7 +44,7 @@ pub fn sources(config: &WorkConfig, stop: CancellationToken) -> anyhow::Result<S
         catalog: config.catalog.pool(),
         payments: config.payments.pool(),
         payment_location: PaymentLocation::default(),
-        stock_location: StockLocation::new(config.stock.as_ref().map(StockSettings::open)),
+        stock_location: StockLocation::new(config.stock.as_ref().map(ProductShardSettings::open)),
         standbys: standbys(config),
     })
 }

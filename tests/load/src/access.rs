@@ -7,7 +7,7 @@ use serde::Deserialize;
 use shop_contract::database;
 use shop_contract::shard_map::{Address, FILE, ShardMap};
 use shop_kit_config::Secret;
-use shop_kit_postgres::{Credentials, OrdersSettings, Pool, ShardedPool, StockSettings, Timeouts};
+use shop_kit_postgres::{Credentials, OrdersSettings, Pool, ProductShardSettings, ShardedPool, Timeouts};
 use shop_kit_tls::Tls;
 use shop_reconciliation::read::{Sources, StockLocation};
 use std::path::Path;
@@ -90,7 +90,7 @@ fn stock_shards(access: &Access, primaries: &[Address]) -> anyhow::Result<Option
         return Ok(None);
     }
     let address = |position: u16| primaries[usize::from(position)].clone();
-    let settings = StockSettings {
+    let settings = ProductShardSettings {
         credentials: credentials(access, database::INVENTORY, access.inventory_password.as_deref())?,
         map: ShardMap::even(1, primaries.len().try_into()?, |it| (address(it), address(it))),
         timeouts: timeouts(),

@@ -5,7 +5,7 @@ use shop_api::moves::{Order, Phase};
 use shop_contract::bucket::bucket_of_key;
 use shop_contract::database::INVENTORY;
 use shop_contract::shard_map::{ShardMap, even_range};
-use shop_kit_postgres::{ShardedPool, StockSettings};
+use shop_kit_postgres::{ProductShardSettings, ShardedPool};
 use sqlx::AssertSqlSafe;
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -28,7 +28,7 @@ async fn start(count: u16) -> (Servers, ShardedPool) {
     let servers = Servers::start(INVENTORY, count, &["inventory/shards"]).await;
     let months = "select create_stock_movement_partitions(now())";
     servers.settings().pool().execute(months).await.unwrap();
-    let settings = StockSettings {
+    let settings = ProductShardSettings {
         credentials: servers.credentials.clone(),
         map: ShardMap::even(1, 1, |it| servers.at(it)),
         timeouts: TIMEOUTS,

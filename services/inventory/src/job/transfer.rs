@@ -8,7 +8,7 @@ use crate::{MIGRATIONS_TABLE, shard_migrator};
 use anyhow::Result;
 use futures::future::try_join_all;
 use prometheus::{IntGaugeVec, Opts, Registry};
-use shop_kit_postgres::{ShardedPool, StockSettings, StoreError, migrate_remaining};
+use shop_kit_postgres::{ProductShardSettings, ShardedPool, StoreError, migrate_remaining};
 use shop_kit_wake::{Alarm, Job};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -27,7 +27,7 @@ const MIGRATE_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub struct Transfer {
     pub databases: Databases,
-    pub settings: StockSettings,
+    pub settings: ProductShardSettings,
     pub shards: ShardedPool,
     /// Whether this worker may begin the transfer. Every worker continues one that has begun.
     pub may_begin: bool,

@@ -4,11 +4,12 @@
 use crate::migrate::UNREACHABLE;
 use crate::routes::Routes;
 use crate::{
-    Credentials, DatabaseSettings, OrdersSettings, Pool, Shard, ShardedPool, ShardsError, StockSettings, StoreError,
+    Credentials, DatabaseSettings, OrdersSettings, Pool, ProductShardSettings, Shard, ShardedPool, ShardsError,
+    StoreError,
 };
 use crate::{migrate, migrate_shards};
 use shop_contract::bucket::Bucket;
-use shop_contract::database::{INVENTORY, ORDERS};
+use shop_contract::database::{ORDERS, SHARDED_BY_PRODUCT};
 use shop_contract::shard_map::ShardMap;
 use sqlx::migrate::Migrator;
 use tokio::time::Instant;
@@ -64,7 +65,7 @@ impl OrdersSettings {
     }
 }
 
-impl StockSettings {
+impl ProductShardSettings {
     /// Must be called inside a runtime.
     pub fn open(&self) -> ShardedPool {
         ShardedPool::of_map(self.map.clone(), &self.credentials, self.timeouts)
@@ -83,16 +84,13 @@ impl StockSettings {
 
 /// What a shard is called in errors and logs.
 pub(crate) fn shard_tier(credentials: &Credentials, index: u16) -> String {
-    let database = if credentials.database == INVENTORY {
-        INVENTORY
-    } else {
-        ORDERS
-    };
+    let by_product = SHARDED_BY_PRODUCT.into_iter().find(|it| *it == credentials.database);
+    let database = by_product.unwrap_or(ORDERS);
     format!("postgres/{database}/{index}")
 }
 
 /// The reverse.
 pub(crate) fn shard_of_tier(tier: &str) -> Option<u16> {
-    let index = tier.strip_prefix("postgres/orders/");
-    index.or_else(|| tier.strip_prefix("postgres/inventory/"))?.parse().ok()
+    let (_, index) = tier.strip_prefix("postgres/")?.split_once('/')?;
+    index.parse().ok()
 }

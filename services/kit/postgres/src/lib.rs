@@ -33,7 +33,9 @@ pub use pool::Pool;
 pub use purge::purge;
 pub use query::{parsed, parsed_optional};
 pub use reads::Reads;
-pub use settings::{Credentials, DatabaseSettings, OrdersSettings, ShardSettings, StockSettings, Timeouts};
+pub use settings::{
+    Credentials, DatabaseSettings, OrdersSettings, ProductShardSettings, ShardSettings, Timeouts, may_begin_transfer,
+};
 pub use sharded::{Shard, ShardedPool};
 pub use span::traceparent;
 pub use time::Time;

@@ -8,8 +8,10 @@ use shop_kit_tls::Tls;
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// The name of the database `inventory` on a server that the operator does not run.
+/// The names of the optional databases on a server that the operator does not run.
 const INVENTORY_DATABASE: &str = "SHOP_INVENTORY_DATABASE";
+const CONTENT_DATABASE: &str = "SHOP_CONTENT_DATABASE";
+const ANALYTICS_DATABASE: &str = "SHOP_ANALYTICS_DATABASE";
 
 /// A role of a database.
 #[derive(Clone, Debug)]
@@ -32,13 +34,13 @@ pub struct Timeouts {
     pub connections: u32,
 }
 
-/// A database without shards: the catalogue or the payments.
+/// A database without shards: `catalog`, `payments` or `analytics`.
 #[derive(Clone, Debug)]
 pub struct DatabaseSettings {
     pub credentials: Credentials,
     pub pooler: Address,
     pub primary: Address,
-    /// For reads that may lag behind; payments have none.
+    /// For reads that may lag behind. Only the catalogue has one.
     pub replica: Option<Address>,
     pub timeouts: Timeouts,
 }
@@ -51,9 +53,10 @@ pub struct OrdersSettings {
     pub timeouts: Timeouts,
 }
 
-/// The database `inventory`. Its map comes with the environment, and a move replaces it through the closed servers' notes.
+/// The database `inventory` or `content`. Its map comes with the environment, and a move replaces it through the closed
+/// servers' notes.
 #[derive(Clone, Debug)]
-pub struct StockSettings {
+pub struct ProductShardSettings {
     pub credentials: Credentials,
     pub map: ShardMap,
     pub timeouts: Timeouts,
@@ -80,7 +83,7 @@ impl ShardSettings for OrdersSettings {
     }
 }
 
-impl ShardSettings for StockSettings {
+impl ShardSettings for ProductShardSettings {
     fn map(&self) -> Result<ShardMap, ShardsError> {
         Ok(self.map.clone())
     }
@@ -145,6 +148,20 @@ impl DatabaseSettings {
         )
     }
 
+    /// `None` is a problem, and `Some(None)` is a shop that keeps its analytics in the catalogue.
+    pub fn analytics(env: &Env) -> Option<Option<Self>> {
+        if env.optional(env::ANALYTICS_HOST).is_none() {
+            return Some(None);
+        }
+        let database = Self::read(
+            env,
+            (database::ANALYTICS, env::ANALYTICS_USER, env::ANALYTICS_PASSWORD),
+            (env::ANALYTICS_HOST, env::ANALYTICS_PORT),
+            (env::ANALYTICS_PRIMARY_HOST, env::ANALYTICS_PRIMARY_PORT),
+        );
+        database.map(Some)
+    }
+
     /// The names of a database, of its role's variables and of those of its two addresses.
     fn read(env: &Env, role: (&str, &str, &str), pooler: (&str, &str), primary: (&str, &str)) -> Option<Self> {
         let credentials = credentials(env, role);
@@ -174,14 +191,25 @@ impl OrdersSettings {
     }
 }
 
-impl StockSettings {
+impl ProductShardSettings {
     /// `None` is a problem, and `Some(None)` is a shop that keeps its stock in the catalogue.
-    pub fn read(env: &Env) -> Option<Option<Self>> {
-        let Some(map) = env.optional(env::INVENTORY_SHARDS) else {
+    pub fn inventory(env: &Env) -> Option<Option<Self>> {
+        let role = (database::INVENTORY, env::INVENTORY_USER, env::INVENTORY_PASSWORD);
+        Self::read(env, env::INVENTORY_SHARDS, role)
+    }
+
+    /// `None` is a problem, and `Some(None)` is a shop that keeps descriptions and history in the catalogue.
+    pub fn content(env: &Env) -> Option<Option<Self>> {
+        let role = (database::CONTENT, env::CONTENT_USER, env::CONTENT_PASSWORD);
+        Self::read(env, env::CONTENT_SHARDS, role)
+    }
+
+    fn read(env: &Env, shards: &str, role: (&str, &str, &str)) -> Option<Option<Self>> {
+        let Some(map) = env.optional(shards) else {
             return Some(None);
         };
-        let map = ShardMap::parse(&map).inspect_err(|error| env.problem(env::INVENTORY_SHARDS, error.to_string()));
-        let credentials = credentials(env, (database::INVENTORY, env::INVENTORY_USER, env::INVENTORY_PASSWORD));
+        let map = ShardMap::parse(&map).inspect_err(|error| env.problem(shards, error.to_string()));
+        let credentials = credentials(env, role);
         let timeouts = Timeouts::read(env);
         Some(Some(Self {
             credentials: credentials?,
@@ -191,12 +219,27 @@ impl StockSettings {
     }
 }
 
+/// Whether the operator has allowed a transfer to begin, by the value of its `variable`. `None` is a problem.
+pub fn may_begin_transfer(env: &Env, variable: &str) -> Option<bool> {
+    match env.optional(variable).as_deref() {
+        None | Some(env::TRANSFER_PREPARE) => Some(false),
+        Some(env::TRANSFER_START) => Some(true),
+        Some(other) => {
+            let allowed = format!("{} or {}", env::TRANSFER_PREPARE, env::TRANSFER_START);
+            env.problem(variable, format!("is `{other}`: must be {allowed}"));
+            None
+        }
+    }
+}
+
 fn credentials(env: &Env, (database, user, password): (&str, &str, &str)) -> Option<Credentials> {
     let (user, password) = (env.text(user), env.secret(password));
     let name = match database {
         database::CATALOG => env::CATALOG_DATABASE,
         database::ORDERS => env::ORDERS_DATABASE,
         database::INVENTORY => INVENTORY_DATABASE,
+        database::CONTENT => CONTENT_DATABASE,
+        database::ANALYTICS => ANALYTICS_DATABASE,
         _ => env::PAYMENTS_DATABASE,
     };
     let external = env.optional(&env::external(database));

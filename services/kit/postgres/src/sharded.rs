@@ -1,4 +1,4 @@
-//! The shards of `orders` or `inventory`. In: the shard map's file, read again whenever it changes. Out: the shard of a customer.
+//! The shards of `orders`, `inventory` or `content`, by a shard map whose file is read again whenever it changes.
 //! Never goes back to a lower generation; a map that cannot be read leaves the last good one in force.
 
 use crate::map_file::{MapFile, POLL};

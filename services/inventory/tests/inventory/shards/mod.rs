@@ -13,7 +13,7 @@ use prometheus::Registry;
 use serde_json::json;
 use shop_contract::api::Role;
 use shop_inventory::job::transfer::{Transfer, percent_gauge};
-use shop_kit_postgres::{Pool, ShardedPool, StockSettings};
+use shop_kit_postgres::{Pool, ProductShardSettings, ShardedPool};
 use shop_kit_testshards::TwoShards;
 use sqlx::{AssertSqlSafe, Row};
 use uuid::Uuid;
@@ -28,7 +28,7 @@ impl Sharded {
     /// The shop can reach the shards, which have no tables yet.
     pub async fn prepared() -> Self {
         let (catalog, servers) = (Shop::start().await.database, TwoShards::start(&[]).await.unwrap());
-        let settings = StockSettings {
+        let settings = ProductShardSettings {
             map: ShardedPool::read_map(&servers.settings.shard_map).unwrap(),
             credentials: servers.settings.credentials,
             timeouts: servers.settings.timeouts,
