@@ -101,10 +101,10 @@ pub struct Target {
     /// namespace; of the hypothesis and the guards, it uses only `hypothesis.restoreTime` and `guards.windows`. `move`
     /// copies a database to new servers, pauses it, compares both sides and deletes the copy.
     pub action: Action,
-    /// The component to target. For a database (`orders`, `catalog`, `payments` or `inventory`), the drill targets the
-    /// primary. For any other component, such as `gateway`, `redis`, `rabbitmq` or `order-work`, each run targets the
-    /// next pod in turn. `inventory` means the service of that name, unless `shard` is set or the action is
-    /// `switchover`, `diskHang` or `move`. Defaults to `orders`.
+    /// The component to target. For a database (`orders`, `catalog`, `payments`, `inventory`, `content` or
+    /// `analytics`), the drill targets the primary. For any other component, such as `gateway`, `redis`, `rabbitmq` or
+    /// `order-work`, each run targets the next pod in turn. `inventory` means the service of that name, unless `shard`
+    /// is set or the action is `switchover`, `diskHang` or `move`. Defaults to `orders`.
     #[serde(default = "orders")]
     #[schemars(length(min = 1, max = 63))]
     pub component: String,

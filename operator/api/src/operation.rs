@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "camelCase", default)]
 pub struct OperationStatus {
     /// The kind of operation: `Move`, `Restore`, `Upgrade`, `Restart`, `PasswordRotation`, `PaymentTransfer`,
-    /// `StockTransfer` or `Drill`. Later releases can add kinds.
+    /// `StockTransfer`, `ContentTransfer`, `AnalyticsTransfer` or `Drill`. Later releases can add kinds.
     pub kind: String,
     /// What the operation acts on: a component such as `postgres/orders`, the name of a drill, or `shop`.
     pub target: String,

@@ -2,15 +2,15 @@
 //! Every rule is cheap: lists, maps and strings it walks are bounded, so that the API server's cost budget admits it.
 
 mod cluster;
+mod optional_database;
 mod payment;
 mod staff;
-mod stock;
 mod traffic;
 
 pub use cluster::*;
+pub use optional_database::*;
 pub use payment::*;
 pub use staff::*;
-pub use stock::*;
 pub use traffic::*;
 
 use crate::quantity::Count;

@@ -18,7 +18,7 @@ pub use crate::component::members::{Members, OpenSearch};
 pub use crate::component::observability::{Observability, ObservabilityMode};
 pub use crate::component::pods::{Affinity, Pods, ServiceMetadata};
 pub use crate::component::postgres::{
-    Database, PaymentsDatabase, Pooler, Postgres, ReplicationSlot, ShardedDatabase, StockDatabase,
+    Database, PaymentsDatabase, Pooler, Postgres, ProductDatabase, ReplicationSlot, ShardedDatabase,
 };
 pub use crate::component::rabbitmq::RabbitMq;
 pub use crate::component::redis::Redis;
@@ -63,7 +63,9 @@ use std::collections::BTreeMap;
 )]
 #[kube(doc = "ShopDeployment describes an e-commerce platform: its databases, cache, broker, gateway and services.")]
 #[kube(validation = rule::short_name())]
-#[kube(validation = rule::the_stock_database_stays())]
+#[kube(validation = rule::the_database_stays("inventory", "stockTransfer"))]
+#[kube(validation = rule::the_database_stays("content", "contentTransfer"))]
+#[kube(validation = rule::the_database_stays("analytics", "analyticsTransfer"))]
 #[kube(printcolumn(
     name = "Ready",
     type_ = "string",
@@ -147,7 +149,7 @@ pub struct ShopDeploymentSpec {
     #[serde(flatten)]
     pub service_metadata: ServiceMetadata,
     /// Configures the PostgreSQL databases: `catalog`, `orders` (sharded by customer), `payments` and, optionally,
-    /// `inventory` (sharded by product).
+    /// `inventory` and `content` (both sharded by product) and `analytics`.
     pub postgres: Postgres,
     /// Configures Redis, which caches the product catalogue.
     pub redis: Redis,
@@ -210,9 +212,8 @@ pub struct ShopDeploymentSpec {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backup: Option<Backup>,
     /// Initializes a new shop from a restore point in the backups of another or an earlier shop. Those backups are only
-    /// read. By default, a new shop starts empty. The shop must have as many shards of `orders` and `inventory` as the
-    /// restore point. The field can be removed once the shop is ready, which triggers a rolling restart of the
-    /// databases.
+    /// read. By default, a new shop starts empty. The shop must have as many shards of each database as the restore
+    /// point. The field can be removed once the shop is ready, which triggers a rolling restart of the databases.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restore_from: Option<RestoreFrom>,
     /// Configures the collection of metrics, logs and traces, and alerting. By default, nothing is collected. Requests

@@ -81,6 +81,12 @@ pub struct ShopDeploymentStatus {
     /// The transfer of the stock into its own database. It is absent unless `spec.postgres.inventory` is set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stock_transfer: Option<crate::transfer::TransferStatus>,
+    /// The transfer of descriptions and history. It is absent unless `spec.postgres.content` is set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub content_transfer: Option<crate::transfer::TransferStatus>,
+    /// The transfer of recommendations and sales figures. It is absent unless `spec.postgres.analytics` is set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub analytics_transfer: Option<crate::transfer::TransferStatus>,
     /// The long-running operations that are in progress, are waiting or were refused.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub operations: Vec<crate::operation::OperationStatus>,

@@ -3,13 +3,13 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The state of an online transfer of payments or stock into shards.
+/// The state of an online transfer of data into another database.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub struct TransferStatus {
-    /// The phase of the transfer. In `Waiting`, no data has changed. In `Preparing`, the shards get their tables. From
-    /// `Copying` on, the data is written only to the shards. `Verifying` checks that nothing is missing there, and
-    /// `Completed` means that the shards have all of it.
+    /// The phase of the transfer. In `Waiting`, no data has changed. In `Preparing`, the new database gets its tables.
+    /// `Copying` fills them, `Verifying` checks that nothing is missing there, and `Completed` means that the new
+    /// database has all of the data.
     pub phase: TransferPhase,
     /// A human-readable description of the progress, or of what the transfer waits for.
     pub message: String,

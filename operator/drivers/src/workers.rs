@@ -1,5 +1,5 @@
 //! Reads from the metrics of the workers whether the payment provider accepts their keys, and how far the transfers
-//! into shards have come.
+//! have come.
 
 use crate::statistics::series;
 use crate::{limit, reports};
@@ -15,11 +15,7 @@ pub async fn read_view(urls: &BTreeMap<String, String>) -> View {
 }
 
 fn report(page: &str) -> Option<Report> {
-    let report = Report {
-        keys: keys(page),
-        payment_transfer: transfer(page, Subject::Payments),
-        stock_transfer: transfer(page, Subject::Stock),
-    };
+    let report = Report::new(keys(page), |subject| transfer(page, subject));
     (report != Report::default()).then_some(report)
 }
 
@@ -68,9 +64,20 @@ mod tests {
     #[test]
     fn a_process_that_runs_all_services_reports_each_transfer_by_itself() {
         let page = "shop_payment_transfer_percent{phase=\"completed\"} 100\n\
-                    shop_stock_transfer_percent{phase=\"copying\"} 7\n";
+                    shop_stock_transfer_percent{phase=\"copying\"} 7\n\
+                    shop_analytics_transfer_percent{phase=\"verifying\"} 8\n\
+                    shop_content_transfer_percent{phase=\"preparing\"} 0\n";
         let found = Subject::ALL.map(|subject| report(page).unwrap().transfer(subject));
-        assert_eq!(found, [Transfer::Completed, Transfer::Copying(7)].map(Some));
+        assert_eq!(
+            found,
+            [
+                Transfer::Completed,
+                Transfer::Copying(7),
+                Transfer::Preparing,
+                Transfer::Verifying(8)
+            ]
+            .map(Some)
+        );
     }
 
     #[test]

@@ -8,13 +8,13 @@ use crate::quantity::Quantity;
 use crate::rule;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
+use shop_contract::database::{ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::service::Placement;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-#[schemars(extend("x-kubernetes-validations" = [rule::the_stock_database_is_managed()]))]
+#[schemars(extend("x-kubernetes-validations" = ([INVENTORY, CONTENT, ANALYTICS].map(rule::the_database_is_managed))))]
 pub struct Postgres {
     /// The container image of the databases. It must contain each PostgreSQL `version` in use, Patroni, PgBouncer, and
     /// `flock` from util-linux. Defaults to the image that the operator was installed with. Changing it restarts every
@@ -44,7 +44,17 @@ pub struct Postgres {
     /// `catalog`. Adding the section transfers the existing stock while the shop stays available. It cannot be removed
     /// after the database has been created, and cannot be combined with `external`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub inventory: Option<StockDatabase>,
+    pub inventory: Option<ProductDatabase>,
+    /// Gives the descriptions and the edit history of products their own database, `content`, which is sharded by
+    /// product. A search then finds words in descriptions only with `spec.opensearch`. Adding the section transfers the
+    /// existing data online. It cannot be removed after the database has been created, or combined with `external`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub content: Option<ProductDatabase>,
+    /// Gives recommendations and sales figures their own database, `analytics`, which has no shards. Adding the section
+    /// transfers the existing data online. It cannot be removed after the database has been created, or combined with
+    /// `external`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub analytics: Option<Database>,
     /// Configures moves. A move is an online migration of a database to new servers. It starts when the database's
     /// `shards`, `version`, `revision` or `storage.className` changes, or when its `storage.size` is reduced. Reverting
     /// that change, or removing the changed field, undoes a move that has not completed. Changing these settings does
@@ -79,13 +89,25 @@ impl Postgres {
         usual
             .into_iter()
             .chain(self.inventory.iter().map(|it| (INVENTORY, &it.database)))
+            .chain(self.content.iter().map(|it| (CONTENT, &it.database)))
+            .chain(self.analytics.iter().map(|it| (ANALYTICS, it)))
+    }
+
+    pub fn has_database(&self, database: &str) -> bool {
+        self.databases().any(|(name, _)| name == database)
     }
 
     pub(crate) fn databases_mut(&mut self) -> impl Iterator<Item = &mut Database> {
         let usual = [&mut self.catalog, &mut self.orders.database, &mut self.payments];
         usual
             .into_iter()
-            .chain(self.inventory.iter_mut().map(|it| &mut it.database))
+            .chain(
+                self.inventory
+                    .iter_mut()
+                    .chain(&mut self.content)
+                    .map(|it| &mut it.database),
+            )
+            .chain(&mut self.analytics)
     }
 
     /// The number of shards that the spec sets for a database.
@@ -93,14 +115,22 @@ impl Postgres {
         match database {
             ORDERS => self.orders.shards,
             INVENTORY => self.inventory.as_ref()?.shards,
+            CONTENT => self.content.as_ref()?.shards,
             _ => None,
         }
     }
 
     pub fn placement(&self) -> Placement {
+        self.placement_with(|database| self.has_database(database))
+    }
+
+    /// The placement of the payments, with the optional databases that `has` accepts.
+    pub fn placement_with(&self, has: impl Fn(&str) -> bool) -> Placement {
         Placement {
             has_payments_in_shards: self.has_payments_in_shards(),
-            has_stock_database: self.inventory.is_some(),
+            has_stock_database: has(INVENTORY),
+            has_content_database: has(CONTENT),
+            has_analytics_database: has(ANALYTICS),
         }
     }
 }
@@ -202,7 +232,7 @@ pub struct ShardedDatabase {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 #[schemars(extend("x-kubernetes-validations" = [rule::synchronous_needs_a_standby()]))]
-pub struct StockDatabase {
+pub struct ProductDatabase {
     /// The number of shards, each with its own primary, from 1 to 32. The default is derived from `spec.audience` when
     /// the database is created. Changing it starts online resharding (see `spec.postgres.moves`). One change can
     /// increase or decrease the number by a factor of at most 4.

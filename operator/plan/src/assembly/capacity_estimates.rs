@@ -11,6 +11,7 @@ use crate::datastore::postgres::Database;
 use crate::datastore::self_managed::pieces_per_node;
 use crate::shop::ValidatedShop;
 use crate::topology::sizing::{GI, LARGEST_VOLUME, volume};
+use crate::transfer::Subject;
 use shop_api::spec::Members;
 
 const MI: f64 = (1 << 20) as f64;
@@ -38,7 +39,7 @@ impl Estimates {
         let (mut all, demand) = (Self::default(), &shop.demand);
         for database in &shop.datastores.databases {
             all.disk_load(database, demand);
-            all.copy_times(database, demand);
+            all.copy_times(database, shop);
         }
         if let Some(settings) = &shop.datastores.kafka {
             all.retention(settings, kafka::retention_days(shop), demand);
@@ -68,8 +69,8 @@ impl Estimates {
         self.add(format!("{name} IOPS, peak"), number((writes + reads) / shards), formula);
     }
 
-    fn copy_times(&mut self, database: &Database, demand: &Demand) {
-        let name = &database.name;
+    fn copy_times(&mut self, database: &Database, shop: &ValidatedShop) {
+        let (name, demand) = (&database.name, &shop.demand);
         let stored = demand.stored(name, YEARS) / f64::from(database.shards);
         let [clone, restore] = [CLONED_A_SECOND, RESTORED_A_SECOND].map(|rate| duration(stored / rate));
         let formula = |rate| format!("{} after {YEARS} years / {}/s (assumed)", bytes(stored), bytes(rate));
@@ -79,6 +80,8 @@ impl Estimates {
         if stored > LARGEST_SHARD {
             let way_out = if most_shards(name) > 1 {
                 format!("raise spec.postgres.{name}.shards")
+            } else if let Some(sections) = missing_sections(name, shop) {
+                format!("add {sections} to take data out of it")
             } else {
                 "this database cannot be sharded, so give it fast disks".to_owned()
             };
@@ -151,6 +154,14 @@ impl Estimates {
             ));
         }
     }
+}
+
+/// The sections that would give some of the data in `source` a database of its own.
+fn missing_sections(source: &str, shop: &ValidatedShop) -> Option<String> {
+    let is_missing = |it: &Subject| it.terms().source == source && !it.is_requested(&shop.spec.postgres);
+    let missing = Subject::WITH_OWN_DATABASE.into_iter().filter(is_missing);
+    let fields = Vec::from_iter(missing.map(|it| format!("spec.postgres.{}", it.terms().target)));
+    (!fields.is_empty()).then(|| fields.join(", "))
 }
 
 /// The factor in a formula for a node that holds less than a full copy.

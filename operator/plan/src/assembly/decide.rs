@@ -8,7 +8,7 @@ use crate::datastore::postgres::Addition;
 use crate::inputs::Inputs;
 use crate::object::Plan;
 use crate::observed::Observed;
-use crate::operation::transfer::stock_database;
+use crate::operation::transfer::added_database;
 use crate::operation::{backup, moves, password_rotation};
 use crate::operation::{rollout, synthetic_order, upgrade};
 use crate::passwords;
@@ -18,7 +18,6 @@ use crate::validate::{cluster, validate};
 use crate::validation::{ImmutableShape, Problem, Problems};
 use shop_api::ShopDeployment;
 use shop_api::condition::READY;
-use shop_contract::database::INVENTORY;
 use std::fmt;
 
 /// Why a spec is not carried out.
@@ -46,10 +45,13 @@ pub fn validated(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Res
     }
     let mut shape = ImmutableShape::of(seen).map_err(Refused::Blocked)?;
     shape.floors = postgres::floor::of(shop, &shape, seen);
-    stock_database::record(shop, &mut shape, seen);
+    added_database::record(shop, &mut shape, seen);
     let mut valid = validated_with(shop, inputs, &shape, seen)?;
-    if stock_database::is_usable(&valid, seen) {
-        shape.floors.entry(INVENTORY.into()).or_default().addition = Some(Addition::InUse);
+    let usable = added_database::usable(&valid, seen);
+    if !usable.is_empty() {
+        for database in usable {
+            shape.floors.entry(database).or_default().addition = Some(Addition::InUse);
+        }
         valid = validated_with(shop, inputs, &shape, seen)?;
     }
     // Only a plan shows whether the edit that starts a move also restarts the database.

@@ -42,6 +42,10 @@ pub const EXTERNAL_ANNOTATION: &str = "shop-operator.io/external";
 pub const PAYMENT_TRANSFER_ANNOTATION: &str = "shop-operator.io/payment-transfer";
 /// Marks a pod that follows the stock into its database. It has the value of the pod's `SHOP_STOCK_TRANSFER`.
 pub const STOCK_TRANSFER_ANNOTATION: &str = "shop-operator.io/stock-transfer";
+/// The same for the database `content` and `SHOP_CONTENT_TRANSFER`.
+pub const CONTENT_TRANSFER_ANNOTATION: &str = "shop-operator.io/content-transfer";
+/// The same for the database `analytics` and `SHOP_ANALYTICS_TRANSFER`.
+pub const ANALYTICS_TRANSFER_ANNOTATION: &str = "shop-operator.io/analytics-transfer";
 /// The label of nodes. Kubernetes 1.35 and later copies it to their pods.
 pub const ZONE_LABEL: &str = "topology.kubernetes.io/zone";
 /// Annotation on a HorizontalPodAutoscaler: why it differs from the spec for now, as JSON.
@@ -56,7 +60,7 @@ pub const SHARDS_ANNOTATION: &str = "shop-operator.io/shards";
 /// On a pod of RabbitMQ that can follow a change of the number of nodes. Those of earlier releases cannot.
 pub const RESIZABLE_ANNOTATION: &str = "shop-operator.io/resizable";
 /// Annotation on the StatefulSets and claims of a database: their [`shop_api::moves::Layout`], unless it is the original
-/// one of `catalog`, `orders` or `payments`.
+/// one of a database that is not sharded by product.
 pub const LAYOUT_ANNOTATION: &str = "shop-operator.io/layout";
 /// Annotation on the StatefulSets and claims of a database: its [`crate::datastore::postgres::MemoryBasis`].
 pub const MEMORY_BASIS_ANNOTATION: &str = "shop-operator.io/memory-basis";

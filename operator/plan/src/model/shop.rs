@@ -307,9 +307,9 @@ impl ValidatedShop {
             .find(|database| database.name == name)
             .expect("validation fills in the databases of the spec unless they are external")
     }
-    /// The database that is being added to the shop, and that nothing uses yet.
-    pub fn added_database(&self) -> Option<&Database> {
-        self.datastores.databases.iter().find(|it| it.floor.is_being_added())
+    /// The databases that are being added to the shop, and that nothing uses yet.
+    pub fn added_databases(&self) -> impl Iterator<Item = &Database> {
+        self.datastores.databases.iter().filter(|it| it.floor.is_being_added())
     }
     /// `https` or `http`, also as the name of its port.
     pub fn scheme_of(&self, service: &Service) -> &'static str {

@@ -1,10 +1,10 @@
-//! What can be transferred online into shards, and the names that belong to each transfer.
+//! What can be transferred online into another database, and the names that belong to each transfer.
 
 use crate::names::{self, ALL_IN_ONE};
 use shop_api::ShopDeploymentStatus;
 use shop_api::spec::Postgres;
 use shop_api::transfer::TransferStatus;
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
+use shop_contract::database::{ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::env;
 use shop_contract::service::Uses;
 
@@ -12,6 +12,8 @@ use shop_contract::service::Uses;
 pub enum Subject {
     Payments,
     Stock,
+    Content,
+    Analytics,
 }
 
 /// Everything in which the transfers differ.
@@ -34,6 +36,8 @@ pub struct Terms {
     pub annotation: &'static str,
     /// The workers' metric of their progress.
     pub gauge: &'static str,
+    /// The ends of the messages of `Copying` and `Verifying`, which begin with "7 % of the", and the message of `Completed`.
+    pub progress: [&'static str; 3],
 }
 
 const OF_PAYMENTS: Terms = Terms {
@@ -47,6 +51,11 @@ const OF_PAYMENTS: Terms = Terms {
     variable: env::PAYMENT_TRANSFER,
     annotation: names::PAYMENT_TRANSFER_ANNOTATION,
     gauge: "shop_payment_transfer_percent",
+    progress: [
+        "payments are copied",
+        "payments have been found in their shards",
+        "the shards have all payments",
+    ],
 };
 
 const OF_STOCK: Terms = Terms {
@@ -66,22 +75,74 @@ const OF_STOCK: Terms = Terms {
     variable: env::STOCK_TRANSFER,
     annotation: names::STOCK_TRANSFER_ANNOTATION,
     gauge: "shop_stock_transfer_percent",
+    progress: [
+        "stock is copied",
+        "stock has been found in its shards",
+        "the shards have all stock",
+    ],
+};
+
+const OF_CONTENT: Terms = Terms {
+    title: "descriptions and history",
+    kind: "ContentTransfer",
+    source: CATALOG,
+    target: CONTENT,
+    service: "product",
+    users: &["product", "product-work", ALL_IN_ONE],
+    uses: Uses::ContentTransfer,
+    variable: env::CONTENT_TRANSFER,
+    annotation: names::CONTENT_TRANSFER_ANNOTATION,
+    gauge: "shop_content_transfer_percent",
+    progress: [
+        "descriptions and history are copied",
+        "descriptions and history have been found in their shards and removed from catalog",
+        "the shards have all descriptions and history",
+    ],
+};
+
+const OF_ANALYTICS: Terms = Terms {
+    title: "recommendations and sales figures",
+    kind: "AnalyticsTransfer",
+    source: CATALOG,
+    target: ANALYTICS,
+    service: "recommendation",
+    users: &["recommendation", "recommendation-work", ALL_IN_ONE],
+    uses: Uses::AnalyticsTransfer,
+    variable: env::ANALYTICS_TRANSFER,
+    annotation: names::ANALYTICS_TRANSFER_ANNOTATION,
+    gauge: "shop_analytics_transfer_percent",
+    progress: [
+        "recommendations and sales figures are copied",
+        "recommendations and sales figures have been found in analytics",
+        "analytics has all recommendations and sales figures",
+    ],
 };
 
 impl Subject {
-    pub const ALL: [Self; 2] = [Self::Payments, Self::Stock];
+    pub const ALL: [Self; 4] = [Self::Payments, Self::Stock, Self::Content, Self::Analytics];
+    /// The subjects that leave `catalog` for an optional database of their own.
+    pub const WITH_OWN_DATABASE: [Self; 3] = [Self::Stock, Self::Content, Self::Analytics];
+
+    /// The subject of an optional database.
+    pub fn of_database(database: &str) -> Option<Self> {
+        Self::WITH_OWN_DATABASE
+            .into_iter()
+            .find(|it| it.terms().target == database)
+    }
 
     pub fn terms(self) -> &'static Terms {
         match self {
             Self::Payments => &OF_PAYMENTS,
             Self::Stock => &OF_STOCK,
+            Self::Content => &OF_CONTENT,
+            Self::Analytics => &OF_ANALYTICS,
         }
     }
 
     pub fn is_requested(self, spec: &Postgres) -> bool {
         match self {
             Self::Payments => spec.has_payments_in_shards(),
-            Self::Stock => spec.inventory.is_some(),
+            Self::Stock | Self::Content | Self::Analytics => spec.has_database(self.terms().target),
         }
     }
 
@@ -89,6 +150,16 @@ impl Subject {
         match self {
             Self::Payments => status.payment_transfer.as_ref(),
             Self::Stock => status.stock_transfer.as_ref(),
+            Self::Content => status.content_transfer.as_ref(),
+            Self::Analytics => status.analytics_transfer.as_ref(),
         }
     }
+}
+
+/// The names of the optional databases that a spec has.
+pub fn optional_databases(spec: &Postgres) -> impl Iterator<Item = &'static str> {
+    let requested = Subject::WITH_OWN_DATABASE
+        .into_iter()
+        .filter(|it| it.is_requested(spec));
+    requested.map(|it| it.terms().target)
 }

@@ -4,6 +4,7 @@
 //! See docs/decisions/ready-condition.md.
 
 use crate::component;
+use crate::datastore::postgres;
 use crate::health::{Health, State};
 use crate::names;
 use crate::object::ComponentId;
@@ -12,6 +13,7 @@ use crate::pod;
 use crate::shop::ValidatedShop;
 use crate::task::{SecretRef, Task};
 use jiff::{SignedDuration, Timestamp};
+use shop_contract::database::{ANALYTICS, CONTENT};
 use shop_contract::service::{self, RECOMMENDATION, RECONCILIATION};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -62,7 +64,9 @@ pub fn plan_synthetic_order(shop: &ValidatedShop, health: &BTreeMap<ComponentId,
 /// Whether an order passes a component: all but custom services, those that only look at what was sold, and a datastore
 /// that no service uses.
 pub fn is_on_order_path(id: &ComponentId, shop: &ValidatedShop) -> bool {
-    if shop.added_database().is_some_and(|it| it.component() == *id) {
+    // A checkout needs neither of these. The first order waits for them, so that a shop is not ready before it is restored.
+    let is_aside = shop.has_sold && [CONTENT, ANALYTICS].map(postgres::component).contains(id);
+    if is_aside || shop.added_databases().any(|it| it.component() == *id) {
         return false;
     }
     let Some(name) = id.0.strip_prefix("service/") else {
@@ -103,6 +107,17 @@ mod tests {
         // Waiting helps neither what cannot be looked at nor what cannot start.
         assert_eq!(with("cache", State::Unknown), Some(NOT_SERVING_INTERVAL));
         assert_eq!(with("cache", State::Unavailable), Some(NOT_SERVING_INTERVAL));
+    }
+
+    #[test]
+    fn only_the_first_one_waits_for_content_and_analytics() {
+        for database in ["postgres/content", "postgres/analytics"] {
+            let mut shop = shop_of("postgres: {content: {}, analytics: {}}");
+            let health = [("gateway", State::Ready), (database, State::Progressing)];
+            assert_eq!(planned(&shop, &health), None);
+            shop.has_sold = true;
+            assert_eq!(planned(&shop, &health), Some(INTERVAL));
+        }
     }
 
     #[test]

@@ -97,6 +97,8 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
             backup::fill(&mut status, &mut conditions, shop, running, seen);
             status.payment_transfer = transfer::status(Subject::Payments, running.shop, seen);
             status.stock_transfer = transfer::status(Subject::Stock, running.shop, seen);
+            status.content_transfer = transfer::status(Subject::Content, running.shop, seen);
+            status.analytics_transfer = transfer::status(Subject::Analytics, running.shop, seen);
             status.operations = operations::of(&status, running, &conditions);
             status.degradations = gateway::degradations(running.shop, seen);
         }

@@ -75,7 +75,7 @@ fn restore(status: &ShopDeploymentStatus, conditions: &Conditions) -> Option<Ope
 
 fn transfer(subject: Subject, status: &ShopDeploymentStatus) -> Option<OperationStatus> {
     let it = subject.in_status(status)?;
-    // The database of the stock exists from the edit on, and cannot be removed.
+    // An optional database exists from the edit on, and cannot be removed.
     let can_cancel = subject == Subject::Payments && !it.has_begun();
     (it.phase != TransferPhase::Completed).then(|| OperationStatus {
         state: waiting_if(!it.has_begun()),

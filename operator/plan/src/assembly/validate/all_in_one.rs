@@ -11,17 +11,8 @@ use shop_contract::port;
 use shop_contract::service::{self, ALL, BuiltIn, Placement, Uses};
 use std::sync::LazyLock;
 
-/// By whether the payments are in the shards, and then by whether the stock has a database.
-static BUILT_IN: LazyLock<[[BuiltIn; 2]; 2]> = LazyLock::new(|| {
-    [false, true].map(|has_payments_in_shards| {
-        [false, true].map(|has_stock_database| {
-            unite(service::all(Placement {
-                has_payments_in_shards,
-                has_stock_database,
-            }))
-        })
-    })
-});
+static BUILT_IN: LazyLock<Vec<(Placement, BuiltIn)>> =
+    LazyLock::new(|| Placement::all().map(|it| (it, unite(service::all(it)))).collect());
 
 /// Its workers run inside it.
 fn unite(services: &[BuiltIn]) -> BuiltIn {
@@ -48,8 +39,8 @@ pub fn wanted(context: &Context) -> bool {
 
 pub fn service(context: &Context, problems: &mut Problems) -> Service {
     let placement = context.placement();
-    let known: &'static BuiltIn =
-        &BUILT_IN[usize::from(placement.has_payments_in_shards)][usize::from(placement.has_stock_database)];
+    let found = BUILT_IN.iter().find(|(it, _)| *it == placement);
+    let (_, known) = found.expect("`Placement::all` has every placement");
     let routes = known.routes.iter().map(|route| (*route).to_owned()).collect();
     Service {
         built_in: Some(known),

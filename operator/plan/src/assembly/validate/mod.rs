@@ -24,7 +24,6 @@ use crate::shop::{Release, ValidatedShop};
 use crate::template;
 use crate::topology::connections;
 use crate::topology::sizing::{self};
-use crate::transfer::Subject;
 use crate::validation::{Context, ImmutableShape, Problem, Problems};
 use shop_api::spec::{Audience, Count};
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
@@ -52,11 +51,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         shape,
         tier,
         sizes: sizing::sizes(tier),
-        demand: Demand::of(&shop.spec.audience)
-            .with_payments_in_shards(shop.spec.postgres.has_payments_in_shards())
-            .with_payments_in_own_database(is_source_in_use(Subject::Payments))
-            .with_stock_in_shards(shop.spec.postgres.inventory.is_some())
-            .with_stock_in_catalog(is_source_in_use(Subject::Stock)),
+        demand: Demand::of_spec(&shop.spec, is_source_in_use),
     };
     let namespace = shop.metadata.namespace.as_deref().unwrap_or("default");
     let mut validated = ValidatedShop {

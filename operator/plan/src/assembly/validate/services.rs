@@ -2,13 +2,14 @@
 
 use super::replicas::{PODS_AT_PEAK, Wish, replicas};
 use super::{all_in_one, is_label};
-use crate::capacity::part::{STOCK_POOLERS, STOCK_SERVERS};
+use crate::capacity::part;
 use crate::certificates::{CLIENT, OPERATOR};
 use crate::component::{ENGINES, kafka, observability, opensearch, postgres};
 use crate::names::AUTHORITY;
 use crate::operation::autoscale::queues_of;
 use crate::shop::Service;
 use crate::topology::sizing::Compute;
+use crate::transfer::optional_databases;
 use crate::validation::Problems;
 use crate::validation::{Context, compute};
 use shop_api::spec;
@@ -144,16 +145,18 @@ fn collides(context: &Context, name: &str) -> bool {
         .chain(database::ALL)
         .any(is_or_extends)
         || optional.contains(&(name.trim_end_matches("-pods"), true))
-        || (context.spec.postgres.inventory.is_some() && is_of_stock_database(name))
+        || optional_databases(&context.spec.postgres).any(|database| belongs_to(database, name))
         || observability::PARTS.contains(&name)
         || workers.into_iter().any(|worker| worker == name)
 }
 
-/// Other names that begin with `inventory-` stay available, because shops had such services before they had the database.
-fn is_of_stock_database(name: &str) -> bool {
-    let is_shard = |rest: &str| rest.starts_with(|first: char| first.is_ascii_digit());
-    let mover = postgres::names::mover_label(database::INVENTORY);
-    name.strip_prefix("inventory-").is_some_and(is_shard) || [STOCK_SERVERS, STOCK_POOLERS, &mover].contains(&name)
+/// The name of an optional database, and other names that begin with it, stay available, because a shop may have had such
+/// services before it had the database.
+fn belongs_to(database: &str, name: &str) -> bool {
+    let rest = name.strip_prefix(database).and_then(|it| it.strip_prefix('-'));
+    rest.is_some_and(|it| it == "pooler" || it.starts_with(|first: char| first.is_ascii_digit()))
+        || name == part::of_database(database)
+        || name == postgres::names::mover_label(database)
 }
 
 /// What every service has; image, port and routes are the caller's to fill in.

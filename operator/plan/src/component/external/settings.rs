@@ -5,11 +5,12 @@ use crate::component::{kafka, opensearch, postgres, rabbitmq, redis};
 use crate::names;
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
+use crate::transfer::{Subject, optional_databases};
 use crate::validation::Problems;
 use serde::Serialize;
 use serde_json::json;
 use shop_api::ShopDeploymentSpec;
-use shop_api::rule::STOCK_DATABASE_IS_MANAGED;
+use shop_api::rule::DATABASE_IS_MANAGED;
 use shop_api::spec::ExternalAccess;
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
 use shop_contract::event::VHOST;
@@ -125,8 +126,8 @@ pub(crate) fn validate(
             }
         }
     }
-    if spec.postgres.external.is_some() && spec.postgres.inventory.is_some() {
-        problems.add("spec.postgres.inventory", "set", STOCK_DATABASE_IS_MANAGED);
+    for database in optional_databases(&spec.postgres).filter(|_| spec.postgres.external.is_some()) {
+        problems.add(format!("spec.postgres.{database}"), "set", DATABASE_IS_MANAGED);
     }
     check_alone(postgres::NAME, &spec.postgres, problems);
     check_alone(redis::NAME, &spec.redis, problems);
@@ -153,7 +154,8 @@ fn check_alone<T: Serialize + Default>(name: &str, section: &T, problems: &mut P
     let (written, unset) = (json!(section), json!(T::default()));
     let fields = written.as_object().filter(|it| it.contains_key("external"));
     for (field, _) in fields.into_iter().flatten().filter(|(field, value)| {
-        !["external", "paymentsDatabase", "inventory"].contains(&field.as_str()) && **value != unset[field]
+        let has_own_rule = Subject::of_database(field).is_some();
+        !has_own_rule && !["external", "paymentsDatabase"].contains(&field.as_str()) && **value != unset[field]
     }) {
         let rule = format!("has no effect with spec.{name}.external: remove it");
         problems.add(format!("spec.{name}.{field}"), "set", rule);

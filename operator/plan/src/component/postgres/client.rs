@@ -8,7 +8,7 @@ use crate::names::{ALL_IN_ONE, address, host};
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
 use k8s_openapi::api::core::v1::EnvVar;
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
+use shop_contract::database::{ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::service::Uses;
 use shop_contract::{env, port, shard_map};
 
@@ -25,16 +25,28 @@ pub fn environment(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
             variables
         }
         Uses::Payments => database(shop, PAYMENTS, &PAYMENTS_NAMES),
-        Uses::Stock => vec![
-            plain(
-                env::INVENTORY_SHARDS,
-                serde_json::json!(shards::stock_map(shop)).to_string(),
-            ),
-            plain(env::INVENTORY_USER, login(INVENTORY)),
-            password(env::INVENTORY_PASSWORD, INVENTORY, shop),
-        ],
+        Uses::Stock => by_product(
+            shop,
+            INVENTORY,
+            [env::INVENTORY_SHARDS, env::INVENTORY_USER, env::INVENTORY_PASSWORD],
+        ),
+        Uses::Content => by_product(
+            shop,
+            CONTENT,
+            [env::CONTENT_SHARDS, env::CONTENT_USER, env::CONTENT_PASSWORD],
+        ),
+        Uses::Analytics => database(shop, ANALYTICS, &ANALYTICS_NAMES),
         _ => Vec::new(),
     }
+}
+
+/// The three variables of a database that is sharded by product.
+fn by_product(shop: &ValidatedShop, database: &str, [map, user, secret]: [&str; 3]) -> Vec<EnvVar> {
+    vec![
+        plain(map, serde_json::json!(shards::product_map(shop, database)).to_string()),
+        plain(user, login(database)),
+        password(secret, database, shop),
+    ]
 }
 
 /// The six variables of a database that is not sharded.
@@ -63,6 +75,15 @@ const PAYMENTS_NAMES: Names = Names {
     primary_port: env::PAYMENTS_PRIMARY_PORT,
     user: env::PAYMENTS_USER,
     password: env::PAYMENTS_PASSWORD,
+};
+
+const ANALYTICS_NAMES: Names = Names {
+    host: env::ANALYTICS_HOST,
+    port: env::ANALYTICS_PORT,
+    primary_host: env::ANALYTICS_PRIMARY_HOST,
+    primary_port: env::ANALYTICS_PRIMARY_PORT,
+    user: env::ANALYTICS_USER,
+    password: env::ANALYTICS_PASSWORD,
 };
 
 fn database(shop: &ValidatedShop, database: &str, names: &Names) -> Vec<EnvVar> {

@@ -1,6 +1,7 @@
 //! Passwords of the databases: keys of the shop's generated Secret.
 
 pub use crate::datastore::postgres::PATRONI_PASSWORD as PATRONI;
+use crate::transfer::optional_databases;
 use shop_api::spec::Postgres;
 use shop_contract::database;
 
@@ -22,9 +23,9 @@ pub fn all() -> Vec<String> {
     of_postgres.into_iter().chain(database::ALL.map(of_database)).collect()
 }
 
-/// The passwords that only a shop with this section has.
-pub fn optional(spec: &Postgres) -> Option<String> {
-    spec.inventory.as_ref().map(|_| of_database(database::INVENTORY))
+/// The passwords of the optional databases in this section.
+pub fn optional(spec: &Postgres) -> impl Iterator<Item = String> {
+    optional_databases(spec).map(of_database)
 }
 
 /// Roles and their passwords are part of the data; `label` is a shard's: `orders-0`.

@@ -11,14 +11,16 @@ use crate::task::SecretRef;
 use crate::{contract, names};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{EnvVar, Pod};
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
+use shop_contract::database::{ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::service::Uses;
 
-pub(super) const DATABASES: [(Uses, &str); 4] = [
+pub(super) const DATABASES: [(Uses, &str); 6] = [
     (Uses::Catalog, CATALOG),
     (Uses::Orders, ORDERS),
     (Uses::Payments, PAYMENTS),
     (Uses::Stock, INVENTORY),
+    (Uses::Content, CONTENT),
+    (Uses::Analytics, ANALYTICS),
 ];
 
 pub struct Engine;

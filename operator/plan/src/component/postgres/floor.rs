@@ -85,9 +85,7 @@ fn memory_for_former_data(
     let oldest = firsts.iter().min()?;
     let shards = u16::try_from(firsts.iter().filter(|it| *it == oldest).count()).ok()?;
     let [sized, needed] = [before, now].map(|spec| {
-        let demand = Demand::of(&spec.audience)
-            .with_payments_in_shards(spec.postgres.has_payments_in_shards())
-            .with_stock_in_shards(spec.postgres.inventory.is_some());
+        let demand = Demand::of_spec(spec, |_| false);
         let least = table(tier(&spec.audience), name).compute.memory_limit;
         memory_for_data(&demand, name, shards, least)
     });

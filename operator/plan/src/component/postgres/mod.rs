@@ -66,7 +66,7 @@ pub const OWN_ROLES: [(&str, &str); 3] = [
 ];
 
 pub struct Postgres {
-    /// `catalog`, `orders`, `payments` or `inventory`.
+    /// One of [`shop_contract::database::KNOWN`].
     pub database: String,
 }
 

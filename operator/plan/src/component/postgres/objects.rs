@@ -12,7 +12,7 @@ use crate::volume::claim_of;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use serde_json::json;
 use shop_api::moves::Layout;
-use shop_contract::database::INVENTORY;
+use shop_contract::database::SHARDED_BY_PRODUCT;
 use shop_contract::port::{PATRONI, POSTGRES};
 
 pub fn objects(shard: &Shard<'_>, instances: u32, seen: &Observed) -> Vec<Object> {
@@ -43,8 +43,9 @@ pub fn objects(shard: &Shard<'_>, instances: u32, seen: &Observed) -> Vec<Object
         let has_successor = view.known().is_none_or(|view| view.has_successor(shard.synchronous()));
         objects.push(owner.budget_of(&scope, has_successor.into()));
     }
-    // No published map counts the shards of `inventory`, so each of them records their number.
-    let is_recorded = |it: &Layout| *it != Layout::original(it.shards) || shard.id.database == INVENTORY;
+    // No published map counts the shards of a database that is sharded by product, so each of them records their number.
+    let is_by_product = SHARDED_BY_PRODUCT.contains(&shard.id.database.as_str());
+    let is_recorded = |it: &Layout| *it != Layout::original(it.shards) || is_by_product;
     let layout = Some(shard.database.layout()).filter(is_recorded);
     let wanted = Stateful {
         name: &scope,

@@ -1,4 +1,4 @@
-//! The shards of a database, and the maps from buckets to those of `orders` and `inventory`.
+//! The shards of a database, and the maps from buckets to shards.
 //! See docs/decisions/pod-addresses.md.
 
 use super::{Database, names};
@@ -8,7 +8,7 @@ pub use crate::datastore::postgres::{ShardId, ids};
 use crate::names::host;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
+use shop_contract::database::{ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS, PAYMENTS};
 use shop_contract::port;
 use shop_contract::shard_map::{Address, ShardMap};
 
@@ -31,6 +31,8 @@ pub fn ports(shard: &ShardId) -> Ports {
         (PAYMENTS, index) => 950 + index % 50,
         // The places below 1000 are taken, and those up to 3575 would give its servers the ports of poolers or Patroni.
         (INVENTORY, index) => 4000 + index % 256,
+        (CONTENT, index) => 4256 + index % 256,
+        (ANALYTICS, index) => 4512 + index % 50,
         (_, index) => 2 + index % 898,
     };
     Ports {
@@ -45,10 +47,10 @@ pub fn even_map(shop: &ValidatedShop) -> ShardMap {
     evenly(shop, shop.orders(), 1)
 }
 
-/// The map of `inventory`, whose shards always have equal ranges. It has generation 0, so that a running pod prefers any
-/// map that it finds in the note of a server that a move has closed.
-pub(super) fn stock_map(shop: &ValidatedShop) -> ShardMap {
-    evenly(shop, shop.database(INVENTORY), 0)
+/// The map of a database that is sharded by product, whose shards always have equal ranges. It has generation 0, so that a
+/// running pod prefers any map that it finds in the note of a server that a move has closed.
+pub(super) fn product_map(shop: &ValidatedShop, database: &str) -> ShardMap {
+    evenly(shop, shop.database(database), 0)
 }
 
 fn evenly(shop: &ValidatedShop, database: &Database, generation: u64) -> ShardMap {
@@ -146,7 +148,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn the_shards_of_inventory_share_no_port_with_any_other() {
+    fn the_optional_databases_share_no_port_with_any_other() {
         let all = |database: &str, count: u16| {
             let of = |index| {
                 ports(&ShardId {
@@ -156,12 +158,11 @@ mod tests {
             };
             BTreeSet::from_iter((0..count).map(of).flat_map(|it| [it.postgres, it.patroni, it.pooler]))
         };
-        let own = all(INVENTORY, 256);
-        assert_eq!(own.len(), 3 * 256);
-        assert!(
-            [CATALOG, ORDERS, PAYMENTS]
-                .iter()
-                .all(|other| own.is_disjoint(&all(other, 1000)))
-        );
+        for (database, places) in [(INVENTORY, 256), (CONTENT, 256), (ANALYTICS, 50)] {
+            let own = all(database, 1000);
+            assert_eq!(own.len(), 3 * places);
+            let mut others = shop_contract::database::KNOWN.into_iter().filter(|it| *it != database);
+            assert!(others.all(|other| own.is_disjoint(&all(other, 1000))), "{database}");
+        }
     }
 }

@@ -7,7 +7,7 @@ use crate::datastore::postgres::MemoryBasis;
 use crate::shop::Bytes;
 use crate::topology::sizing::{Compute, GI, Tier, compute, volume};
 use crate::validation::{Context, Shape};
-use shop_contract::database::{INVENTORY, KNOWN, ORDERS};
+use shop_contract::database::{CONTENT, INVENTORY, KNOWN, ORDERS};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug)]
@@ -46,7 +46,7 @@ pub fn size(context: &Context, name: &str, shards: Option<u16>) -> Size {
 pub fn most_shards(name: &str) -> u16 {
     match name {
         ORDERS => 256,
-        INVENTORY => 32,
+        INVENTORY | CONTENT => 32,
         _ => 1,
     }
 }
@@ -125,13 +125,13 @@ fn for_demand(context: &Context, name: &str, least: Size) -> Size {
 }
 
 pub(super) fn table(tier: Tier, name: &str) -> Size {
-    // The least shards of orders; then standbys and GiB of catalog, orders, payments and inventory.
-    let (shards, replicas, gi) = match tier {
-        Tier::Tiny => (1, [0, 0, 0, 0], [1, 2, 1, 1]),
-        Tier::Small => (2, [1, 1, 1, 1], [2, 5, 2, 2]),
-        Tier::Medium => (4, [3, 2, 1, 2], [20, 100, 50, 20]),
-        Tier::Large => (4, [4, 2, 2, 2], [80, 400, 200, 80]),
-        Tier::Huge => (4, [8, 2, 2, 2], [160, 800, 400, 160]),
+    // The least shards of orders; then standbys and GiB of catalog, orders, payments, inventory, content and analytics.
+    let (shards, replicas, gi): (_, [_; KNOWN.len()], [_; KNOWN.len()]) = match tier {
+        Tier::Tiny => (1, [0, 0, 0, 0, 0, 0], [1, 2, 1, 1, 1, 1]),
+        Tier::Small => (2, [1, 1, 1, 1, 1, 1], [2, 5, 2, 2, 2, 2]),
+        Tier::Medium => (4, [3, 2, 1, 2, 2, 1], [20, 100, 50, 20, 20, 20]),
+        Tier::Large => (4, [4, 2, 2, 2, 2, 2], [80, 400, 200, 80, 80, 80]),
+        Tier::Huge => (4, [8, 2, 2, 2, 2, 2], [160, 800, 400, 160, 160, 160]),
     };
     let scale = tier.scale();
     let (instance, pooler) = match tier {

@@ -93,6 +93,8 @@ pub fn of(uses: Uses, shop: &ValidatedShop) -> Vec<EnvVar> {
         Uses::PaymentProvider => shop.spec.payment.iter().flat_map(stripe).collect(),
         Uses::PaymentTransfer => vec![transfer(Subject::Payments, shop)],
         Uses::StockTransfer => vec![transfer(Subject::Stock, shop)],
+        Uses::ContentTransfer => vec![transfer(Subject::Content, shop)],
+        Uses::AnalyticsTransfer => vec![transfer(Subject::Analytics, shop)],
         Uses::PaymentProviderName => Vec::from_iter(shop.spec.stripe().map(|_| plain(env::PAYMENT_PROVIDER, "stripe"))),
         Uses::Erasure => {
             let days = shop.spec.erasure.as_ref().and_then(|it| it.evidence_days);

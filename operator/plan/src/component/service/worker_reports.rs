@@ -1,4 +1,4 @@
-//! What the workers report: whether Stripe accepts the shop's keys, and how far the transfers into shards have come.
+//! What the workers report: whether Stripe accepts the shop's keys, and how far the transfers have come.
 //! The operator reads gauges directly from the workers, so that it needs neither the key nor a metrics store.
 
 use super::{NAME, Program};
@@ -140,6 +140,10 @@ mod tests {
         );
         assert_eq!(admitting("postgres: {paymentsDatabase: orders}"), ["payment-work"]);
         assert_eq!(admitting("postgres: {inventory: {}}"), ["inventory-work"]);
+        assert_eq!(
+            admitting("postgres: {content: {}, analytics: {}}"),
+            ["product-work", "recommendation-work"]
+        );
         assert_eq!(admitting("{}"), [""; 0]);
     }
 }

@@ -28,7 +28,7 @@ pub enum Stage {
     /// A rolling restart of a datastore.
     Restart,
     PasswordRotation,
-    /// The transfer of payments or of the stock into shards.
+    /// The transfer of data into another database.
     Transfer(Subject),
     Drill,
 }

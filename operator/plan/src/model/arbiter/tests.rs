@@ -3,7 +3,7 @@ use super::Stage::{
 };
 use super::*;
 
-const STAGES: [Stage; 11] = [
+const STAGES: [Stage; 13] = [
     Copy,
     Cutover,
     UndoWindow,
@@ -14,6 +14,8 @@ const STAGES: [Stage; 11] = [
     PasswordRotation,
     Transfer(Subject::Payments),
     Transfer(Subject::Stock),
+    Transfer(Subject::Content),
+    Transfer(Subject::Analytics),
     Drill,
 ];
 

@@ -1,9 +1,12 @@
 //! Audience → what customers ask of the shop in a second, and what they leave behind in a year.
 
 use super::measured::{self, MEASURED, Measured, Work};
-use super::part::{self, STOCK_POOLERS, STOCK_SERVERS, STOCK_STANDBYS};
+use super::part;
+use super::placement::{Place, Places};
+use crate::transfer::Subject;
+use shop_api::ShopDeploymentSpec;
 use shop_api::spec::{Audience, Count};
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
+use shop_contract::database::ORDERS;
 use shop_contract::event::{
     ORDER_CONFIRMED, ORDER_PLACED, PAYMENT_AUTHORIZED, PAYMENT_CAPTURED, QUEUES, STOCK_CLAIMED,
 };
@@ -20,11 +23,6 @@ pub(super) const PEAK_TO_MEAN: f64 = 3.0;
 pub(super) const ORDERS_PER_USER: f64 = 0.03;
 pub(super) const LOGINS_PER_USER: f64 = 0.1;
 pub(super) const PRODUCTS_PER_USER: f64 = 0.1;
-pub(super) const STORED_PRODUCT: f64 = 8192.0;
-pub(super) const STOCKED_PRODUCT: f64 = 512.0;
-/// What a checkout costs `catalog` was measured with the stock in it. The database `inventory` is sized for all of that,
-/// and `catalog` keeps this share for prices, sales figures and recommendations.
-pub(super) const CHECKOUT_LEFT_IN_CATALOG: f64 = 0.25;
 pub(super) const CACHED_PRODUCT: f64 = 2048.0;
 pub(super) const QUEUED_EVENT: f64 = 1024.0;
 /// All events of an order in the topic `shop.orders`.
@@ -63,12 +61,7 @@ pub struct Demand {
     pub mean: Load,
     pub products: f64,
     users: f64,
-    payments_in_shards: bool,
-    /// During a transfer, the payments count in both databases.
-    payments_in_own_database: bool,
-    stock_in_shards: bool,
-    /// During a transfer, the stock counts in both databases.
-    stock_in_catalog: bool,
+    pub(super) places: Places,
     /// The natural logarithm of a year's factor.
     growth: f64,
 }
@@ -104,82 +97,49 @@ impl Demand {
             },
             mean,
             users,
-            payments_in_shards: false,
-            payments_in_own_database: true,
-            stock_in_shards: false,
-            stock_in_catalog: true,
+            places: Places::default(),
             products: or(audience.products, PRODUCTS_PER_USER),
             growth: (f64::from(audience.growth_percent_per_year.unwrap_or_default()) / 100.0).ln_1p(),
         }
     }
 
-    pub fn with_payments_in_shards(self, payments_in_shards: bool) -> Self {
-        Self {
-            payments_in_shards,
-            payments_in_own_database: !payments_in_shards,
-            ..self
-        }
-    }
-
-    pub fn with_payments_in_own_database(self, is_so: bool) -> Self {
-        Self {
-            payments_in_own_database: is_so || !self.payments_in_shards,
-            ..self
-        }
-    }
-
-    pub fn with_stock_in_shards(self, stock_in_shards: bool) -> Self {
-        Self {
-            stock_in_shards,
-            stock_in_catalog: !stock_in_shards,
-            ..self
-        }
-    }
-
-    pub fn with_stock_in_catalog(self, is_so: bool) -> Self {
-        Self {
-            stock_in_catalog: is_so || !self.stock_in_shards,
-            ..self
-        }
-    }
-
-    pub(super) fn databases(&self) -> impl Iterator<Item = &'static str> {
-        [CATALOG, ORDERS, PAYMENTS]
-            .into_iter()
-            .chain(self.stock_in_shards.then_some(INVENTORY))
-    }
-
-    /// Whether the figures of checkouts in this database are derived from those of `catalog` by an assumed share.
-    pub(super) fn is_apportioned(&self, database: &str) -> bool {
-        database == INVENTORY || (database == CATALOG && !self.stock_in_catalog)
-    }
-
-    /// The share of a catalogue with stock that the stock is expected to be.
-    pub fn stock_share(&self) -> f64 {
-        let whole = self.with_stock_in_catalog(true).stored(CATALOG, YEARS);
-        (self.stored(INVENTORY, YEARS) / whole).min(1.0)
-    }
-
-    /// The work of a part in the layout of this shop. It was measured with the payments in a database of their own, and
-    /// the stock in `catalog`.
-    fn placed(&self, part: &str, measured: impl Fn(&str) -> Option<Work>) -> Option<Work> {
-        let own = match part {
-            STOCK_SERVERS if self.stock_in_shards => measured(CATALOG)?.only_checkouts(),
-            STOCK_STANDBYS if self.stock_in_shards => measured("catalog-standby")?.only_checkouts(),
-            STOCK_POOLERS if self.stock_in_shards => measured("catalog-pooler")?.only_checkouts(),
-            _ if part.starts_with(CATALOG) && !self.stock_in_catalog => {
-                measured(part)?.with_checkouts(CHECKOUT_LEFT_IN_CATALOG)
-            }
-            _ => measured(part)?,
-        };
-        if !self.payments_in_shards {
-            return Some(own);
-        }
-        Some(match part.strip_prefix(ORDERS) {
-            Some(suffix) => own.and(measured(&format!("{PAYMENTS}{suffix}")).unwrap_or_default()),
-            None if part.starts_with(PAYMENTS) && !self.payments_in_own_database => own.at_rest(),
-            None => own,
+    /// The demand on the databases of a spec. `is_source_in_use` says which transfers have yet to complete.
+    pub fn of_spec(spec: &ShopDeploymentSpec, is_source_in_use: impl Fn(Subject) -> bool) -> Self {
+        let requested = Subject::ALL.into_iter().filter(|it| it.is_requested(&spec.postgres));
+        requested.fold(Self::of(&spec.audience), |demand, it| {
+            demand.with(
+                it,
+                if is_source_in_use(it) {
+                    Place::Both
+                } else {
+                    Place::Target
+                },
+            )
         })
+    }
+
+    pub fn with(self, subject: Subject, place: Place) -> Self {
+        Self {
+            places: self.places.with(subject, place),
+            ..self
+        }
+    }
+
+    pub fn with_payments_in_shards(self, is_so: bool) -> Self {
+        self.with(Subject::Payments, if is_so { Place::Target } else { Place::Source })
+    }
+
+    pub fn with_stock_in_shards(self, is_so: bool) -> Self {
+        self.with(Subject::Stock, if is_so { Place::Target } else { Place::Source })
+    }
+
+    /// The share of its source database that a subject is expected to be before its transfer.
+    pub fn share_of(&self, subject: Subject) -> f64 {
+        let (during, terms) = (self.with(subject, Place::Both), subject.terms());
+        match subject {
+            Subject::Payments => 1.0,
+            _ => (during.stored(terms.target, YEARS) / during.stored(terms.source, YEARS)).min(1.0),
+        }
     }
 
     /// In milliseconds. `None`: the part was not measured.
@@ -189,23 +149,18 @@ impl Demand {
 
     /// Like [`Self::cpu`], from the figures of another run of the benchmark.
     pub fn cpu_from(&self, figures: &Measured, part: &str) -> Option<Work> {
-        self.placed(part, |it| figures.cpu.get(it).copied())
+        self.places.work(part, |it| figures.cpu.get(it).copied())
     }
 
     pub fn transactions(&self, database: &str) -> Work {
-        let placed = self.placed(part::of_database(database), |it| MEASURED.transactions.get(it).copied());
+        let placed = self
+            .places
+            .work(part::of_database(database), |it| MEASURED.transactions.get(it).copied());
         placed.unwrap_or_default()
     }
 
     pub fn bytes_per_order(&self, database: &str) -> f64 {
-        let measured = &MEASURED.bytes_per_order;
-        match database {
-            ORDERS if self.payments_in_shards => measured[ORDERS] + measured[PAYMENTS],
-            PAYMENTS if !self.payments_in_own_database => 0.0,
-            CATALOG if !self.stock_in_catalog => measured[CATALOG] * CHECKOUT_LEFT_IN_CATALOG,
-            INVENTORY => measured[CATALOG],
-            _ => measured[database],
-        }
+        self.places.bytes_per_order(database)
     }
 
     /// The millicores that each of so many pods should request, in steps: a slightly larger audience should restart nothing.
@@ -224,11 +179,7 @@ impl Demand {
         } else {
             years
         };
-        let products = match database {
-            CATALOG => self.products * STORED_PRODUCT,
-            INVENTORY => self.products * STOCKED_PRODUCT,
-            _ => 0.0,
-        };
+        let products = self.products * self.places.bytes_per_product(database).unwrap_or_default();
         products + self.stored_a_day(database) * DAYS_A_YEAR * as_now
     }
 
@@ -238,17 +189,20 @@ impl Demand {
 
     /// The bytes of all shards of a database that are read so often that they should be in memory.
     pub fn working_set(&self, database: &str) -> f64 {
-        let besides_orders = match database {
-            CATALOG => self.products * (PRODUCT_KEYS + POPULAR_PRODUCTS * STORED_PRODUCT),
-            INVENTORY => self.products * (PRODUCT_KEYS + POPULAR_PRODUCTS * STOCKED_PRODUCT),
-            ORDERS => self.users * ACTIVE_USER,
-            _ => 0.0,
+        let besides_orders = match self.places.bytes_per_product(database) {
+            Some(bytes) => self.products * (PRODUCT_KEYS + POPULAR_PRODUCTS * bytes),
+            None if database == ORDERS => self.users * ACTIVE_USER,
+            None => 0.0,
         };
         besides_orders + self.stored_a_day(database) * ACTIVE_DAYS
     }
 
     pub fn days_to_fill(&self, database: &str, bytes: f64) -> f64 {
-        let as_now = bytes.max(0.0) / self.stored_a_day(database) / DAYS_A_YEAR;
+        // A database that orders add nothing to can still be too small for the products.
+        if bytes <= 0.0 {
+            return 0.0;
+        }
+        let as_now = bytes / self.stored_a_day(database) / DAYS_A_YEAR;
         DAYS_A_YEAR
             * if self.growth > 0.0 {
                 (as_now * self.growth).ln_1p() / self.growth

@@ -3,15 +3,14 @@
 use super::demand::{
     ACTIVE_DAYS, ACTIVE_USER, CACHED_PRODUCT, CACHED_SECONDS, DAY, Demand, INDEXED_PRODUCT, LOGINS_PER_USER,
     ORDERS_PER_USER, PAYMENT_CALLS_PER_ORDER, PEAK_REQUESTS_PER_USER, PEAK_TO_MEAN, PEAK_TO_MEAN_ORDERS,
-    POPULAR_PRODUCTS, PRODUCT_KEYS, PRODUCTS_PER_USER, QUEUED_EVENT, QUEUED_SECONDS, STOCKED_PRODUCT, STORED_PRODUCT,
-    STREAMED_ORDER, deliveries,
+    POPULAR_PRODUCTS, PRODUCT_KEYS, PRODUCTS_PER_USER, QUEUED_EVENT, QUEUED_SECONDS, STREAMED_ORDER, deliveries,
 };
 use super::measured::MEASURED;
 use super::print::{bytes, number};
 use crate::topology::sizing::tier;
 use serde::Serialize;
 use shop_api::spec::{Audience, Count};
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS};
+use shop_contract::database::ORDERS;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Figure {
@@ -36,7 +35,7 @@ pub fn figures(audience: &Audience, demand: &Demand) -> Vec<Figure> {
     let per_user = |written: Option<Count>, factor: f64, source: &str| {
         written.map_or(format!("users × {factor} ({source})"), |_| "written".into())
     };
-    let source_of = |database| match demand.is_apportioned(database) {
+    let source_of = |database| match demand.places.is_apportioned(database) {
         true => "bench of catalog, assumed share",
         false => "bench",
     };
@@ -65,7 +64,7 @@ pub fn figures(audience: &Audience, demand: &Demand) -> Vec<Figure> {
     add("events/s, peak", number(peak.checkouts * deliveries()), formula);
     let formula = format!("checkouts × {PAYMENT_CALLS_PER_ORDER} (create, confirm and capture)");
     add("payment calls/s, peak", number(demand.payment_calls()), formula);
-    for name in demand.databases() {
+    for name in demand.places.databases() {
         let work = demand.transactions(name);
         let [request, checkout] = [work.request, work.checkout].map(|it| (it * 1000.0).round() / 1000.0);
         let formula = format!("requests × {request} + checkouts × {checkout} ({})", source_of(name));
@@ -90,25 +89,21 @@ pub fn figures(audience: &Audience, demand: &Demand) -> Vec<Figure> {
     add("streamed a day", bytes(demand.streamed_a_day()), formula);
     let formula = format!("products × {} (assumed)", bytes(INDEXED_PRODUCT));
     add("search index", bytes(demand.indexed()), formula);
-    for name in demand.databases() {
+    for name in demand.places.databases() {
         let mut formula = format!("orders × {} ({})", bytes(demand.bytes_per_order(name)), source_of(name));
         formula.extend(
             audience
                 .growth_percent_per_year
                 .map(|percent| format!(", {percent} % more a year")),
         );
-        let product = match name {
-            CATALOG => Some(STORED_PRODUCT),
-            INVENTORY => Some(STOCKED_PRODUCT),
-            _ => None,
-        };
+        let product = demand.places.bytes_per_product(name);
         formula.extend(product.map(|it| format!(" + products × {} (assumed)", bytes(it))));
         let by_year = [1.0, 2.0, 3.0].map(|years| bytes(demand.stored(name, years)));
         add(&format!("{name} after 1, 2, 3 years"), by_year.join(", "), formula);
     }
-    for name in demand.databases() {
+    for name in demand.places.databases() {
         let besides_orders = match name {
-            CATALOG | INVENTORY => format!(
+            _ if demand.places.bytes_per_product(name).is_some() => format!(
                 " + products × {} of keys + {} % of products",
                 bytes(PRODUCT_KEYS),
                 POPULAR_PRODUCTS * 100.0

@@ -8,6 +8,7 @@ mod figures;
 mod measured;
 mod need;
 pub(crate) mod part;
+mod placement;
 pub(crate) mod print;
 #[cfg(test)]
 mod tests;
@@ -19,6 +20,7 @@ pub(crate) use figures::figures;
 pub use measured::{BROKER_NODES, Measured};
 pub use need::{Need, ONE_THREAD, Resource};
 pub use part::Part;
+pub use placement::Place;
 
 use crate::topology::connections::Budget;
 use serde::Serialize;

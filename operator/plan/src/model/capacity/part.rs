@@ -6,11 +6,7 @@ use crate::shop::{Replicas, ValidatedShop};
 use crate::{names, pod, quantity};
 use serde::Serialize;
 use serde_json::Value;
-use shop_contract::database::INVENTORY;
-
-pub(crate) const STOCK_SERVERS: &str = "inventory-database";
-pub(crate) const STOCK_STANDBYS: &str = "inventory-database-standby";
-pub(crate) const STOCK_POOLERS: &str = "inventory-pooler";
+use shop_contract::database::{ANALYTICS, CONTENT, INVENTORY};
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -94,9 +90,14 @@ pub fn name(shop: &ValidatedShop, workload: &Value) -> Option<String> {
     })
 }
 
-/// The name of the part that the servers of a database are. A service is already called `inventory`.
+/// The name of the part that the servers of a database are. A service may have the name of an optional database.
 pub fn of_database(database: &str) -> &str {
-    if database == INVENTORY { STOCK_SERVERS } else { database }
+    match database {
+        INVENTORY => "inventory-database",
+        CONTENT => "content-database",
+        ANALYTICS => "analytics-database",
+        _ => database,
+    }
 }
 
 fn of(shop: &ValidatedShop, object: &Object, seen: &Observed) -> Option<Part> {

@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 /// The validated sections of the datastores.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Datastores {
-    /// `catalog`, `orders`, `payments` and, if the shop has it, `inventory`, in this order. Empty if they are external.
+    /// `catalog`, `orders`, `payments` and the optional databases of the shop, in this order. Empty if they are external.
     pub databases: Vec<Database>,
     /// These two are unused while their datastore is external.
     pub redis: redis::Settings,

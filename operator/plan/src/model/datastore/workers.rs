@@ -1,4 +1,4 @@
-//! What the workers report about the keys of the payment provider and the transfers into shards.
+//! What the workers report about the keys of the payment provider and the transfers.
 
 use crate::transfer::Subject;
 use serde::{Deserialize, Serialize};
@@ -26,13 +26,27 @@ pub struct Report {
     pub keys: Option<Keys>,
     pub payment_transfer: Option<Transfer>,
     pub stock_transfer: Option<Transfer>,
+    pub content_transfer: Option<Transfer>,
+    pub analytics_transfer: Option<Transfer>,
 }
 
 impl Report {
+    pub fn new(keys: Option<Keys>, transfer: impl Fn(Subject) -> Option<Transfer>) -> Self {
+        Self {
+            keys,
+            payment_transfer: transfer(Subject::Payments),
+            stock_transfer: transfer(Subject::Stock),
+            content_transfer: transfer(Subject::Content),
+            analytics_transfer: transfer(Subject::Analytics),
+        }
+    }
+
     pub fn transfer(&self, subject: Subject) -> Option<Transfer> {
         match subject {
             Subject::Payments => self.payment_transfer,
             Subject::Stock => self.stock_transfer,
+            Subject::Content => self.content_transfer,
+            Subject::Analytics => self.analytics_transfer,
         }
     }
 }

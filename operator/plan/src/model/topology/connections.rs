@@ -102,15 +102,19 @@ pub fn clients(service: &Service, database: &str) -> u32 {
         database::ORDERS => Uses::Orders,
         database::PAYMENTS => Uses::Payments,
         database::INVENTORY => Uses::Stock,
+        database::CONTENT => Uses::Content,
+        database::ANALYTICS => Uses::Analytics,
         _ => return 0,
     };
     let Some(known) = service.built_in else {
         return 0;
     };
-    // The budget of `inventory` is checked with the edit that adds it, before the services are given the database.
+    // The budget of an optional database is checked with the edit that adds it, before the services are given it.
     let placement = Placement {
         has_payments_in_shards: known.uses.contains(&Uses::PaymentTransfer),
         has_stock_database: wanted == Uses::Stock,
+        has_content_database: wanted == Uses::Content,
+        has_analytics_database: wanted == Uses::Analytics,
     };
     let using = service::all(placement).iter().filter(|it| it.uses.contains(&wanted));
     // In one process every service and every worker still has a pool of its own.

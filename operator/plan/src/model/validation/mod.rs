@@ -17,7 +17,6 @@ pub(crate) use sections::{Section, sections};
 pub use shape::{ImmutableShape, Shape, Volume};
 use shop_api::backup::Phase;
 use shop_api::{ShopDeploymentSpec, ShopDeploymentStatus};
-use shop_contract::database::INVENTORY;
 use shop_contract::service::Placement;
 
 /// What a common node of 64 has left for one pod.
@@ -42,9 +41,8 @@ impl Context<'_> {
 
     /// The databases that the services are given. One that is added to a running shop has to start first.
     pub fn placement(&self) -> Placement {
-        let mut placement = self.spec.postgres.placement();
-        placement.has_stock_database &= !self.shape.is_being_added(INVENTORY);
-        placement
+        let postgres = &self.spec.postgres;
+        postgres.placement_with(|it| postgres.has_database(it) && !self.shape.is_being_added(it))
     }
 
     /// The upgrade, the restore, the transfers and the known restarts that are in progress or requested.

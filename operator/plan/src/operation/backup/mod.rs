@@ -19,7 +19,7 @@ use jiff::{SignedDuration, Timestamp};
 use shop_api::backup::{Backup, BackupStatus, Phase};
 use shop_api::condition::{RESTORING, SUSPENDED};
 use shop_api::drill::DrillSummary;
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
+use shop_contract::database::{ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS, PAYMENTS};
 
 pub(super) const FAILS: &str = ", which fails: ";
 const EVERY_SECONDS: i64 = 120;
@@ -29,7 +29,7 @@ pub const TOO_OLD: SignedDuration = SignedDuration::from_mins(5);
 /// points do not wait for it.
 pub(super) fn shards(shop: &ValidatedShop) -> Vec<Shard<'_>> {
     let in_use = shop.datastores.databases.iter().filter(|it| !it.floor.is_being_added());
-    [ORDERS, INVENTORY, PAYMENTS, CATALOG]
+    [ORDERS, INVENTORY, CONTENT, ANALYTICS, PAYMENTS, CATALOG]
         .into_iter()
         .filter_map(|name| in_use.clone().find(|it| it.name == name))
         .flat_map(|it| Shard::all_of(shop, it))

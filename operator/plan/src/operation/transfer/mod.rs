@@ -1,9 +1,9 @@
-//! The transfers of payments and of the stock into shards. The workers of a service carry a transfer out. The operator first
-//! gives every pod that uses the data access to the shards, then allows the workers to begin, and reports their progress.
+//! The transfers of data into other databases. The workers of a service carry a transfer out. The operator first gives every
+//! pod that uses the data access to the new database, then allows the workers to begin, and reports their progress.
 //! Pods act on the phase that the status has recorded.
 //! See docs/decisions/payments-in-shards.md and docs/decisions/stock-database.md.
 
-pub(crate) mod stock_database;
+pub(crate) mod added_database;
 #[cfg(test)]
 mod tests;
 
@@ -21,9 +21,9 @@ use crate::transfer::{Subject, Terms};
 use crate::validation::{ImmutableShape, Problems};
 use k8s_openapi::api::core::v1::Pod;
 use shop_api::ShopDeployment;
-use shop_api::rule::STOCK_DATABASE_STAYS;
+use shop_api::rule::DATABASE_STAYS;
 use shop_api::transfer::{TransferPhase, TransferStatus};
-use shop_contract::database::INVENTORY;
+use shop_contract::database::ANALYTICS;
 use std::collections::BTreeMap;
 
 /// The state of each transfer in the shop's status. The objects stand in for a status that is new or was lost.
@@ -53,13 +53,16 @@ pub fn check(shop: &ValidatedShop, shape: &ImmutableShape, problems: &mut Proble
         let rule = "must remain orders, because payments cannot be transferred back from the shards";
         problems.add("spec.postgres.paymentsDatabase", "payments", rule);
     }
-    let exists = has_begun(Subject::Stock) || shape.has_database(&shop.name, INVENTORY);
-    if exists && shop.spec.postgres.inventory.is_none() {
-        problems.add("spec.postgres.inventory", "nothing", STOCK_DATABASE_STAYS);
+    for subject in Subject::WITH_OWN_DATABASE {
+        let database = subject.terms().target;
+        let exists = has_begun(subject) || shape.has_database(&shop.name, database);
+        if exists && !subject.is_requested(&shop.spec.postgres) {
+            problems.add(format!("spec.postgres.{database}"), "nothing", DATABASE_STAYS);
+        }
     }
 }
 
-/// The shop counts as reconciling until the data is written to the shards. The copy can take days after that.
+/// The shop counts as reconciling until the data is written to the new database. The copy can take days after that.
 pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     use TransferPhase::{Preparing, Waiting as IsWaiting};
     for subject in Subject::ALL {
@@ -74,7 +77,7 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     }
 }
 
-/// The next value of `status.paymentTransfer` or `status.stockTransfer`.
+/// The next value of the subject's field in the status, such as `status.stockTransfer`.
 pub fn status(subject: Subject, shop: &ValidatedShop, seen: &Observed) -> Option<TransferStatus> {
     if !subject.is_requested(&shop.spec.postgres) {
         return None;
@@ -108,25 +111,21 @@ fn operation(subject: Subject) -> Operation {
 }
 
 fn describe(subject: Subject, progress: Transfer) -> (TransferPhase, String) {
-    let (copied, found, all) = match subject {
-        Subject::Payments => (
-            "payments are copied",
-            "payments have been found in their shards",
-            "payments",
-        ),
-        Subject::Stock => ("stock is copied", "stock has been found in its shards", "stock"),
-    };
+    let Terms {
+        service,
+        target,
+        progress: [copied, found, completed],
+        ..
+    } = subject.terms();
+    let place = if *target == ANALYTICS { ANALYTICS } else { "the shards" };
     match progress {
         Transfer::Preparing => (
             TransferPhase::Preparing,
-            format!(
-                "the {} workers are creating their tables in the shards; if that lasts, their log says why",
-                subject.terms().service
-            ),
+            format!("the {service} workers are creating their tables in {place}; if that lasts, their log says why"),
         ),
         Transfer::Copying(percent) => (TransferPhase::Copying, format!("{percent} % of the {copied}")),
         Transfer::Verifying(percent) => (TransferPhase::Verifying, format!("{percent} % of the {found}")),
-        Transfer::Completed => (TransferPhase::Completed, format!("the shards have all {all}")),
+        Transfer::Completed => (TransferPhase::Completed, (*completed).to_owned()),
     }
 }
 
@@ -140,11 +139,8 @@ fn lack_of_space(subject: Subject, shop: &ValidatedShop, seen: &Observed) -> Opt
     };
     let (source, targets) = (shards(source)?, shards(target)?);
     let whole = source.first()?.view(seen).known()?.contents.as_ref()?.bytes;
-    let bytes = match subject {
-        Subject::Payments => whole,
-        // Only the size of the whole catalogue is known.
-        Subject::Stock => (whole as f64 * shop.demand.stock_share()) as u64,
-    };
+    // Only the size of the whole source is known.
+    let bytes = (whole as f64 * shop.demand.share_of(subject)) as u64;
     let needed = Bytes((2 * bytes / targets.len().max(1) as u64).next_multiple_of(1 << 20));
     let is_short = |shard: &&Shard| {
         let free = shard.view(seen).known().and_then(|view| view.free_space);
@@ -167,9 +163,9 @@ fn delay(subject: Subject, shop: &ValidatedShop) -> Option<String> {
 /// A pod on a lost node does not count: if it returns, the database refuses its writes.
 fn obstacle(subject: Subject, shop: &ValidatedShop, seen: &Observed) -> Option<String> {
     let terms = subject.terms();
-    let added = shop.added_database().filter(|it| it.name == terms.target);
+    let added = shop.added_databases().find(|it| it.name == terms.target);
     let before_pods = delay(subject, shop)
-        .or_else(|| added.map(|it| stock_database::awaited(it, shop, seen).unwrap_or("its database".into())))
+        .or_else(|| added.map(|it| added_database::awaited(it, shop, seen).unwrap_or("its database".into())))
         .or_else(|| lack_of_space(subject, shop, seen));
     let is_unprepared = |pod: &&Pod| {
         annotation(&pod.metadata, terms.annotation).is_none() && !pod::is_stranded(pod) && !pod::is_replaced(pod)

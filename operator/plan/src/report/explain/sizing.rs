@@ -101,7 +101,7 @@ impl Sizing {
                 .chain(never_scaled_up(planned))
                 .chain(unchecked(planned))
                 .chain(crate::operation::moves::announcements(&planned.shop))
-                .chain(crate::operation::transfer::stock_database::announcement(&planned.shop))
+                .chain(crate::operation::transfer::added_database::announcements(&planned.shop))
                 .collect(),
             sized,
             before: None,

@@ -1,8 +1,9 @@
 //! The sizes of a shop whose stock has a database of its own.
 
 use super::{DESIGN, of};
-use crate::capacity::{Demand, Resource, YEARS};
+use crate::capacity::{Demand, Place, Resource, YEARS};
 use crate::fixtures::shop_of;
+use crate::transfer::Subject;
 
 fn with_stock(spec: &str) -> String {
     spec.replacen('{', "{postgres: {inventory: {}}, ", 1)
@@ -37,7 +38,7 @@ fn the_checkouts_leave_the_catalogue_when_the_transfer_has_completed() {
         let whole = amount(&before, "catalog");
         assert!(amount(&after, "catalog") < whole);
         assert!(amount(&after, "catalog") + amount(&after, "inventory") >= whole);
-        assert_eq!(amount(&after.with_stock_in_catalog(true), "catalog"), whole);
+        assert_eq!(amount(&after.with(Subject::Stock, Place::Both), "catalog"), whole);
         assert_eq!(amount(&after, "orders"), amount(&before, "orders"));
     }
 }

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Database {
-    /// `catalog`, `orders`, `payments` or `inventory`.
+    /// One of [`shop_contract::database::KNOWN`].
     pub name: String,
     pub image: String,
     /// The installation's image, if the instance manager has to be copied from it into a custom `image`.
@@ -141,7 +141,7 @@ impl Database {
     }
 }
 
-/// One database cluster: `catalog` or `payments`, or a shard of `orders` or `inventory`.
+/// One database cluster: a shard, or the whole of a database without shards.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ShardId {
     pub database: String,
@@ -190,7 +190,7 @@ pub struct Floor {
 pub enum Addition {
     /// The servers are created, but restore points at the backup path still keep them from starting empty.
     Requested,
-    /// An order has succeeded without the database, which proves that it replaces no data. It may start empty.
+    /// The services have run without the database, which proves that it replaces no data. It may start empty.
     Permitted,
     /// The services and the restore points include the database, and it must never start empty again.
     InUse,

@@ -130,7 +130,7 @@ fn a_shop_that_is_recreated_with_the_section_starts_without_the_database() {
         world.seen.stateful_sets = World::running(&backed_up(before)).seen.stateful_sets;
         world.down = SERVERS;
         world.settle(&backed_up(STOCK));
-        assert_eq!(world.shop.added_database().is_none(), guards);
+        assert_eq!(world.shop.added_databases().next().is_none(), guards);
         assert_eq!(world.backup_file(INVENTORY)["guards_creation"] == true, guards);
     }
 }
@@ -223,7 +223,7 @@ fn both_transfers_run_at_once_in_a_new_shop_and_in_an_existing_one() {
         let mut edited = World::running(&format!("{audience}\npostgres: {{}}"));
         edited.settle(&both);
         for (world, is_edited) in [(edited, true), (World::running(&both), false)] {
-            for subject in Subject::ALL {
+            for subject in [Subject::Payments, Subject::Stock] {
                 let transfer = subject.in_status(&world.status).unwrap();
                 assert_eq!(
                     (transfer.phase, transfer.source_in_use),

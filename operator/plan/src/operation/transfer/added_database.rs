@@ -1,0 +1,123 @@
+//! Adds an optional database to a shop that has the data for it in `catalog`. Until the database has started, the shop runs,
+//! is backed up and is restored without it. The state of each database is an [`Addition`] in the record of the accepted spec,
+//! which is written before any workload changes. Several additions advance independently.
+
+use crate::component::postgres::{self, Database, Shard, restored_shards};
+use crate::component::service;
+use crate::component::workload_status::services_exist;
+use crate::datastore::postgres::Addition;
+use crate::health::State;
+use crate::observed::{Observed, Seen};
+use crate::operation::backup;
+use crate::pod;
+use crate::shop::ValidatedShop;
+use crate::template::annotation;
+use crate::transfer::Subject;
+use crate::validation::ImmutableShape;
+use shop_api::ShopDeployment;
+use shop_api::condition::READY;
+use shop_contract::database::CATALOG;
+
+/// Advances the additions as far as that is possible before the spec is validated.
+pub fn record(shop: &ShopDeployment, shape: &mut ImmutableShape, seen: &Observed) {
+    let (name, has_record) = (
+        shop.metadata.name.as_deref().unwrap_or_default(),
+        !shape.floors.is_empty(),
+    );
+    for subject in Subject::WITH_OWN_DATABASE {
+        let database = subject.terms().target;
+        // A shop that is recreated on its volumes has no record, and its manifest may have gained the section meanwhile.
+        let is_missing = shape.has_database(name, CATALOG) && !shape.has_database(name, database);
+        if !has_record && is_missing && subject.is_requested(&shop.spec.postgres) {
+            shape.floors.entry(database.into()).or_default().addition = Some(Addition::Requested);
+        }
+        if let Some(floor) = shape.floors.get_mut(database) {
+            floor.addition = match floor.addition {
+                None if !is_added(database, shop, seen) => None,
+                _ if is_deployed(subject, seen) => Some(Addition::InUse),
+                None | Some(Addition::Requested) if runs_without(subject, shop, seen) => Some(Addition::Permitted),
+                None => Some(Addition::Requested),
+                known => known,
+            };
+        }
+    }
+}
+
+/// Whether the database is known to replace no data. Once a transfer has begun, a service that lacks the database does
+/// not start. A successful order alone is no proof, because it does not pass the service `recommendation`.
+fn runs_without(subject: Subject, shop: &ShopDeployment, seen: &Observed) -> bool {
+    let ready = shop.status.as_ref().and_then(|it| it.condition(READY));
+    let has_ready_pod = |name: &&str| {
+        let pods = pod::pods_of(seen, service::NAME, name);
+        pods.known().is_some_and(|pods| pods.iter().any(|it| pod::is_ready(it)))
+    };
+    ready.is_some_and(|it| it.status == "True") && subject.terms().users.iter().any(has_ready_pod)
+}
+
+/// Whether the other databases have the shop's data before this one exists. In a shop that is still being created, the
+/// database starts or is restored together with them.
+fn is_added(database: &str, shop: &ShopDeployment, seen: &Observed) -> bool {
+    if !services_exist(seen) {
+        return restored_shards::is_missing(shop, database, seen);
+    }
+    let was_published = shop.status.as_ref().and_then(|it| it.shard_map_generation) > Some(0);
+    let is_new = seen
+        .accepted_spec
+        .known()
+        .is_some_and(|it| !it.spec.postgres.has_database(database));
+    is_new && (was_published || !matches!(seen.shard_map, Seen::Absent))
+}
+
+/// Whether a Deployment has been given the database.
+fn is_deployed(subject: Subject, seen: &Observed) -> bool {
+    let deployments = seen.deployments.known().into_iter().flatten();
+    let mut templates = deployments.filter_map(|it| it.spec.as_ref()?.template.metadata.as_ref());
+    templates.any(|it| annotation(it, subject.terms().annotation).is_some())
+}
+
+fn additions(shop: &ValidatedShop) -> impl Iterator<Item = (Subject, &Database)> {
+    shop.added_databases()
+        .filter_map(|it| Some((Subject::of_database(&it.name)?, it)))
+}
+
+/// The names of the added databases that the services can be given now.
+pub fn usable(shop: &ValidatedShop, seen: &Observed) -> Vec<String> {
+    let usable =
+        additions(shop).filter(|(subject, it)| awaited(it, shop, seen).or(super::delay(*subject, shop)).is_none());
+    usable.map(|(_, it)| it.name.clone()).collect()
+}
+
+/// What the database still lacks. With its first backup, the restore points can include it without a gap.
+pub(super) fn awaited(database: &Database, shop: &ValidatedShop, seen: &Observed) -> Option<String> {
+    let shards = Shard::all_of(shop, database);
+    let is_ready = postgres::health_of(&shards, seen).state == State::Ready;
+    if is_ready && shards.iter().all(|it| it.has_database(seen)) {
+        return shards.iter().find_map(|it| backup::lacking_backup(it, seen));
+    }
+    let is_guarded = database.floor.addition == Some(Addition::Requested) && postgres::backup::guards_creation(shop);
+    let condition = if is_guarded {
+        ", which may need the shop and its services to be ready first"
+    } else {
+        ""
+    };
+    Some(format!("the database {} to start{condition}", database.name))
+}
+
+/// For whoever asks what an edit would do.
+pub fn announcements(shop: &ValidatedShop) -> impl Iterator<Item = String> {
+    additions(shop).map(|(subject, database)| {
+        let terms = subject.terms();
+        let is_user = |name: &&str| terms.users.contains(name);
+        let services = Vec::from_iter(shop.services.iter().map(|it| it.name.as_str()).filter(is_user));
+        format!(
+            "once the database {} has started, the pods of {} are replaced twice and the transfer of {} begins, which \
+             cannot be undone",
+            database.name,
+            services.join(" and "),
+            terms.title
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests;
