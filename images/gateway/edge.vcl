@@ -140,7 +140,7 @@ sub vcl_backend_response {
       return (error);
     }
     # These tell of one request, not of the service.
-    if ((beresp.status >= 400 && "" + beresp.status !~ "401|403|404|410") || beresp.http.x-shop-degraded == "category-list") {
+    if ((beresp.status >= 400 && "" + beresp.status !~ "401|403|404|410") || beresp.http.x-shop-degraded ~ "^(category-list|no-descriptions)$") {
       return (error(400));
     }
   }

@@ -6,6 +6,7 @@ use anyhow::Context;
 use shop_contract::api::import::PART_BYTES;
 use shop_kit_postgres::Pool;
 use shop_kit_testshards::OneDatabase;
+use shop_product::content::Content;
 use shop_product::store::import::{self, ImportOptions};
 use shop_product::{MIGRATIONS_TABLE, job, migrator};
 use sqlx::Row;
@@ -33,7 +34,7 @@ async fn main() -> anyhow::Result<()> {
         .await?;
     let began = Instant::now();
     let id = upload(&pool, rows, per_product).await?;
-    job::import::run(&pool, &CancellationToken::new())
+    job::import::run(&pool, &Content::default(), &CancellationToken::new())
         .await
         .map_err(anyhow::Error::msg)?;
     let done = import::find(&pool, id).await?.context("the import is missing")?;

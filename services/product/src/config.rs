@@ -5,16 +5,23 @@ use crate::search::engine::Client;
 use shop_contract::env;
 use shop_kit_config::{Env, HostPort, Secret};
 use shop_kit_events::Broker;
-use shop_kit_postgres::DatabaseSettings;
+use shop_kit_postgres::{DatabaseSettings, ProductShardSettings, may_begin_transfer};
 use shop_kit_tls::Tls;
 use shop_kit_token::Verifier;
 use std::num::NonZeroU16;
 
 const HISTORY_KEEP_MONTHS: &str = "PRODUCT_HISTORY_KEEP_MONTHS";
 
+#[derive(Clone, Debug)]
+pub struct Storage {
+    pub catalog: DatabaseSettings,
+    /// Only in a shop that has the database `content`.
+    pub content: Option<ProductShardSettings>,
+}
+
 #[derive(Clone)]
 pub struct ApiConfig {
-    pub catalog: DatabaseSettings,
+    pub storage: Storage,
     /// None: nothing is cached.
     pub redis: Option<RedisSettings>,
     pub pictures: Option<Bucket>,
@@ -24,13 +31,14 @@ pub struct ApiConfig {
 
 #[derive(Clone, Debug)]
 pub struct WorkConfig {
-    pub catalog: DatabaseSettings,
+    pub storage: Storage,
     pub redis: Option<RedisSettings>,
     pub pictures: Option<Bucket>,
     pub search: Option<Client>,
     pub broker: Broker,
     /// None: the history of edits is kept forever.
     pub history_months: Option<NonZeroU16>,
+    pub may_begin_transfer: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -44,14 +52,24 @@ pub struct RedisSettings {
     pub prefix: String,
 }
 
+impl Storage {
+    pub fn read(env: &Env) -> Option<Self> {
+        let (catalog, content) = (DatabaseSettings::catalog(env), ProductShardSettings::content(env));
+        Some(Self {
+            catalog: catalog?,
+            content: content?,
+        })
+    }
+}
+
 impl ApiConfig {
     pub fn read(env: &Env) -> Option<Self> {
-        let (catalog, redis) = (DatabaseSettings::catalog(env), RedisSettings::read(env));
+        let (storage, redis) = (Storage::read(env), RedisSettings::read(env));
         let verifier = Verifier::read(env);
         Some(Self {
             pictures: Bucket::read(env)?,
             search: Client::read(env)?,
-            catalog: catalog?,
+            storage: storage?,
             redis: redis?,
             verifier: verifier?,
         })
@@ -60,15 +78,16 @@ impl ApiConfig {
 
 impl WorkConfig {
     pub fn read(env: &Env) -> Option<Self> {
-        let (catalog, redis) = (DatabaseSettings::catalog(env), RedisSettings::read(env));
+        let (storage, redis) = (Storage::read(env), RedisSettings::read(env));
         let (broker, history_months) = (Broker::read(env), env.parsed_if_set(HISTORY_KEEP_MONTHS));
         Some(Self {
             pictures: Bucket::read(env)?,
             search: Client::read(env)?,
-            catalog: catalog?,
+            storage: storage?,
             redis: redis?,
             broker: broker?,
             history_months: history_months?,
+            may_begin_transfer: may_begin_transfer(env, env::CONTENT_TRANSFER)?,
         })
     }
 }

@@ -3,6 +3,7 @@
 
 pub mod cache;
 pub mod config;
+pub mod content;
 pub mod edit;
 pub mod file;
 pub mod http;
@@ -31,4 +32,9 @@ pub const IDEMPOTENCY: &str = "product_idempotency";
 
 pub fn migrator() -> Migrator {
     shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/migrations")
+}
+
+/// The tables in each shard of the database `content`.
+pub fn shard_migrator() -> Migrator {
+    shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/shards/migrations")
 }

@@ -1,6 +1,7 @@
 //! The routes of this service and what their handlers share.
 
 use crate::cache::Cache;
+use crate::content::Content;
 use crate::http::{
     category, changes, file, list, merchant, offers, picture, pricing, product, removed_vouchers, search,
 };
@@ -29,6 +30,7 @@ pub struct AppState {
     pub catalog: Pool,
     /// For what may lag. Prices that are charged never come from there.
     pub reads: Reads,
+    pub content: Content,
     pub offers: OfferSource,
     pub cache: Cache,
     pub changes: changes::ChangeFeed,

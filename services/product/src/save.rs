@@ -33,7 +33,8 @@ pub async fn save(
         }
     }
     history::note_prices(transaction, before, after).await?;
-    if let Some(index) = product::write(transaction, after).await? {
+    let keeps_description = before.is_some_and(|it| it.description == after.description);
+    if let Some(index) = product::write(transaction, after, keeps_description).await? {
         let at = after.variants.get(index).map(|_| format!("/variants/{index}"));
         return Err(ApiError::invalid_field(
             at.unwrap_or_default() + "/sku",

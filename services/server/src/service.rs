@@ -59,7 +59,7 @@ macro_rules! service {
 
 pub static ALL: [Service; 7] = [
     service!("user", shop_user, OrdersSettings::read),
-    service!("product", shop_product, DatabaseSettings::catalog),
+    service!("product", shop_product, shop_product::config::Storage::read),
     service!("order", shop_order, OrdersSettings::read),
     service!("inventory", shop_inventory, shop_inventory::config::Storage::read),
     service!("payment", shop_payment, shop_payment::config::Storage::read),

@@ -70,8 +70,8 @@ async fn read_after(state: AppState, asked: Instant) -> Arc<Reading> {
     };
     if !stale.is_empty() {
         // The cache is filled from Redis next, which may have missed the change.
-        let (catalog, cache) = (state.catalog.clone(), state.cache.clone());
-        let refreshed = tokio::spawn(async move { refresh(&catalog, &cache, &stale).await });
+        let (catalog, content, cache) = (state.catalog.clone(), state.content.clone(), state.cache.clone());
+        let refreshed = tokio::spawn(async move { refresh(&catalog, &content, &cache, &stale).await });
         let _ = tokio::time::timeout(REFRESH_WAIT, refreshed).await;
     }
     let reading = Arc::new(Reading { begun, now, events });

@@ -49,8 +49,12 @@ pub async fn export(
     let first: Uuid = page.cursor.as_deref().map(position).transpose()?.unwrap_or_default();
     let (mut file, mut after) = (file::header(), first);
     let has_more = 'full: loop {
-        let products = product::with_handles(&state.catalog, after, BATCH).await?;
-        for (handle, product) in &products {
+        let (handles, stored): (Vec<_>, _) = product::with_handles(&state.catalog, after, BATCH)
+            .await?
+            .into_iter()
+            .unzip();
+        let products = state.content.complete(stored).await?;
+        for (handle, product) in handles.iter().zip(&products) {
             let rows = file::rows(handle, product);
             if after != first && file.len() + rows.len() > MAX_EXPORT_BYTES {
                 break 'full true;

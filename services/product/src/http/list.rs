@@ -124,30 +124,39 @@ pub async fn suggest(
         if let Some(engine) = &engine
             && let Some(items) = engine.suggest(&text).await?
         {
-            return Ok(entry(&Suggestions { items }, false));
+            return Ok(entry(&Suggestions { items }, None));
         }
         let items = search.suggest(text).await?;
-        Ok(entry(&Suggestions { items }, engine.is_some()))
+        Ok(entry(&Suggestions { items }, engine.map(|_| Degradation::BasicSearch)))
     };
     Ok(answer(&public, state.cache.get(kind, &key, load).await?))
 }
 
-/// Lists have no versions, so the version says whether PostgreSQL has answered in the engine's place.
-fn entry(of: &impl Serialize, is_basic: bool) -> Entry {
-    Entry::found(is_basic.into(), body(of))
+/// Lists have no versions, so the version of an entry is the position of its degradation here.
+const DEGRADATIONS: [Option<Degradation>; 3] =
+    [None, Some(Degradation::BasicSearch), Some(Degradation::NoDescriptions)];
+
+fn entry(of: &impl Serialize, degradation: Option<Degradation>) -> Entry {
+    let position = DEGRADATIONS.iter().position(|it| *it == degradation);
+    Entry::found(position.unwrap_or_default() as i64, body(of))
 }
 
 fn answer(public: &Public, entry: Entry) -> Response {
-    let degraded = (entry.version > 0).then(|| Degradation::BasicSearch.header());
-    (degraded, public.json(entry.body.unwrap_or_default(), CACHED_SECONDS)).into_response()
+    let degradation = DEGRADATIONS.get(entry.version as usize).copied().flatten();
+    let (header, body) = (degradation.map(Degradation::header), entry.body.unwrap_or_default());
+    match degradation {
+        Some(Degradation::NoDescriptions) => (header, json(body)).into_response(),
+        _ => (header, public.json(body, CACHED_SECONDS)).into_response(),
+    }
 }
 
 async fn page(state: &AppState, public: &Public, search: SearchQuery, facets: bool) -> Result<Response, StoreError> {
     if public.fills_edge || search.after.is_some() {
-        let (page, is_basic) = load(state, search, facets).await?;
+        let (page, degradation) = load(state, search, facets).await?;
         let products = Vec::from_iter(page.items.iter().map(|product| product.id));
-        let kept = public.until_changed(&products, EDGE_SECONDS);
-        return Ok((kept, answer(public, entry(&page, is_basic))).into_response());
+        let is_complete = degradation != Some(Degradation::NoDescriptions);
+        let kept = public.until_changed(&products, EDGE_SECONDS).filter(|_| is_complete);
+        return Ok((kept, answer(public, entry(&page, degradation))).into_response());
     }
     Ok(answer(public, cached(state, search, facets).await?))
 }
@@ -155,8 +164,8 @@ async fn page(state: &AppState, public: &Public, search: SearchQuery, facets: bo
 async fn cached(state: &AppState, search: SearchQuery, facets: bool) -> Result<Entry, StoreError> {
     let (key, searching) = (format!("{search:?} {facets}"), state.clone());
     let load = async move {
-        let (page, is_basic) = load(&searching, search, facets).await?;
-        Ok(entry(&page, is_basic))
+        let (page, degradation) = load(&searching, search, facets).await?;
+        Ok(entry(&page, degradation))
     };
     state.cache.get(Kind::Page, &key, load).await
 }
@@ -177,39 +186,49 @@ async fn category_instead(state: &AppState, mut search: SearchQuery) -> Option<P
     })
 }
 
-/// With whether PostgreSQL has answered in the engine's place.
-async fn load(state: &AppState, query: SearchQuery, facets: bool) -> Result<(ProductPage, bool), StoreError> {
-    let Some(engine) = state.engine.as_ref().filter(|_| query.suits_engine()) else {
-        return Ok((load_from_postgres(state, query, facets).await?, false));
+async fn load(
+    state: &AppState,
+    query: SearchQuery,
+    facets: bool,
+) -> Result<(ProductPage, Option<Degradation>), StoreError> {
+    let ((found, facets), is_basic) = find(state, query, facets).await?;
+    let next_cursor = found.next.map(|next| cursor(&next)).transpose();
+    let (items, lacks_descriptions) = state.content.complete_list(found.products).await;
+    let page = ProductPage {
+        items,
+        next_cursor: next_cursor.map_err(|error| failed(error.detail))?,
+        facets,
+        fallback_category: None,
     };
-    let begun = Instant::now();
-    let in_postgres = Box::pin(load_from_postgres(state, query.clone(), facets));
-    let (page, is_basic) = match engine.find(&query, facets, in_postgres).await? {
-        Answer::Engine(found, facets) => (product_page(found, facets), false),
-        Answer::Postgres(page) => (page, true),
-    };
-    engine.count_search(is_basic, begun.elapsed());
-    Ok((page?, is_basic))
+    let degradation = lacks_descriptions.then_some(Degradation::NoDescriptions);
+    Ok((page, degradation.or(is_basic.then_some(Degradation::BasicSearch))))
 }
 
-async fn load_from_postgres(state: &AppState, query: SearchQuery, facets: bool) -> Result<ProductPage, StoreError> {
+type Found = (SearchPage, Option<Facets>);
+
+/// With whether PostgreSQL has answered in the engine's place.
+async fn find(state: &AppState, query: SearchQuery, facets: bool) -> Result<(Found, bool), StoreError> {
+    let Some(engine) = state.engine.as_ref().filter(|_| query.suits_engine()) else {
+        return Ok((find_in_postgres(state, query, facets).await?, false));
+    };
+    let begun = Instant::now();
+    let in_postgres = Box::pin(find_in_postgres(state, query.clone(), facets));
+    let (found, is_basic) = match engine.find(&query, facets, in_postgres).await? {
+        Answer::Engine(page, facets) => (Ok((page, facets)), false),
+        Answer::Postgres(found) => (found, true),
+    };
+    engine.count_search(is_basic, begun.elapsed());
+    Ok((found?, is_basic))
+}
+
+async fn find_in_postgres(state: &AppState, query: SearchQuery, facets: bool) -> Result<Found, StoreError> {
     let filter = query.filter.clone();
-    let found = state.search.find(query).await?;
+    let page = state.search.find(query).await?;
     let facets = match facets {
         true => Some(count(state, filter).await?),
         false => None,
     };
-    product_page(found, facets)
-}
-
-fn product_page(found: SearchPage, facets: Option<Facets>) -> Result<ProductPage, StoreError> {
-    let next_cursor = found.next.map(|next| cursor(&next)).transpose();
-    Ok(ProductPage {
-        items: found.products,
-        next_cursor: next_cursor.map_err(|error| failed(error.detail))?,
-        facets,
-        fallback_category: None,
-    })
+    Ok((page, facets))
 }
 
 /// Cached apart from the pages and for longer: counts take longer to read and are the same in every order.

@@ -131,7 +131,7 @@ pub async fn remove(
 ) -> Result<StatusCode, ApiError> {
     run_to_completion(async move {
         let mut transaction = state.catalog.begin().await?;
-        let before = product::lock(&mut transaction, id)
+        let before = product::lock(&mut transaction, &state.content, id)
             .await?
             .ok_or_else(|| no_product(id))?;
         product::remove(&mut transaction, id).await?;
@@ -191,7 +191,7 @@ pub async fn list(
     }
     let (limit, before) = (paging.limit()?, paging.position()?.unwrap_or(Uuid::max()));
     let found = product::list(&state.catalog, listing.status, sku, before, limit + 1).await?;
-    page(found, limit, |last| last.id).map(axum::Json)
+    page(state.content.complete(found).await?, limit, |last| last.id).map(axum::Json)
 }
 
 /// Who changed what, newest first; also of a removed product.
@@ -211,8 +211,8 @@ pub async fn revisions(
     Query(query): Query<PageQuery>,
 ) -> Result<axum::Json<Page<Revision>>, ApiError> {
     let (limit, before) = (query.limit()?, query.position()?.unwrap_or(i64::MAX));
-    let found = history::list(&state.catalog, id, before, limit + 1).await?;
-    if found.is_empty() && product::find(&state.catalog, &[id]).await?.is_empty() {
+    let found = state.content.history(&state.catalog, id, before, limit + 1).await?;
+    if found.is_empty() && product::find(&state.catalog, &state.content, &[id]).await?.is_empty() {
         return Err(no_product(id));
     }
     let Page { items, next_cursor } = page(found, limit, |(position, _)| *position)?;
@@ -229,7 +229,7 @@ async fn update(
 ) -> Result<Response, ApiError> {
     run_to_completion(async move {
         let mut transaction = state.catalog.begin().await?;
-        let before = product::lock(&mut transaction, id)
+        let before = product::lock(&mut transaction, &state.content, id)
             .await?
             .ok_or_else(|| no_product(id))?;
         if version.is_some_and(|edited| edited != before.version) {

@@ -3,6 +3,7 @@
 
 use super::{CACHED_SECONDS, Merchant, ProductId, TIER, body, json, no_product};
 use crate::cache::{Down, Entry, Kind};
+use crate::content::Content;
 use crate::router::AppState;
 use crate::store::product::{self, Found};
 use axum::body::Bytes;
@@ -40,7 +41,7 @@ pub async fn show(
     ProductId(id): ProductId,
 ) -> Result<Response, ApiError> {
     if merchant.is_ok() {
-        return match product::find(&state.catalog, &[id]).await?.pop() {
+        return match product::find(&state.catalog, &state.content, &[id]).await?.pop() {
             Some(Found::Product(product)) => Ok(([(CACHE_CONTROL, "no-store")], json(body(&product))).into_response()),
             _ => Err(no_product(id)),
         };
@@ -63,16 +64,22 @@ pub async fn show(
 
 /// Without Redis every read comes here, and must leave the primary and the connections to it to checkouts.
 async fn load_one(state: AppState, id: Uuid, redis: Option<Down>) -> Result<Entry, StoreError> {
-    let read = move |pool: Pool| async move { Ok(load(&pool, &[id]).await?.remove(&id).unwrap_or(Entry::absent(0))) };
+    let only = |mut found: Vec<Found>| found.pop().map_or(Entry::absent(0), |found| entry(found).1);
     if redis.is_none() {
-        return read(state.catalog).await;
+        return product::find(&state.catalog, &state.content, &[id]).await.map(only);
     }
     let turn = tokio::time::timeout(TURN_TIMEOUT, state.uncached.acquire()).await;
-    let _turn = turn.map_err(|_| StoreError::TimedOut {
+    let turn = turn.map_err(|_| StoreError::TimedOut {
         tier: TIER.into(),
         detail: "too many reads past Redis at the same time".to_owned(),
     })?;
-    state.reads.run(read).await
+    let rows = state
+        .reads
+        .run(|pool| async move { product::find_rows(&pool, &[id]).await })
+        .await?;
+    // A shard of `content` that is down must neither hold the turn nor count against the replica.
+    drop(turn);
+    rows.complete(&state.content).await.map(only)
 }
 
 /// In the order of `ids`; unknown ones are left out.
@@ -83,7 +90,7 @@ pub(super) async fn show_many(state: &AppState, ids: &[Uuid]) -> Result<Response
     let (missing, begun) = (Vec::from_iter(missing.map(|(id, _)| *id)), Instant::now());
     let loaded = match missing.is_empty() {
         true => HashMap::new(),
-        false => load(&state.catalog, &missing).await?,
+        false => load(&state.catalog, &state.content, &missing).await?,
     };
     let filled = loaded.into_iter().map(|(id, entry)| async move {
         let entry = state.cache.fill(Kind::Product, &id.to_string(), entry, begun).await;
@@ -98,9 +105,9 @@ pub(super) async fn show_many(state: &AppState, ids: &[Uuid]) -> Result<Response
 }
 
 /// One entry per id; version 0 for what never existed.
-pub(crate) async fn load(pool: &Pool, ids: &[Uuid]) -> Result<HashMap<Uuid, Entry>, StoreError> {
+pub(crate) async fn load(pool: &Pool, content: &Content, ids: &[Uuid]) -> Result<HashMap<Uuid, Entry>, StoreError> {
     let mut loaded: HashMap<Uuid, Entry> = ids.iter().map(|id| (*id, Entry::absent(0))).collect();
-    loaded.extend(product::find(pool, ids).await?.into_iter().map(entry));
+    loaded.extend(product::find(pool, content, ids).await?.into_iter().map(entry));
     Ok(loaded)
 }
 

@@ -1,7 +1,9 @@
 //! Deletes old entries from the history of edits, in a shop that has chosen a retention period. See docs/retention.md.
 
+use crate::content::Content;
+use crate::store::content::shard;
 use crate::store::history;
-use shop_kit_postgres::{Pool, StoreError};
+use shop_kit_postgres::{Pool, ShardedPool, StoreError};
 use shop_kit_process::run_periodically;
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -10,10 +12,10 @@ use tokio_util::sync::CancellationToken;
 
 const INTERVAL: Duration = Duration::from_secs(600);
 
-pub async fn work(pool: Pool, keep_months: Option<NonZeroU16>, stop: CancellationToken) {
+pub async fn work(pool: Pool, content: Content, keep_months: Option<NonZeroU16>, stop: CancellationToken) {
     if let Some(months) = keep_months {
         let rounds = run_periodically("expiry of the history of edits", INTERVAL, &stop, || {
-            expire(&pool, months)
+            expire(&pool, &content, months)
         });
         stop.run_until_cancelled(rounds).await;
     }
@@ -21,14 +23,18 @@ pub async fn work(pool: Pool, keep_months: Option<NonZeroU16>, stop: Cancellatio
 
 /// The first round can have years of edits to delete. It rests half of the time, because the standbys from which checkouts
 /// read prices have to replay the deletions.
-pub async fn expire(pool: &Pool, months: NonZeroU16) -> Result<(), StoreError> {
-    let mut after = 0;
-    loop {
-        let begun = Instant::now();
-        match history::delete_expired(pool, after, months).await? {
-            Some(last) => after = last,
-            None => return Ok(()),
-        }
+pub async fn expire(pool: &Pool, content: &Content, months: NonZeroU16) -> Result<(), StoreError> {
+    let (mut after, mut begun) = (0, Instant::now());
+    while let Some(last) = history::delete_expired(pool, after, months).await? {
         sleep(begun.elapsed()).await;
+        (after, begun) = (last, Instant::now());
     }
+    let shards = content.shards_in_use(pool).await?.map(ShardedPool::all);
+    for it in shards.unwrap_or_default() {
+        while shard::delete_expired_revisions(&it.pool, months).await? > 0 {
+            sleep(begun.elapsed()).await;
+            begun = Instant::now();
+        }
+    }
+    Ok(())
 }

@@ -3,6 +3,7 @@
 pub mod expire_history;
 pub mod import;
 pub mod index;
+pub mod move_content;
 pub mod picture;
 pub mod refresh;
 pub mod seed;

@@ -3,6 +3,7 @@
 //! fill a deleted one with the old version. It also records the staff sessions that have ended.
 
 use crate::cache::{Cache, Kind};
+use crate::content::Content;
 use crate::http::product::load;
 use crate::session;
 use shop_contract::event::{AccountEvent, ProductChanged, STAFF_LOGGED_OUT};
@@ -12,6 +13,7 @@ use uuid::Uuid;
 
 pub struct CacheRefresher {
     pub pool: Pool,
+    pub content: Content,
     pub cache: Cache,
 }
 
@@ -24,14 +26,14 @@ impl Handler for CacheRefresher {
                 _ => ids.push(message.read::<ProductChanged>()?.product_id),
             }
         }
-        refresh(&self.pool, &self.cache, &ids).await
+        refresh(&self.pool, &self.content, &self.cache, &ids).await
     }
 }
 
 /// A server that is down keeps no product from the others.
-pub(crate) async fn refresh(pool: &Pool, cache: &Cache, ids: &[Uuid]) -> Result<(), HandleError> {
+pub(crate) async fn refresh(pool: &Pool, content: &Content, cache: &Cache, ids: &[Uuid]) -> Result<(), HandleError> {
     let mut written = Ok(());
-    for (id, entry) in load(pool, ids).await? {
+    for (id, entry) in load(pool, content, ids).await? {
         written = written.and(cache.put(Kind::Product, &id.to_string(), &entry).await);
     }
     // The message waits until Redis is back, which may still have the old version then.

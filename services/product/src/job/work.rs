@@ -1,6 +1,7 @@
 //! The worker: the relay, the consumer that refreshes the cache, imports, the backfill of search data, and the sweep.
 
 use crate::cache::Cache;
+use crate::content::Content;
 use crate::job::refresh::CacheRefresher;
 use crate::{TABLES, job, search};
 use shop_contract::event::PRODUCT_WORK;
@@ -12,9 +13,17 @@ use tokio_util::sync::CancellationToken;
 
 const SWEEP_INTERVAL: Duration = Duration::from_secs(600);
 
-pub async fn work(pool: Pool, cache: Cache, broker: Broker, metrics: EventMetrics, stop: CancellationToken) {
+pub async fn work(
+    pool: Pool,
+    content: Content,
+    cache: Cache,
+    broker: Broker,
+    metrics: EventMetrics,
+    stop: CancellationToken,
+) {
     let refresher = CacheRefresher {
         pool: pool.clone(),
+        content: content.clone(),
         cache,
     };
     let consumer = Consumer::new(PRODUCT_WORK, broker.clone(), refresher, stop.clone());
@@ -24,6 +33,6 @@ pub async fn work(pool: Pool, cache: Cache, broker: Broker, metrics: EventMetric
         consumer.metrics(metrics).run(),
         run_periodically("sweep", SWEEP_INTERVAL, &stop, sweep),
         stop.run_until_cancelled(search::backfill::run(&pool)),
-        job::import::work(&pool, &stop),
+        job::import::work(&pool, &content, &stop),
     );
 }

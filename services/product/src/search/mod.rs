@@ -12,9 +12,10 @@ mod words;
 
 pub use postgres::PostgresSearch;
 
+use crate::content::Stored;
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
-use shop_contract::api::product::{CatalogProduct, Facets};
+use shop_contract::api::product::Facets;
 use shop_kit_postgres::StoreError;
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -80,7 +81,7 @@ pub enum Position {
 
 #[derive(Clone, Debug)]
 pub struct SearchPage {
-    pub products: Vec<CatalogProduct>,
+    pub products: Vec<Stored>,
     /// Absent on the last page.
     pub next: Option<Position>,
 }

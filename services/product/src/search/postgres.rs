@@ -4,11 +4,12 @@
 
 use super::filter::{Conditions, NO_WALK, WALK, push_query};
 use super::{Filter, Position, Search, SearchPage, SearchQuery, Sort, facets, suggestions};
+use crate::content::Stored;
 use crate::http::TIER;
 use crate::store::product::{COLUMNS, read};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use shop_contract::api::product::{CatalogProduct, Facets};
+use shop_contract::api::product::Facets;
 use shop_kit_postgres::{Pool, Reads, StoreError};
 use shop_kit_telemetry::Scope;
 use sqlx::postgres::PgRow;
@@ -153,7 +154,7 @@ async fn find(pool: Pool, mut query: SearchQuery) -> Result<SearchPage, StoreErr
         query.sort = Sort::Newest;
         transaction.execute(WALK).await?;
     }
-    let mut ranked: Vec<(CatalogProduct, f32)> = Vec::new();
+    let mut ranked: Vec<(Stored, f32)> = Vec::new();
     if conditions.are_inverted() && query.sort != Sort::Relevance {
         ranked = transaction
             .fetch_all(statement(&query, &conditions, true).build(), read)
@@ -170,7 +171,7 @@ async fn find(pool: Pool, mut query: SearchQuery) -> Result<SearchPage, StoreErr
     let more = ranked.len() > limit;
     ranked.truncate(limit);
     let last = ranked.last().filter(|_| more);
-    let next = last.map(|(product, rank)| match query.sort {
+    let next = last.map(|(Stored { product, .. }, rank)| match query.sort {
         Sort::Relevance => Position::Relevance(rank.to_bits(), product.id),
         Sort::Newest if is_unranked => Position::Unranked(product.id),
         Sort::Newest => Position::Newest(product.id),

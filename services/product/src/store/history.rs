@@ -3,9 +3,9 @@
 use crate::edit;
 use shop_contract::api::product::{CatalogProduct, FieldChange, Revision, Variant};
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
-use sqlx::Row;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
+use sqlx::{AssertSqlSafe, Row};
 use std::collections::HashMap;
 use std::num::NonZeroU16;
 use uuid::Uuid;
@@ -28,10 +28,17 @@ pub async fn add(
         .map(drop)
 }
 
-/// Newest first, each with its position.
-pub async fn list(pool: &Pool, product: Uuid, before: i64, limit: i64) -> Result<Vec<(i64, Revision)>, StoreError> {
-    let select = "select id, version, actor, at, changes from product_revisions \
-         where product_id = $1 and id < $2 order by id desc limit $3";
+/// Newest first, each with its position. `table` is that of the catalogue or of a shard.
+pub async fn list(
+    pool: &Pool,
+    table: &'static str,
+    product: Uuid,
+    before: i64,
+    limit: i64,
+) -> Result<Vec<(i64, Revision)>, StoreError> {
+    let select = format!(
+        "select id, version, actor, at, changes from {table} where product_id = $1 and id < $2 order by id desc limit $3"
+    );
     let read = |row: &PgRow| {
         let revision = Revision {
             version: row.try_get("version")?,
@@ -41,8 +48,14 @@ pub async fn list(pool: &Pool, product: Uuid, before: i64, limit: i64) -> Result
         };
         Ok((row.try_get("id")?, revision))
     };
-    pool.fetch_all(sqlx::query(select).bind(product).bind(before).bind(limit), read)
-        .await
+    pool.fetch_all(
+        sqlx::query(AssertSqlSafe(select))
+            .bind(product)
+            .bind(before)
+            .bind(limit),
+        read,
+    )
+    .await
 }
 
 /// Deletes the expired ones among the thousand revisions that follow the position `after`, and returns the position of the

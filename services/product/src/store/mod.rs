@@ -1,6 +1,8 @@
 //! SQL of this service, one file per noun.
 
 pub mod category;
+pub mod content;
+pub mod document;
 pub mod history;
 pub mod import;
 pub mod offer;

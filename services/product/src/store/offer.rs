@@ -21,7 +21,7 @@ pub struct Wanted<'a> {
 
 #[derive(Default)]
 pub struct Offered {
-    /// The products that have one of the IDs, or a variant with one. Drafts are left out.
+    /// The products that have one of the IDs, or a variant with one. Drafts are left out, and descriptions can be missing.
     pub products: Vec<CatalogProduct>,
     /// The market of the country, or else the market of all other countries.
     pub market: Option<Market>,
@@ -87,7 +87,7 @@ fn read(row: &PgRow) -> sqlx::Result<Offered> {
     let staleness: Option<f64> = row.try_get("staleness")?;
     Ok(Offered {
         staleness: staleness.map(|seconds| Duration::try_from_secs_f64(seconds).unwrap_or_default()),
-        products: Vec::from_iter(id.map(|_| product::read(row)).transpose()?),
+        products: Vec::from_iter(id.map(|_| product::read(row)).transpose()?.map(|it| it.product)),
         market: market.map(|Json(market)| market),
         market_country: row.try_get("market_country")?,
         voucher,

@@ -1,5 +1,6 @@
 //! Products, each with its variants in one row.
 
+use crate::content::{Content, Stored};
 use crate::{TABLES, edit};
 use shop_contract::api::product::{CatalogProduct, ProductStatus};
 use shop_contract::event::{PRODUCT_CHANGED, ProductChanged, STOCK_COUNTED, StockCounted};
@@ -11,9 +12,10 @@ use sqlx::types::Json;
 use sqlx::{AssertSqlSafe, QueryBuilder, Row};
 use uuid::Uuid;
 
-/// The fields of [`CatalogProduct`].
+/// The fields of [`CatalogProduct`], and the digest of a description that is stored in the database `content`.
 pub(crate) const COLUMNS: &str = "id, status, name, description, language, categories, brand, attributes, image_urls, tax_class, \
-    requires_shipping, sku, weight_grams, price_minor, currency, compare_at_minor, prior_price_minor, other_prices, variants, version";
+    requires_shipping, sku, weight_grams, price_minor, currency, compare_at_minor, prior_price_minor, other_prices, variants, version, \
+    description_digest";
 
 /// Of a removed product only the version is left.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,25 +24,40 @@ pub enum Found {
     Removed { id: Uuid, version: i64 },
 }
 
+/// Rows of products, each with whether the product was removed. A description may still have to be fetched.
+pub struct Rows(Vec<(Stored, bool)>);
+
+impl Rows {
+    pub async fn complete(self, content: &Content) -> Result<Vec<Found>, StoreError> {
+        let (mut found, mut present) = (Vec::new(), Vec::new());
+        for (stored, is_removed) in self.0 {
+            let CatalogProduct { id, version, .. } = stored.product;
+            match is_removed {
+                true => found.push(Found::Removed { id, version }),
+                false => present.push(stored),
+            }
+        }
+        let present = content.complete(present).await?;
+        found.extend(present.into_iter().map(|product| Found::Product(product.into())));
+        Ok(found)
+    }
+}
+
 /// Published or not, in no order; unknown ids are missing.
-pub async fn find(pool: &Pool, ids: &[Uuid]) -> Result<Vec<Found>, StoreError> {
+pub async fn find(pool: &Pool, content: &Content, ids: &[Uuid]) -> Result<Vec<Found>, StoreError> {
+    find_rows(pool, ids).await?.complete(content).await
+}
+
+/// The part of [`find`] that reads the catalogue.
+pub async fn find_rows(pool: &Pool, ids: &[Uuid]) -> Result<Rows, StoreError> {
     let select = format!("select {COLUMNS}, deleted_at is not null as removed from products where id = any($1)");
-    let read = |row: &PgRow| {
-        let product = read(row)?;
-        Ok(match row.try_get("removed")? {
-            true => Found::Removed {
-                id: product.id,
-                version: product.version,
-            },
-            false => Found::Product(product.into()),
-        })
-    };
     let select = sqlx::query(AssertSqlSafe(select)).bind(ids);
-    pool.fetch_all(select, read).await
+    let read = |row: &PgRow| Ok((read(row)?, row.try_get("removed")?));
+    pool.fetch_all(select, read).await.map(Rows)
 }
 
 /// In the order of the ids.
-pub async fn find_published(pool: Pool, ids: Vec<Uuid>) -> Result<Vec<CatalogProduct>, StoreError> {
+pub async fn find_published(pool: Pool, ids: Vec<Uuid>) -> Result<Vec<Stored>, StoreError> {
     let select =
         format!("select {COLUMNS} from products where published and id = any($1) order by array_position($1, id)");
     pool.fetch_all(sqlx::query(AssertSqlSafe(select)).bind(ids), read).await
@@ -53,7 +70,7 @@ pub async fn list(
     sku: Option<&str>,
     before: Uuid,
     limit: i64,
-) -> Result<Vec<CatalogProduct>, StoreError> {
+) -> Result<Vec<Stored>, StoreError> {
     let mut select = QueryBuilder::new(format!(
         "select {COLUMNS} from products where deleted_at is null and id <> '{SYNTHETIC_PRODUCT}'"
     ));
@@ -74,11 +91,16 @@ pub async fn list(
     pool.fetch_all(select.build(), read).await
 }
 
-pub async fn lock(transaction: &mut Transaction, id: Uuid) -> Result<Option<CatalogProduct>, StoreError> {
+pub async fn lock(
+    transaction: &mut Transaction,
+    content: &Content,
+    id: Uuid,
+) -> Result<Option<CatalogProduct>, StoreError> {
     let select = format!("select {COLUMNS} from products where id = $1 and deleted_at is null for update");
-    transaction
-        .fetch_optional(sqlx::query(AssertSqlSafe(select)).bind(id), read)
-        .await
+    let stored = transaction
+        .fetch_all(sqlx::query(AssertSqlSafe(select)).bind(id), read)
+        .await?;
+    Ok(content.complete(stored).await?.pop())
 }
 
 /// The product that files call so, also a removed one. That is its id, unless it came from a file.
@@ -102,7 +124,7 @@ pub async fn set_handle(transaction: &mut Transaction, id: Uuid, handle: &str) -
 }
 
 /// Each with its handle, oldest first.
-pub async fn with_handles(pool: &Pool, after: Uuid, limit: i64) -> Result<Vec<(String, CatalogProduct)>, StoreError> {
+pub async fn with_handles(pool: &Pool, after: Uuid, limit: i64) -> Result<Vec<(String, Stored)>, StoreError> {
     let select = format!(
         "select {COLUMNS}, coalesce((select handle from product_handles where product_id = id), id::text) as handle \
          from products where deleted_at is null and id <> '{SYNTHETIC_PRODUCT}' and id > $1 order by id limit $2"
@@ -113,15 +135,21 @@ pub async fn with_handles(pool: &Pool, after: Uuid, limit: i64) -> Result<Vec<(S
 }
 
 /// A new product or a locked one, with its event. Returns the position of an item whose SKU is taken: then do not commit.
-pub async fn write(transaction: &mut Transaction, product: &CatalogProduct) -> Result<Option<usize>, StoreError> {
-    let row = format!("select {COLUMNS} from jsonb_populate_record(null::products, $1)");
+/// With `keeps_description`, a description that is stored in the database `content` stays there.
+pub async fn write(
+    transaction: &mut Transaction,
+    product: &CatalogProduct,
+    keeps_description: bool,
+) -> Result<Option<usize>, StoreError> {
     let upsert = format!(
         "with old as (delete from product_items where product_id = $2) \
-         insert into products ({COLUMNS}) {row} on conflict (id) do update set ({COLUMNS}) = ({row})"
+         insert into products ({COLUMNS}) select {COLUMNS} from jsonb_populate_record(null::products, $1) \
+         on conflict (id) do update set ({COLUMNS}) = (select {COLUMNS} from jsonb_populate_record(null::products, case \
+             when $3 and products.description = '' \
+             then $1 || jsonb_build_object('description', '', 'description_digest', products.description_digest) else $1 end))"
     );
-    transaction
-        .execute(sqlx::query(AssertSqlSafe(upsert)).bind(Json(product)).bind(product.id))
-        .await?;
+    let upsert = sqlx::query(AssertSqlSafe(upsert)).bind(Json(product)).bind(product.id);
+    transaction.execute(upsert.bind(keeps_description)).await?;
     let items = edit::items(product);
     let insert = sqlx::query(
         "insert into product_items select id, $1, sku from jsonb_populate_recordset(null::product_items, $2) \
@@ -199,8 +227,8 @@ pub async fn insert_many(pool: &Pool, products: &[CatalogProduct]) -> Result<u64
         .await
 }
 
-pub(crate) fn read(row: &PgRow) -> sqlx::Result<CatalogProduct> {
-    Ok(CatalogProduct {
+pub(crate) fn read(row: &PgRow) -> sqlx::Result<Stored> {
+    let product = CatalogProduct {
         id: row.try_get("id")?,
         status: parsed(row, "status")?,
         name: row.try_get("name")?,
@@ -221,5 +249,10 @@ pub(crate) fn read(row: &PgRow) -> sqlx::Result<CatalogProduct> {
         other_prices: row.try_get::<Json<_>, _>("other_prices")?.0,
         variants: row.try_get::<Json<_>, _>("variants")?.0,
         version: row.try_get("version")?,
+    };
+    let digest: Option<Vec<u8>> = row.try_get("description_digest")?;
+    Ok(Stored {
+        digest: digest.filter(|_| product.description.is_empty()),
+        product,
     })
 }

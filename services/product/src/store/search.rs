@@ -1,16 +1,14 @@
 //! Synonyms, and what the database knows of the search engine's index: who writes it, how far that is, and what it lacks.
 
-use crate::search::engine::layout::{DOCUMENTS, SOURCES, document};
+use crate::search::engine::layout::SOURCES;
 use crate::store::next_due;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use shop_contract::api::product::{SearchIndex, Synonyms};
 use shop_kit_postgres::{Pool, StoreError, Transaction};
 use shop_kit_wake::Job;
-use sqlx::postgres::{PgArguments, PgRow};
-use sqlx::query::Query;
+use sqlx::postgres::PgRow;
 use sqlx::types::Json;
-use sqlx::{AssertSqlSafe, Postgres, Row};
+use sqlx::{AssertSqlSafe, Row};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -50,13 +48,6 @@ pub struct Tasks {
     pub last_stock_movement: i64,
     /// The time until the next pending product is due.
     pub next_due: Option<Duration>,
-}
-
-pub struct Document {
-    pub id: Uuid,
-    pub version: i64,
-    /// `None`: it is not to be found.
-    pub body: Option<Value>,
 }
 
 pub async fn synonyms(pool: &Pool) -> Result<Synonyms, StoreError> {
@@ -232,21 +223,4 @@ pub async fn digests(pool: &Pool, after: Uuid, limit: usize) -> Result<Vec<(Uuid
     let select = sqlx::query(AssertSqlSafe(select)).bind(after);
     pool.fetch_all(select, |row| Ok((row.try_get(0)?, row.try_get(1)?)))
         .await
-}
-
-pub async fn documents(pool: &Pool, ids: &[Uuid]) -> Result<Vec<Document>, StoreError> {
-    pool.fetch_all(select_documents(ids), read_document).await
-}
-
-pub(super) fn select_documents(ids: &[Uuid]) -> Query<'_, Postgres, PgArguments> {
-    let select = format!("with sources as not materialized ({SOURCES}) {DOCUMENTS}");
-    sqlx::query(AssertSqlSafe(select)).bind(ids)
-}
-
-pub(super) fn read_document(row: &PgRow) -> sqlx::Result<Document> {
-    Ok(Document {
-        id: row.try_get("wanted")?,
-        version: row.try_get("version")?,
-        body: row.try_get::<Option<Value>, _>("document")?.map(document),
-    })
 }

@@ -1,6 +1,8 @@
 //! The state of an index build: the ranges of product IDs that workers load, and the products that change meanwhile.
 
-use super::search::{self, Document, Progress};
+use super::document::{Document, documents_in};
+use super::search::{self, Progress};
+use crate::content::Content;
 use shop_kit_postgres::{Pool, Reads, StoreError, Transaction};
 use shop_kit_wake::Job;
 use sqlx::Row;
@@ -165,15 +167,21 @@ pub async fn release_ranges(pool: &Pool, holder: Uuid) -> Result<(), StoreError>
 
 /// Reads a standby that has replayed the beginning of the build, because every later change is written again after the
 /// load. Otherwise reads the primary. Returns `None` if the build has ended.
-pub async fn batch(reads: &Reads, primary: &Pool, range: &Range, limit: usize) -> Result<Option<Batch>, StoreError> {
-    match reads.run(|pool| batch_of(pool, range, limit)).await? {
-        None => batch_of(primary.clone(), range, limit).await,
+pub async fn batch(
+    reads: &Reads,
+    primary: &Pool,
+    content: &Content,
+    range: &Range,
+    limit: usize,
+) -> Result<Option<Batch>, StoreError> {
+    match reads.run(|pool| batch_of(pool, content, range, limit)).await? {
+        None => batch_of(primary.clone(), content, range, limit).await,
         found => Ok(found),
     }
 }
 
-async fn batch_of(pool: Pool, range: &Range, limit: usize) -> Result<Option<Batch>, StoreError> {
-    // A transaction keeps both statements on one server.
+async fn batch_of(pool: Pool, content: &Content, range: &Range, limit: usize) -> Result<Option<Batch>, StoreError> {
+    // A transaction keeps all statements on one server.
     let mut transaction = pool.begin_read_only(READ_TIMEOUT).await?;
     let select = sqlx::query(
         "select array(select id from products where published and id > $2 and id <= $3 order by id limit $4) \
@@ -184,9 +192,7 @@ async fn batch_of(pool: Pool, range: &Range, limit: usize) -> Result<Option<Batc
     let Some(ids) = transaction.fetch_optional(select.bind(limit as i64), read).await? else {
         return Ok(None);
     };
-    let mut documents = transaction
-        .fetch_all(search::select_documents(&ids), search::read_document)
-        .await?;
+    let mut documents = documents_in(&mut transaction, content, &ids).await?;
     for document in &mut documents {
         document.version = LOADED_VERSION;
     }

@@ -15,7 +15,8 @@ use shop_kit_testshards::OneDatabase;
 pub use shop_kit_testshards::TIMEOUT;
 use shop_kit_token::{Claims, Signer, now};
 use shop_product::cache::{Cache, CacheMetrics, Entry, Kind, RedisCache};
-use shop_product::config::{ApiConfig, RedisSettings};
+use shop_product::config::{ApiConfig, RedisSettings, Storage};
+use shop_product::content::Content;
 use shop_product::offer_source::{Limits, OfferSource};
 use shop_product::router::{AppState, router};
 use shop_product::search::PostgresSearch;
@@ -36,6 +37,7 @@ pub struct Catalogue {
     signer: Signer,
     pub merchant: Uuid,
     pub pool: Pool,
+    pub content: Content,
     pub redis: RedisCache,
     pub cache: Cache,
     pub registry: Registry,
@@ -91,6 +93,7 @@ impl Catalogue {
         let state = AppState {
             catalog: pool.clone(),
             reads,
+            content: Content::default(),
             offers: OfferSource::new(pool.clone(), None, Limits::default(), &registry).unwrap(),
             cache: Cache::new(Some(redis.clone()), CacheMetrics::new(&registry).unwrap()),
             engine: engine.map(|client| Arc::new(Engine::new(client, search.clone(), &registry).unwrap())),
@@ -107,6 +110,7 @@ impl Catalogue {
             signer,
             merchant: Uuid::now_v7(),
             pool,
+            content: Content::default(),
             redis,
             registry,
         }
@@ -114,10 +118,15 @@ impl Catalogue {
 
     /// Started as in a pod, with this database and without Redis.
     pub async fn on(catalog: DatabaseSettings, stop: CancellationToken) -> Self {
+        Self::on_storage(Storage { catalog, content: None }, stop).await
+    }
+
+    pub async fn on_storage(storage: Storage, stop: CancellationToken) -> Self {
         let mut this = Self::uncached().await;
-        (this.pool, this.registry) = (catalog.pool(), Registry::new());
+        (this.pool, this.registry) = (storage.catalog.pool(), Registry::new());
+        this.content = Content::open(storage.content.as_ref());
         let config = ApiConfig {
-            catalog,
+            storage,
             redis: None,
             pictures: None,
             search: None,

@@ -33,6 +33,7 @@ async fn a_change_reaches_a_cache_that_missed_it() {
     let metrics = EventMetrics::new(&Registry::new()).unwrap();
     let worker = work(
         shop.pool.clone(),
+        Default::default(),
         shop.cache.clone(),
         broker.broker.clone(),
         metrics,
@@ -65,6 +66,7 @@ async fn what_cannot_be_read_goes_to_the_dead_letters() {
     let metrics = EventMetrics::new(&Registry::new()).unwrap();
     let worker = work(
         shop.pool.clone(),
+        Default::default(),
         shop.cache.clone(),
         broker.broker.clone(),
         metrics,

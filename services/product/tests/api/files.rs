@@ -17,7 +17,9 @@ shirt,,,,,,,,L,LS-L,220,5,25.00,32.00,,,\r
 ";
 
 pub async fn work(shop: &Catalogue) {
-    import::run(&shop.pool, &CancellationToken::new()).await.unwrap();
+    import::run(&shop.pool, &shop.content, &CancellationToken::new())
+        .await
+        .unwrap();
 }
 
 pub async fn read(shop: &Catalogue, path: &str) -> crate::catalogue::Answer {

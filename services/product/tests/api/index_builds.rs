@@ -56,7 +56,10 @@ async fn take(pool: &Pool, worker: Uuid, size: i64) -> Option<Range> {
 /// Loads four products, and gives the range's lease this `time`.
 async fn load_batch(pool: &Pool, worker: Uuid, range: &mut Range, time: Duration) -> Vec<Uuid> {
     let reads = Reads::new(pool.clone(), None);
-    let batch = search_build::batch(&reads, pool, range, 4).await.unwrap().unwrap();
+    let batch = search_build::batch(&reads, pool, &Default::default(), range, 4)
+        .await
+        .unwrap()
+        .unwrap();
     assert!(
         search_build::advance(pool, worker, range, batch.through, time)
             .await
@@ -190,7 +193,12 @@ async fn nobody_loads_an_index_of_another_layout_or_one_that_an_earlier_release_
     assert_eq!(take(pool, HOLDER, 1).await, None);
     assert!(!search_build::has_open_ranges(pool, PREFIX).await.unwrap());
     let reads = Reads::new(pool.clone(), None);
-    assert!(search_build::batch(&reads, pool, &range, 4).await.unwrap().is_none());
+    assert!(
+        search_build::batch(&reads, pool, &Default::default(), &range, 4)
+            .await
+            .unwrap()
+            .is_none()
+    );
 }
 
 #[tokio::test]
@@ -248,7 +256,10 @@ async fn a_standby_is_read_only_after_it_has_replayed_the_beginning_of_the_build
     begin(pool).await;
     let range = take(pool, HOLDER, 100).await.unwrap();
     let read = async || {
-        let batch = search_build::batch(&reads, pool, &range, 4).await.unwrap().unwrap();
+        let batch = search_build::batch(&reads, pool, &Default::default(), &range, 4)
+            .await
+            .unwrap()
+            .unwrap();
         assert!(
             batch
                 .documents

@@ -79,10 +79,11 @@ async fn with_worker(pool: &Pool, test: impl AsyncFnOnce(&Mutex<Engine>)) {
     let client = Client::new(&format!("http://{}", listener.local_addr().unwrap()), None).unwrap();
     tokio::spawn(async { axum::serve(listener, axum::Router::new().fallback(answer)).await });
     let (reads, stop) = (Reads::new(pool.clone(), None), CancellationToken::new());
+    let content = Default::default();
     let rebuilds = index::rebuilds(&prometheus::Registry::new()).unwrap();
     tokio::select! {
-        () = Box::pin(index::write(&client, pool, &rebuilds, &stop)) => unreachable!(),
-        () = Box::pin(index::load(&client, pool, &reads, &rebuilds, 4, &stop)) => unreachable!(),
+        () = Box::pin(index::write(&client, pool, &content, &rebuilds, &stop)) => unreachable!(),
+        () = Box::pin(index::load(&client, pool, &reads, &content, &rebuilds, 4, &stop)) => unreachable!(),
         () = test(&engine) => {}
     }
 }

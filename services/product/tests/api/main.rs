@@ -4,6 +4,7 @@
 mod bodies;
 mod cache;
 mod catalogue;
+mod content;
 mod edge;
 mod engine;
 mod events;

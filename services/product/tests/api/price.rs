@@ -20,7 +20,7 @@ fn price(price_minor: i64) -> serde_json::Value {
 }
 
 async fn load(shop: &Catalogue, id: Uuid) -> Entry {
-    let found = find(&shop.pool, &[id]).await.unwrap().remove(0);
+    let found = find(&shop.pool, &shop.content, &[id]).await.unwrap().remove(0);
     let Found::Product(product) = found else {
         panic!("{found:?}")
     };
@@ -208,6 +208,7 @@ async fn the_event_updates_a_redis_that_missed_the_change() {
         .unwrap();
     assert_eq!(shop.get(&path).await.1["price_minor"], json!(100));
     let refresher = CacheRefresher {
+        content: Default::default(),
         pool: shop.pool.clone(),
         cache: shop.cache.clone(),
     };
@@ -229,6 +230,7 @@ async fn an_event_waits_for_redis() {
     let id = shop.create(json!({})).await;
     drop(server);
     let refresher = CacheRefresher {
+        content: Default::default(),
         pool: shop.pool.clone(),
         cache: shop.cache.clone(),
     };

@@ -120,10 +120,12 @@ async fn edits_expire_only_after_the_chosen_number_of_months() {
     let revisions = "select count(*) from product_revisions";
     let all = count(&shop, revisions).await;
     sweep(&shop.pool).await.unwrap();
-    expire(&shop.pool, NonZeroU16::MAX).await.unwrap();
+    expire(&shop.pool, &shop.content, NonZeroU16::MAX).await.unwrap();
     assert_eq!(count(&shop, revisions).await, all);
 
-    expire(&shop.pool, NonZeroU16::new(12).unwrap()).await.unwrap();
+    expire(&shop.pool, &shop.content, NonZeroU16::new(12).unwrap())
+        .await
+        .unwrap();
     assert_eq!(count(&shop, revisions).await, 2);
     let path = format!("{product}/history");
     let history = shop.ask("GET", &path, Some(Role::Merchant), None, &[]).await;

@@ -22,7 +22,9 @@ async fn indexed(pool: &Pool) -> Vec<Uuid> {
 
 /// A product that is sold out has half the weight.
 async fn in_stock(pool: &Pool, products: &[Uuid]) -> Vec<bool> {
-    let documents = search::documents(pool, products).await.unwrap();
+    let documents = shop_product::store::document::documents(pool, &Default::default(), products)
+        .await
+        .unwrap();
     let weights = documents.into_iter().map(|it| it.body.unwrap()["weight"].as_f64());
     weights.map(|weight| weight.unwrap() >= 1.0).collect()
 }

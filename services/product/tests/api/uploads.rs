@@ -149,7 +149,7 @@ async fn another_worker_continues_to_read_a_file_without_repeating_rows() {
     let fault = "create function lost() returns trigger language plpgsql as $$ begin raise using errcode = '57P01'; end $$; \
         create trigger lost before update on product_import_jobs for each row when (old.rows_read > 0) execute function lost()";
     shop.pool.execute(fault).await.unwrap();
-    shop_product::job::import::run(&shop.pool, &Default::default())
+    shop_product::job::import::run(&shop.pool, &shop.content, &Default::default())
         .await
         .unwrap_err();
     let later = "drop function lost cascade; update product_import_jobs set active_at = now() - interval '1 minute'";
@@ -182,7 +182,7 @@ async fn a_cancelled_import_keeps_what_it_has_written_and_writes_no_more() {
     let fault = "create function lost() returns trigger language plpgsql as $$ begin raise using errcode = '57P01'; end $$; \
         create trigger lost before insert on products for each row when (new.name = 'B') execute function lost()";
     shop.pool.execute(fault).await.unwrap();
-    shop_product::job::import::run(&shop.pool, &Default::default())
+    shop_product::job::import::run(&shop.pool, &shop.content, &Default::default())
         .await
         .unwrap_err();
     shop.pool.execute("drop function lost cascade").await.unwrap();

@@ -9,7 +9,8 @@ use shop_kit_postgres::{DatabaseSettings, Pool, Reads, Timeouts};
 use shop_kit_telemetry::Metrics;
 use shop_kit_testshards::OneDatabase;
 use shop_kit_token::Signer;
-use shop_product::config::ApiConfig;
+use shop_product::config::{ApiConfig, Storage};
+use shop_product::content::Content;
 use shop_product::job::{index, seed};
 use shop_product::search::engine::Client;
 use shop_product::store::search;
@@ -44,7 +45,10 @@ impl Service {
         let catalog = settings.pool();
         spawn_indexing(engine.clone(), &settings)?;
         let config = ApiConfig {
-            catalog: settings,
+            storage: Storage {
+                catalog: settings,
+                content: None,
+            },
             redis: None,
             pictures: None,
             search: Some(engine),
@@ -94,9 +98,18 @@ fn spawn_indexing(engine: Client, settings: &DatabaseSettings) -> Result<()> {
     let rebuilds = index::rebuilds(&Registry::new())?;
     tokio::spawn(async move {
         let (reads, stop) = (Reads::new(pool.clone(), None), CancellationToken::new());
+        let content = Content::default();
         tokio::join!(
-            Box::pin(index::write(&engine, &pool, &rebuilds, &stop)),
-            Box::pin(index::load(&engine, &pool, &reads, &rebuilds, connections, &stop)),
+            Box::pin(index::write(&engine, &pool, &content, &rebuilds, &stop)),
+            Box::pin(index::load(
+                &engine,
+                &pool,
+                &reads,
+                &content,
+                &rebuilds,
+                connections,
+                &stop
+            )),
         )
     });
     Ok(())

@@ -6,6 +6,7 @@ mod read;
 
 pub use read::read_file;
 
+use crate::content::Content;
 use crate::job::when_due::run_when_due;
 use crate::store::import::{self, queue};
 use axum::http::StatusCode;
@@ -24,19 +25,23 @@ const INTERVALS: Intervals = Intervals {
 };
 
 /// Returns after `stop`.
-pub async fn work(pool: &Pool, stop: &CancellationToken) {
-    let work = || async { Ok(run(pool, stop).await?.then_some(TAKEOVER_INTERVAL)) };
+pub async fn work(pool: &Pool, content: &Content, stop: &CancellationToken) {
+    let work = || async { Ok(run(pool, content, stop).await?.then_some(TAKEOVER_INTERVAL)) };
     run_when_due(import::JOB, INTERVALS, stop, work).await;
 }
 
 /// Works until nothing is left for this worker. Returns whether an import is still unfinished.
-pub async fn run(pool: &Pool, stop: &CancellationToken) -> Result<bool, String> {
+pub async fn run(pool: &Pool, content: &Content, stop: &CancellationToken) -> Result<bool, String> {
     let mut is_first = true;
     while let Some(turn) = queue::turn(pool).await.map_err(|error| error.to_string())? {
         if std::mem::take(&mut is_first) {
             queue::abandon_stalled(pool).await.map_err(|error| error.to_string())?;
         }
-        if stop.is_cancelled() || !advance(pool, &turn, stop).await.map_err(|error| error.detail)? {
+        if stop.is_cancelled()
+            || !advance(pool, content, &turn, stop)
+                .await
+                .map_err(|error| error.detail)?
+        {
             return Ok(true);
         }
     }
@@ -44,7 +49,12 @@ pub async fn run(pool: &Pool, stop: &CancellationToken) -> Result<bool, String> 
 }
 
 /// Returns false if another worker is busy with the import.
-async fn advance(pool: &Pool, turn: &queue::Turn, stop: &CancellationToken) -> Result<bool, ApiError> {
+async fn advance(
+    pool: &Pool,
+    content: &Content,
+    turn: &queue::Turn,
+    stop: &CancellationToken,
+) -> Result<bool, ApiError> {
     match turn.state {
         ImportState::Uploading => Ok(false),
         ImportState::Reading => {
@@ -60,7 +70,7 @@ async fn advance(pool: &Pool, turn: &queue::Turn, stop: &CancellationToken) -> R
         }
         ImportState::Importing => {
             let mut has_written = false;
-            while !stop.is_cancelled() && product::import_next(pool, turn).await? {
+            while !stop.is_cancelled() && product::import_next(pool, content, turn).await? {
                 has_written = true;
             }
             Ok(has_written)

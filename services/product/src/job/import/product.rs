@@ -1,5 +1,6 @@
 //! Writes one product of an import, in one transaction with its stock events and the import's counts.
 
+use crate::content::Content;
 use crate::edit;
 use crate::file::Merge;
 use crate::save::save;
@@ -15,7 +16,7 @@ use shop_kit_postgres::{Pool, Transaction};
 use uuid::Uuid;
 
 /// Returns whether there was a product.
-pub async fn import_next(pool: &Pool, turn: &Turn) -> Result<bool, ApiError> {
+pub async fn import_next(pool: &Pool, content: &Content, turn: &Turn) -> Result<bool, ApiError> {
     let mut transaction = pool.begin().await?;
     let Some(mut next) = queue::take_next(&mut transaction, turn.id).await? else {
         transaction.commit().await?;
@@ -24,7 +25,7 @@ pub async fn import_next(pool: &Pool, turn: &Turn) -> Result<bool, ApiError> {
     let handle = next.entry.handle.clone();
     let report = match Merge::new(&next.format, &mut next.entry) {
         Err(errors) => Outcome::Failed(errors).into(),
-        Ok(mut merge) => match write(&mut transaction, next.by, &turn.options, &handle, &mut merge).await {
+        Ok(mut merge) => match write(&mut transaction, content, next.by, &turn.options, &handle, &mut merge).await {
             Ok(report) => report,
             Err(error) if error.status == StatusCode::UNPROCESSABLE_ENTITY => {
                 Outcome::Failed(merge.locate(error.errors)).into()
@@ -51,13 +52,14 @@ pub async fn import_next(pool: &Pool, turn: &Turn) -> Result<bool, ApiError> {
 
 async fn write(
     transaction: &mut Transaction,
+    content: &Content,
     by: Uuid,
     options: &ImportOptions,
     handle: &str,
     merge: &mut Merge<'_>,
 ) -> Result<Report, ApiError> {
     let old = match product::id_of_handle(transaction, handle).await? {
-        Some(id) => match product::lock(transaction, id).await? {
+        Some(id) => match product::lock(transaction, content, id).await? {
             None if merge.version().is_some() => {
                 let detail = "the product was deleted after the export: clear this column to create it again";
                 return Err(ApiError::invalid_field("/version", detail));

@@ -52,6 +52,7 @@ impl Indexer<'_> {
         let preparation = Preparation {
             client: self.client.clone(),
             pool: self.pool.clone(),
+            content: self.content.clone(),
             holder: self.holder,
             index: building.name.clone(),
             live: self.progress.live.as_ref().map(|live| live.name.clone()),

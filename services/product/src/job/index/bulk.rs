@@ -1,7 +1,7 @@
 //! Writes documents in bulk requests, and adapts to an engine that is busy or limits the size of a request.
 
 use crate::search::engine::{Client, layout};
-use crate::store::search::Document;
+use crate::store::document::Document;
 use crate::store::search_build::LOADED_VERSION;
 use anyhow::{Context, Result, bail, ensure};
 use reqwest::StatusCode;

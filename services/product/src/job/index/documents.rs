@@ -3,6 +3,7 @@
 use super::Indexer;
 use super::bulk::{self, BATCH};
 use crate::search::engine::client::entries;
+use crate::store::document::documents;
 use crate::store::search;
 use anyhow::Result;
 use serde_json::{Value, json};
@@ -36,7 +37,7 @@ impl Indexer<'_> {
             bulk::write(
                 self.client,
                 &live.name,
-                search::documents(self.pool, &ids).await?,
+                documents(self.pool, self.content, &ids).await?,
                 !more,
             )
             .await?;

@@ -3,6 +3,7 @@
 use super::bulk::{self, BATCH};
 use super::failures::Failures;
 use super::pace::Pace;
+use crate::content::Content;
 use crate::job::when_due::run_when_due;
 use crate::search::engine::{Client, layout};
 use crate::store::search_build::{self, JOB, Range};
@@ -35,6 +36,7 @@ pub async fn load(
     client: &Client,
     pool: &Pool,
     reads: &Reads,
+    content: &Content,
     rebuilds: &IntCounterVec,
     connections: u32,
     stop: &CancellationToken,
@@ -43,6 +45,7 @@ pub async fn load(
         client,
         pool,
         reads,
+        content,
         rebuilds,
         prefix: layout::prefix(client.alias()),
         holder: Uuid::now_v7(),
@@ -58,6 +61,7 @@ struct Loader<'a> {
     client: &'a Client,
     pool: &'a Pool,
     reads: &'a Reads,
+    content: &'a Content,
     rebuilds: &'a IntCounterVec,
     /// A worker loads only indexes that have the layout of its own release.
     prefix: String,
@@ -117,7 +121,7 @@ impl Loader<'_> {
             let is_open = search_build::has_open_ranges(pool, &self.prefix).await?;
             return Ok(if is_open { Step::Idle } else { Step::Finished });
         };
-        let Some(batch) = search_build::batch(self.reads, pool, range, BATCH).await? else {
+        let Some(batch) = search_build::batch(self.reads, pool, self.content, range, BATCH).await? else {
             *held = None;
             return Ok(Step::Idle);
         };

@@ -13,6 +13,7 @@ mod prepare;
 
 pub use load::load;
 
+use crate::content::Content;
 use crate::search::engine::Client;
 use crate::store::search::{self, Progress, Tasks};
 use anyhow::{Result, ensure};
@@ -92,11 +93,17 @@ impl Projection for Changes {
 }
 
 /// Returns after `stop`. It may be cut off anywhere.
-pub async fn write(client: &Client, pool: &Pool, rebuilds: &IntCounterVec, stop: &CancellationToken) {
+pub async fn write(
+    client: &Client,
+    pool: &Pool,
+    content: &Content,
+    rebuilds: &IntCounterVec,
+    stop: &CancellationToken,
+) {
     let (holder, mut alarm) = (Uuid::now_v7(), Alarm::new(LEASE_JOB));
     let work = async {
         loop {
-            let wait = match write_if_free(client, pool, rebuilds, holder).await {
+            let wait = match write_if_free(client, pool, content, rebuilds, holder).await {
                 Ok(wait) => wait,
                 Err(error) => {
                     tracing::warn!("search index: {error}");
@@ -118,6 +125,7 @@ pub async fn write(client: &Client, pool: &Pool, rebuilds: &IntCounterVec, stop:
 async fn write_if_free(
     client: &Client,
     pool: &Pool,
+    content: &Content,
     rebuilds: &IntCounterVec,
     holder: Uuid,
 ) -> Result<Duration, StoreError> {
@@ -129,6 +137,7 @@ async fn write_if_free(
         let mut indexer = Indexer {
             client,
             pool,
+            content,
             rebuilds,
             holder,
             alarm: Alarm::new(search::JOB),
@@ -159,6 +168,7 @@ async fn keep_lease(pool: &Pool, holder: Uuid) {
 struct Indexer<'a> {
     client: &'a Client,
     pool: &'a Pool,
+    content: &'a Content,
     rebuilds: &'a IntCounterVec,
     holder: Uuid,
     alarm: Alarm,

@@ -1,8 +1,10 @@
 //! Makes a loaded index ready for searches: current, replicated and warm. Every step can be repeated.
 
 use super::bulk::{self, BATCH};
+use crate::content::Content;
 use crate::search::engine::{self, Client, layout};
-use crate::store::{search, search_build};
+use crate::store::document::documents;
+use crate::store::search_build;
 use anyhow::{Result, ensure};
 use reqwest::Method;
 use serde_json::Value;
@@ -18,6 +20,7 @@ const STALLED_AFTER: Duration = Duration::from_secs(60);
 pub(super) struct Preparation {
     pub client: Client,
     pub pool: Pool,
+    pub content: Content,
     pub holder: Uuid,
     pub index: String,
     /// The index in use.
@@ -50,7 +53,7 @@ impl Preparation {
         loop {
             let (ids, tokens) = search_build::changes(pool, BATCH).await?;
             if !ids.is_empty() {
-                bulk::write(client, index, search::documents(pool, &ids).await?, false).await?;
+                bulk::write(client, index, documents(pool, &self.content, &ids).await?, false).await?;
                 search_build::settle_changes(pool, self.holder, &ids, &tokens).await?;
             }
             if ids.len() < BATCH {

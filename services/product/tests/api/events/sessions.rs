@@ -48,7 +48,11 @@ async fn a_merchant_whose_session_has_ended_is_treated_as_a_visitor() {
     };
     // Redis is down, which must not delay the event.
     let (pool, cache) = (shop.pool.clone(), shop.cache.clone());
-    let consumer = CacheRefresher { pool, cache };
+    let consumer = CacheRefresher {
+        pool,
+        content: Default::default(),
+        cache,
+    };
     consumer.handle(&[message.clone(), message]).await.unwrap();
     for (method, path, expected) in [
         ("PATCH", product.as_str(), 401),
