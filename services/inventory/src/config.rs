@@ -6,6 +6,10 @@ use shop_kit_config::Env;
 use shop_kit_events::Broker;
 use shop_kit_postgres::{DatabaseSettings, ProductShardSettings, may_begin_transfer};
 use shop_kit_token::Verifier;
+use std::num::NonZeroU16;
+
+/// Set in the spec of a shop. The number of full months for which the ledger is kept.
+pub const LEDGER_KEEP_MONTHS: &str = "STOCK_LEDGER_KEEP_MONTHS";
 
 #[derive(Clone)]
 pub struct Storage {
@@ -25,6 +29,8 @@ pub struct ApiConfig {
 pub struct WorkConfig {
     pub storage: Storage,
     pub broker: Broker,
+    /// `None` keeps the ledger forever.
+    pub ledger_months: Option<NonZeroU16>,
 }
 
 impl Storage {
@@ -60,9 +66,11 @@ impl ApiConfig {
 impl WorkConfig {
     pub fn read(env: &Env) -> Option<Self> {
         let (storage, broker) = (Storage::read(env), Broker::read(env));
+        let ledger_months = env.parsed_if_set(LEDGER_KEEP_MONTHS);
         Some(Self {
             storage: storage?,
             broker: broker?,
+            ledger_months: ledger_months?,
         })
     }
 }

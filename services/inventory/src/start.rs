@@ -55,6 +55,7 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
             databases,
             transfer,
             broker: config.broker,
+            ledger_months: config.ledger_months,
             metrics: EventMetrics::new(registry)?,
             overdue: due_gauge(registry)?,
         };

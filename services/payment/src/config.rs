@@ -16,7 +16,7 @@ pub const TEST_TIMEOUT_PERCENT: &str = "PAYMENT_TEST_TIMEOUT_PERCENT";
 pub const TEST_DECLINE_PERCENT: &str = "PAYMENT_TEST_DECLINE_PERCENT";
 /// Milliseconds the test provider takes for each call. For measurements; default 0.
 pub const TEST_DELAY_MS: &str = "PAYMENT_TEST_DELAY_MS";
-/// Full months whose payments stay attached in the shards, at least 1. Unset: all stay.
+/// The number of full months whose payments are kept, at least 1. Without it, all are kept.
 const KEEP_MONTHS: &str = "PAYMENTS_KEEP_MONTHS";
 /// Stripe's default limit for an account in live mode, in calls per second.
 const DEFAULT_STRIPE_RATE: NonZeroU32 = NonZeroU32::new(100).expect("it is not zero");
@@ -110,17 +110,7 @@ impl WorkConfig {
 
 /// `None` is a problem, and `Some(None)` keeps all months.
 fn keep_months(env: &Env) -> Option<Option<u32>> {
-    if env.optional(KEEP_MONTHS).is_none() {
-        return Some(None);
-    }
-    if env.optional(env::PAYMENT_TRANSFER).is_none() {
-        env.problem(
-            KEEP_MONTHS,
-            "needs spec.postgres.paymentsDatabase: orders, because only the shards have partitions",
-        );
-        return None;
-    }
-    env.parsed(KEEP_MONTHS).map(|months: NonZeroU32| Some(months.get()))
+    Some(env.parsed_if_set(KEEP_MONTHS)?.map(NonZeroU32::get))
 }
 
 fn test_settings(env: &Env) -> Option<TestSettings> {
@@ -147,13 +137,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn months_are_detached_only_in_shards() {
-        let read = |months: &str, transfer: &str| {
-            let variables = [(KEEP_MONTHS, months), (env::PAYMENT_TRANSFER, transfer)];
-            keep_months(&Env::of(variables.map(|(name, value)| (name, value.to_owned()))))
+    fn the_retention_period_is_a_positive_number_of_months() {
+        let read = |months: &str| {
+            let env = Env::of([(KEEP_MONTHS, months.to_owned())]);
+            let months = keep_months(&env);
+            env.finish(months).map_err(|error| error.to_string())
         };
-        assert_eq!([read("", ""), read("24", "start")], [Some(None), Some(Some(24))]);
-        assert_eq!([read("24", ""), read("0", "start")], [None, None]);
+        assert_eq!([read(""), read("24")], [Ok(None), Ok(Some(24))]);
+        for invalid in ["0", "two"] {
+            assert!(read(invalid).unwrap_err().contains("PAYMENTS_KEEP_MONTHS"));
+        }
     }
 
     #[test]

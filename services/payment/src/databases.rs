@@ -60,6 +60,11 @@ impl Databases {
         }
     }
 
+    /// Whether the shop has chosen to store its payments in the shards, even if their transfer has not begun.
+    pub fn has_shards(&self) -> bool {
+        self.shards.is_some()
+    }
+
     pub fn location(&self) -> Location {
         *self.location.borrow()
     }

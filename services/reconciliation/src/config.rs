@@ -6,7 +6,11 @@ use shop_contract::shard_map::Address;
 use shop_kit_config::{Env, HostPort};
 use shop_kit_postgres::{DatabaseSettings, OrdersSettings, ProductShardSettings};
 use shop_kit_token::Verifier;
+use std::num::NonZeroU16;
 use std::str::FromStr;
+
+/// Set in the spec of a shop. The number of full months for which repairs and lost orders are kept.
+const KEEP_MONTHS: &str = "RECONCILIATION_KEEP_MONTHS";
 
 #[derive(Clone)]
 pub struct ApiConfig {
@@ -17,6 +21,8 @@ pub struct ApiConfig {
 #[derive(Clone)]
 pub struct WorkConfig {
     pub limits: Limits,
+    /// `None` keeps repairs and lost orders forever.
+    pub keep_months: Option<NonZeroU16>,
     pub orders: OrdersSettings,
     pub catalog: DatabaseSettings,
     pub payments: DatabaseSettings,
@@ -47,11 +53,13 @@ impl WorkConfig {
         let (payments, stock) = (DatabaseSettings::payments(env), ProductShardSettings::inventory(env));
         let [orders_standbys, payments_standbys, inventory_standbys] =
             [ORDERS_STANDBYS, PAYMENTS_STANDBYS, INVENTORY_STANDBYS].map(|name| env.parsed_if_set(name));
+        let keep_months = env.parsed_if_set(KEEP_MONTHS);
         Some(Self {
             limits: Limits {
                 repairs_per_hour: env.parsed_or(REPAIRS_PER_HOUR, Limits::default().repairs_per_hour)?,
                 ..Limits::default()
             },
+            keep_months: keep_months?,
             orders: orders?,
             catalog: catalog?,
             payments: payments?,
@@ -83,6 +91,16 @@ impl FromStr for StandbyAddress {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_invalid_retention_period_is_named() {
+        for (months, is_named) in [("", false), ("24", false), ("0", true), ("65536", true), ("two", true)] {
+            let env = Env::of([(KEEP_MONTHS, months.to_owned())]);
+            let config = WorkConfig::read(&env);
+            let problems = env.finish(config).err().unwrap().to_string();
+            assert_eq!(problems.contains("RECONCILIATION_KEEP_MONTHS"), is_named, "{problems}");
+        }
+    }
 
     #[test]
     fn the_address_of_standbys_names_each_shard() {

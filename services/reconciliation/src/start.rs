@@ -1,6 +1,7 @@
 //! Starts the API, the worker and the migrations of this service. Listens nowhere: a process may hold several services.
 
 use crate::config::{ApiConfig, StandbyAddress, WorkConfig};
+use crate::job::retention;
 use crate::job::work::work as run_worker;
 use crate::metrics::ReconciliationMetrics;
 use crate::read::{PaymentLocation, Sources, StandbySet, Standbys, StockLocation};
@@ -28,7 +29,11 @@ pub fn api(config: ApiConfig, _registry: &Registry, _stop: CancellationToken) ->
 pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) -> BoxFuture<'_, anyhow::Result<()>> {
     async move {
         let metrics = ReconciliationMetrics::new(registry)?;
-        run_worker(sources(&config, stop.clone())?, config.limits, metrics, stop).await;
+        let sources = sources(&config, stop.clone())?;
+        tokio::join!(
+            run_worker(sources.clone(), config.limits, metrics, stop.clone()),
+            Box::pin(retention::work(&sources, config.keep_months, &stop)),
+        );
         Ok(())
     }
     .boxed()

@@ -1,14 +1,17 @@
 //! The consumer of `inventory.work`. It passes the events of orders to the saga, and handles counts and ended sessions.
 
+use crate::config::LEDGER_KEEP_MONTHS;
 use crate::databases::{Databases, Route};
 use crate::job::saga;
 use crate::stock;
 use crate::store::change::MAX_UNITS;
 use crate::store::count::Count;
+use crate::store::expiry::Cutoff;
 use crate::store::session;
 use shop_contract::event::{AccountEvent, STAFF_LOGGED_OUT, STOCK_COUNTED, StockCounted};
 use shop_kit_events::{HandleError, Handler, Message};
 use shop_kit_postgres::Time;
+use std::num::NonZeroU16;
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -17,6 +20,7 @@ const RESOLUTION_OF_IDS: Duration = Duration::from_millis(1);
 
 pub struct InventoryHandler {
     pub databases: Databases,
+    pub ledger_months: Option<NonZeroU16>,
 }
 
 impl Handler for InventoryHandler {
@@ -25,7 +29,7 @@ impl Handler for InventoryHandler {
         for message in batch {
             match message.kind.as_str() {
                 STAFF_LOGGED_OUT => sessions.extend(message.read::<AccountEvent>()?.sessions),
-                STOCK_COUNTED => counts.push(read_count(message)?),
+                STOCK_COUNTED => counts.push(read_count(message, self.ledger_months)?),
                 _ => of_orders.push(message),
             }
         }
@@ -46,7 +50,7 @@ impl Handler for InventoryHandler {
     }
 }
 
-fn read_count(message: &Message) -> Result<Count, HandleError> {
+fn read_count(message: &Message, ledger_months: Option<NonZeroU16>) -> Result<Count, HandleError> {
     let event: StockCounted = message.read()?;
     let refused = |rule: &str| HandleError::Poison(format!("{STOCK_COUNTED} {}: {rule}", message.id));
     let on_hand = i64::from(event.on_hand);
@@ -57,6 +61,15 @@ fn read_count(message: &Message) -> Result<Count, HandleError> {
     }
     let taken_at = Time::of_id(event.event_id).and_then(|time| time.0.checked_add(RESOLUTION_OF_IDS).ok());
     let taken_at = taken_at.ok_or_else(|| refused("event_id must be a UUID of version 7"))?;
+    // The movements since the count was taken are added to it, so none of them may have expired.
+    if ledger_months
+        .and_then(Cutoff::keeping)
+        .is_some_and(|cutoff| event.event_id < cutoff.id)
+    {
+        return Err(refused(&format!(
+            "the count of {taken_at} is older than {LEDGER_KEEP_MONTHS} allows: count the product again"
+        )));
+    }
     Ok(Count {
         id: event.event_id,
         product: event.product_id,

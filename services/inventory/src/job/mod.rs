@@ -3,6 +3,7 @@
 pub mod availability;
 pub mod comparison;
 pub mod events;
+pub mod expire_ledger;
 pub mod housekeeping;
 pub mod saga;
 pub mod seed;

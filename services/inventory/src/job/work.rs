@@ -5,6 +5,7 @@ use crate::databases::Databases;
 use crate::job::availability::report_availability;
 use crate::job::comparison::compare_availability;
 use crate::job::events::InventoryHandler;
+use crate::job::expire_ledger;
 use crate::job::housekeeping::keep_house_until_stopped;
 use crate::job::sweep::expire_until_stopped;
 use crate::job::transfer::Transfer;
@@ -12,6 +13,7 @@ use crate::store::TABLES;
 use prometheus::IntGauge;
 use shop_contract::event::INVENTORY_WORK;
 use shop_kit_events::{Broker, Consumer, EventMetrics, relay_all_shards, relay_one};
+use std::num::NonZeroU16;
 use tokio_util::sync::CancellationToken;
 
 pub struct Worker {
@@ -19,6 +21,7 @@ pub struct Worker {
     /// Only in a shop that has the database `inventory`.
     pub transfer: Option<Transfer>,
     pub broker: Broker,
+    pub ledger_months: Option<NonZeroU16>,
     pub metrics: EventMetrics,
     pub overdue: IntGauge,
 }
@@ -28,6 +31,7 @@ impl Worker {
         let (databases, broker, metrics) = (&self.databases, &self.broker, &self.metrics);
         let handler = InventoryHandler {
             databases: databases.clone(),
+            ledger_months: self.ledger_months,
         };
         let consumer = Consumer::new(INVENTORY_WORK, broker.clone(), handler, stop.clone());
         let relay_shards = async {
@@ -56,6 +60,7 @@ impl Worker {
             consumer.metrics(metrics.clone()).run(),
             expire_until_stopped(databases, &self.overdue, &stop),
             keep_house_until_stopped(databases, &stop),
+            Box::pin(expire_ledger::work(databases, self.ledger_months, &stop)),
         );
     }
 }

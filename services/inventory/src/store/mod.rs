@@ -7,6 +7,7 @@ pub mod comparison;
 pub mod copy;
 pub mod count;
 pub mod execute;
+pub mod expiry;
 pub mod movement;
 pub mod reservation;
 pub mod reserve;

@@ -1,4 +1,4 @@
-//! The ledger, `stock_movements`: every change of what is on hand. Rows are only added.
+//! The ledger, `stock_movements`: every change of what is on hand. Rows are never changed, and only `expiry` deletes them.
 
 use shop_contract::api::inventory::{MovementKind, StockMovement};
 use shop_kit_postgres::{Pool, StoreError, Time, Transaction, parsed};

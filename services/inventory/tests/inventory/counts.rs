@@ -24,7 +24,7 @@ async fn put(shop: &Shop, product: Uuid, on_hand: i64) -> Answer {
     put_as(shop, &bearer(Role::Merchant), product, json!(on_hand)).await
 }
 
-fn event(id: Uuid, product: Uuid, on_hand: i32) -> Message {
+pub fn event(id: Uuid, product: Uuid, on_hand: i32) -> Message {
     let payload = json!({"event_id": id, "product_id": product, "on_hand": on_hand});
     message(id, STOCK_COUNTED, payload.to_string().into_bytes())
 }

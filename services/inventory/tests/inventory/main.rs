@@ -12,6 +12,7 @@ mod ledger;
 mod lost_connections;
 mod reservations;
 mod restores;
+mod retention;
 mod roles;
 mod saga;
 mod seeding;

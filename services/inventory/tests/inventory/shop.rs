@@ -81,8 +81,10 @@ impl Shop {
     }
 
     pub fn handler(&self) -> InventoryHandler {
-        let databases = self.databases.clone();
-        InventoryHandler { databases }
+        InventoryHandler {
+            databases: self.databases.clone(),
+            ledger_months: None,
+        }
     }
 
     /// As in another process of the service, with its own connections and queue.

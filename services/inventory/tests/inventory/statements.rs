@@ -41,6 +41,7 @@ async fn a_batch_of_claims_takes_two_statements_that_keep_their_plans() {
     let (shop, pool) = shop_and_connection().await;
     let (handler, lines) = (
         InventoryHandler {
+            ledger_months: None,
             databases: Databases::new(pool.clone(), None),
         },
         [(shop.product(20, 2).await, 1)],

@@ -25,6 +25,7 @@ impl Worker {
         let worker = work::Worker {
             databases: shop.databases.clone(),
             transfer: None,
+            ledger_months: None,
             broker: broker.broker.clone(),
             metrics: EventMetrics::new(&registry).unwrap(),
             overdue: due_gauge(&registry).unwrap(),

@@ -4,6 +4,7 @@ pub mod answer_writer;
 pub mod answers;
 pub mod calls;
 pub mod events;
+pub mod expire;
 pub mod retry;
 pub mod statements;
 pub mod sweep;

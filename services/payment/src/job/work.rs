@@ -6,6 +6,7 @@ use crate::databases::Databases;
 use crate::job::answer_writer::AnswerWriter;
 use crate::job::calls::Calls;
 use crate::job::events::PaymentHandler;
+use crate::job::expire;
 use crate::job::retry::retry_due;
 use crate::job::statements;
 use crate::job::sweep::{self, sweep};
@@ -85,6 +86,7 @@ impl<P: Provider> Worker<P> {
             deliver_webhooks(databases.clone(), webhook_secret, calls.metrics.clone(), stop.clone()),
             statements::run(&databases, &calls, &stop),
             calls.provider.run(&stop),
+            Box::pin(expire::work(&databases, keep_months, &stop)),
             run_periodically("sweep", sweep::EVERY, &stop, || sweep(
                 &databases,
                 &calls.worker_metrics,

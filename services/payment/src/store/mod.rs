@@ -5,6 +5,7 @@ pub mod changes;
 pub mod copy;
 pub mod cursor;
 pub mod due;
+pub mod expiry;
 pub mod inbox;
 pub mod partition;
 pub mod payment;

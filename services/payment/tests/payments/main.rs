@@ -12,6 +12,7 @@ mod orders;
 mod providers;
 mod queue;
 mod refunds;
+mod retention;
 mod roles;
 mod shards;
 mod shop;

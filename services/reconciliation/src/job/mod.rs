@@ -8,5 +8,6 @@ pub mod reconcile;
 pub mod report;
 pub mod rest;
 mod restored;
+pub mod retention;
 pub mod scan;
 pub mod work;

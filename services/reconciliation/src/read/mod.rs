@@ -24,7 +24,7 @@ pub use stock_location::{StockLocation, StockPlace};
 pub use window::Window;
 
 use crate::facts::{OrderFacts, OutboxFacts, Seen};
-use futures::future::join_all;
+use futures::future::{join_all, try_join_all};
 use shards::ShardedOrders;
 use shop_kit_postgres::{Pool, ShardedPool, StoreError, Time};
 use std::collections::BTreeMap;
@@ -115,6 +115,13 @@ impl Sources {
         }
         let (answers, of_stock) = tokio::join!(join_all(reads), outbox::of_stock_shards(self));
         available(answers.into_iter().chain(of_stock))
+    }
+
+    /// Every smaller ID is in a month that all shards have detached. Fails if a shard does not answer.
+    pub async fn first_attached_order(&self) -> Result<Uuid, StoreError> {
+        let shards = self.shards.all();
+        let firsts = try_join_all(shards.iter().map(orders::first_attached)).await?;
+        Ok(firsts.into_iter().min().unwrap_or_default())
     }
 
     /// The first order of a customer after one ID. The search ends early at any such order before `early_enough`.

@@ -1,4 +1,4 @@
-//! The audit: an entry per repair, written before it and completed after it, never removed.
+//! The audit: an entry per repair, written before it and completed after it. Only `expiry` removes entries.
 
 use crate::invariant::Invariant;
 use serde_json::Value;

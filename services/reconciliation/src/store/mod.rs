@@ -3,6 +3,7 @@
 pub mod audit;
 pub mod cursor;
 pub mod database;
+pub mod expiry;
 pub mod finding;
 pub mod lease;
 pub mod lost_order;

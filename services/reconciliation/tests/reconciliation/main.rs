@@ -10,6 +10,7 @@ mod invariants;
 mod limit;
 mod repairs;
 mod rest;
+mod retention;
 mod shards;
 mod shop;
 mod standby;

@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 const COLUMNS: &str = "select concat_ws(' ', table_name, column_name, data_type) from information_schema.columns \
     where table_schema = 'public' and table_name ~ '^(payment|provider)[a-z_]+$' and table_name !~ \
-    '(migrations|transfer|ended_sessions|workers|event_cursors|restored_orders)$'";
+    '(migrations|transfer|retention|ended_sessions|workers|event_cursors|restored_orders)$'";
 
 /// The copy matches columns by name, and would drop one that the shards lack.
 #[tokio::test]
