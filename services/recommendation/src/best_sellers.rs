@@ -1,8 +1,8 @@
 //! The best sellers, cached in the process. One request at a time reads them again when they are too old; the others go on
 //! with the old list, and so does everybody while the database does not answer. All wait for the first list.
 
+use crate::databases::Databases;
 use crate::store::sales;
-use shop_kit_postgres::Pool;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 use tokio::sync::{Mutex, OwnedMutexGuard};
@@ -19,7 +19,7 @@ type Ranking = Arc<Vec<(Uuid, i64)>>;
 
 #[derive(Clone)]
 pub struct BestSellers {
-    pool: Pool,
+    databases: Databases,
     max_age: Duration,
     cached: Arc<RwLock<Option<(Instant, Ranking)>>>,
     /// When that failed last.
@@ -27,13 +27,13 @@ pub struct BestSellers {
 }
 
 impl BestSellers {
-    pub fn new(pool: Pool) -> Self {
-        Self::with_max_age(pool, MAX_AGE)
+    pub fn new(databases: Databases) -> Self {
+        Self::with_max_age(databases, MAX_AGE)
     }
 
-    pub fn with_max_age(pool: Pool, max_age: Duration) -> Self {
+    pub fn with_max_age(databases: Databases, max_age: Duration) -> Self {
         Self {
-            pool,
+            databases,
             max_age,
             cached: Arc::default(),
             refreshing: Arc::default(),
@@ -63,7 +63,8 @@ impl BestSellers {
     }
 
     async fn refresh(self, mut failed: OwnedMutexGuard<Option<Instant>>) -> Option<Ranking> {
-        let ranking = match sales::best_sellers(&self.pool, CACHED_PRODUCTS).await {
+        let read = async { sales::ranking(&self.databases.route().await?, CACHED_PRODUCTS).await };
+        let ranking = match read.await {
             Ok(ranking) => Arc::new(ranking),
             Err(error) => {
                 tracing::warn!("the best sellers are not refreshed: {error}");

@@ -11,6 +11,7 @@
 pub mod analytics;
 pub mod best_sellers;
 pub mod config;
+pub mod databases;
 pub mod http;
 pub mod job;
 pub mod model;

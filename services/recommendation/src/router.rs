@@ -1,19 +1,19 @@
 //! The routes of this service and what their handlers share.
 
 use crate::best_sellers::BestSellers;
+use crate::databases::Databases;
 use crate::http::{analytics, click, recommendation, training};
 use axum::Router;
 use axum::extract::FromRef;
 use shop_contract::api::RECOMMENDATIONS;
 use shop_kit_http::openapi::{Document, document};
-use shop_kit_postgres::Pool;
 use shop_kit_token::Verifier;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 #[derive(Clone, FromRef)]
 pub struct AppState {
-    pub pool: Pool,
+    pub databases: Databases,
     pub best_sellers: BestSellers,
     pub verifier: Verifier,
     /// In a shop with a stream.

@@ -63,7 +63,11 @@ pub static ALL: [Service; 7] = [
     service!("order", shop_order, OrdersSettings::read),
     service!("inventory", shop_inventory, shop_inventory::config::Storage::read),
     service!("payment", shop_payment, shop_payment::config::Storage::read),
-    service!("recommendation", shop_recommendation, DatabaseSettings::catalog),
+    service!(
+        "recommendation",
+        shop_recommendation,
+        shop_recommendation::config::Storage::read
+    ),
     service!("reconciliation", shop_reconciliation, DatabaseSettings::payments),
 ];
 

@@ -50,7 +50,7 @@ pub async fn sales(
 ) -> Result<Json<Sales>, ApiError> {
     caller.require(&MERCHANTS)?;
     let range = range.hours()?;
-    let hours = analytics::sales(&state.pool, range.from, range.to).await?;
+    let hours = analytics::sales(&state.databases.pool().await?, range.from, range.to).await?;
     let mut totals: BTreeMap<&str, TotalSales> = BTreeMap::new();
     for hour in &hours {
         let total = totals.entry(&hour.currency).or_insert_with(|| TotalSales {
@@ -90,7 +90,7 @@ pub async fn funnel(
 ) -> Result<Json<Funnel>, ApiError> {
     caller.require(&MERCHANTS)?;
     let range = range.hours()?;
-    let hours = analytics::funnel(&state.pool, range.from, range.to).await?;
+    let hours = analytics::funnel(&state.databases.pool().await?, range.from, range.to).await?;
     let total = total_of(&hours);
     Ok(Json(Funnel {
         from: rfc3339(range.from)?,
@@ -111,7 +111,7 @@ pub async fn funnel(
 )]
 pub async fn cohorts(State(state): State<AppState>, caller: Caller) -> Result<Json<Cohorts>, ApiError> {
     caller.require(&MERCHANTS)?;
-    let items = store::cohorts::list(&state.pool).await?;
+    let items = store::cohorts::list(&state.databases.pool().await?).await?;
     Ok(Json(Cohorts { items }))
 }
 
@@ -132,7 +132,7 @@ pub async fn click_share(
 ) -> Result<Json<ClickShares>, ApiError> {
     caller.require(&MERCHANTS)?;
     let range = range.hours()?;
-    let items = store::clicks::shares(&state.pool, range.from, range.to).await?;
+    let items = store::clicks::shares(&state.databases.pool().await?, range.from, range.to).await?;
     Ok(Json(ClickShares { items }))
 }
 

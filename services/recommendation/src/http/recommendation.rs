@@ -96,10 +96,11 @@ fn for_everybody(public: &Public, list: &Recommendations) -> Result<Response, Ap
 
 /// The products that a customer's recommendations are based on, and all that they know already.
 async fn history(state: &AppState, user: Uuid) -> Result<(Vec<Uuid>, Vec<Uuid>), StoreError> {
-    let mut known = recent::of_user(&state.pool, user).await?;
+    let pool = state.databases.pool().await?;
+    let mut known = recent::of_user(&pool, user).await?;
     let mut basis = known[..known.len().min(BASIS_PRODUCTS)].to_vec();
     if state.has_stream() {
-        let mut viewed = viewed::of_user(&state.pool, user).await?;
+        let mut viewed = viewed::of_user(&pool, user).await?;
         viewed.retain(|it| !basis.contains(it));
         basis.extend(&viewed);
         known.extend(viewed);
@@ -109,15 +110,18 @@ async fn history(state: &AppState, user: Uuid) -> Result<(Vec<Uuid>, Vec<Uuid>),
 
 /// Asks one source after the other, until the list is full or the database fails.
 async fn related(state: &AppState, basis: &[Uuid], excluded: &[Uuid], limit: i64) -> Vec<Recommendation> {
-    let (pool, mut items, mut excluded) = (&state.pool, Vec::new(), excluded.to_vec());
+    let Some(route) = &or_empty(state.databases.route().await.map(Some)) else {
+        return Vec::new();
+    };
+    let (mut items, mut excluded) = (Vec::new(), excluded.to_vec());
     for reason in Reason::ALL {
         let missing = limit - items.len() as i64;
         let found = match reason {
             _ if missing == 0 || basis.is_empty() => break,
-            Reason::AlsoLiked if state.has_stream() => model::also_liked(pool, basis, &excluded, missing).await,
-            Reason::BoughtTogether => pairs::bought_with(pool, basis, &excluded, missing).await,
+            Reason::AlsoLiked if state.has_stream() => model::also_liked(route, basis, &excluded, missing).await,
+            Reason::BoughtTogether => pairs::bought_with(route, basis, &excluded, missing).await,
             Reason::SameCategory if state.has_stream() => {
-                sales::of_same_category(pool, basis, &excluded, missing).await
+                sales::of_same_category(route, basis, &excluded, missing).await
             }
             _ => continue,
         };
@@ -145,7 +149,7 @@ async fn with_best_sellers(
 ) -> Result<Json<Recommendations>, ApiError> {
     let limit = usize::try_from(limit).unwrap_or_default();
     if items.len() < limit {
-        let unknown = || ApiError::unavailable(&**state.pool.tier(), "the best sellers have not been read yet");
+        let unknown = || ApiError::unavailable(&*state.databases.tier(), "the best sellers have not been read yet");
         let ranking = match state.best_sellers.ranking().await {
             None if items.is_empty() => return Err(unknown()),
             ranking => ranking.unwrap_or_default(),

@@ -29,7 +29,7 @@ pub async fn show(State(state): State<AppState>, caller: Caller) -> Result<Json<
             model: None,
         }));
     }
-    Ok(Json(model::state(&state.pool).await?.0))
+    Ok(Json(model::state(&state.databases.pool().await?).await?.0))
 }
 
 /// Asks for a training now.
@@ -43,6 +43,6 @@ pub async fn show(State(state): State<AppState>, caller: Caller) -> Result<Json<
 )]
 pub async fn request(state: State<AppState>, caller: Caller) -> Result<(StatusCode, Json<Training>), ApiError> {
     caller.require(&MERCHANTS)?;
-    model::request(&state.pool).await?;
+    model::request(&state.databases.pool().await?).await?;
     Ok((StatusCode::ACCEPTED, show(state, caller).await?))
 }

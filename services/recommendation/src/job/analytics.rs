@@ -4,6 +4,7 @@
 use super::time;
 use crate::TABLES;
 use crate::analytics::{FunnelStep, HourlySums};
+use crate::databases::Databases;
 use crate::refunds::{Refund, Refunds};
 use crate::store::{analytics, cohorts, refunds};
 use jiff::{SignedDuration, Timestamp};
@@ -12,7 +13,7 @@ use shop_contract::event::{
     PAYMENT_REFUNDED, PaymentEvent, USER_REGISTERED, UserRegistered,
 };
 use shop_kit_events::{HandleError, Handler, Message, record_new_events};
-use shop_kit_postgres::{Pool, StoreError, Time, Transaction};
+use shop_kit_postgres::{StoreError, Time, Transaction};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -20,7 +21,7 @@ use uuid::Uuid;
 pub const REMEMBERED: SignedDuration = SignedDuration::from_hours(29 * 24);
 
 pub struct AnalyticsHandler {
-    pub pool: Pool,
+    pub databases: Databases,
 }
 
 /// A customer or an order that reached a step.
@@ -44,7 +45,7 @@ impl Handler for AnalyticsHandler {
         if tally.steps.is_empty() && tally.refunds.is_empty() {
             return Ok(());
         }
-        let mut transaction = self.pool.begin().await?;
+        let mut transaction = self.databases.pool().await?.begin().await?;
         analytics::lock(&mut transaction).await?;
         tally.count(&mut transaction).await?;
         transaction.commit().await?;

@@ -2,10 +2,12 @@
 
 pub mod analytics;
 pub mod gauges;
+pub mod mirror;
 pub mod projection;
 pub mod purchases;
 pub mod sweep;
 pub mod training;
+pub mod transfer;
 pub mod work;
 
 use jiff::Timestamp;

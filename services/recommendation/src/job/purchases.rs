@@ -2,27 +2,21 @@
 //! each order counts once, also when its confirmation is sent again as another event.
 
 use super::time;
+use crate::databases::Databases;
 use crate::purchases::PurchaseCounts;
-use crate::store::{analytics, purchases, recent, viewed};
+use crate::store::{erasure, mirror, purchases};
 use shop_contract::event::{AccountEvent, OrderEvent, USER_DELETED};
 use shop_kit_events::{HandleError, Handler, Message};
-use shop_kit_postgres::{Pool, erase_in_former_schemas};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use uuid::Uuid;
-
-/// The history of a deleted account in the schemas that restores have left.
-const ERASE_FORMER: [&str; 2] = [
-    "delete from FORMER.recommendation_recent where user_id = $1[1]::uuid",
-    "delete from FORMER.recommendation_viewed where user_id = $1[1]::uuid",
-];
 
 /// Products that gained pairs since they were last pruned. Cloning shares them.
 #[derive(Clone, Default)]
 pub struct Unpruned(Arc<Mutex<BTreeSet<Uuid>>>);
 
 pub struct PurchaseHandler {
-    pub pool: Pool,
+    pub databases: Databases,
     pub unpruned: Unpruned,
 }
 
@@ -42,14 +36,7 @@ impl Handler for PurchaseHandler {
         let (deleted, confirmed): (Vec<_>, Vec<_>) = batch.iter().partition(|it| it.kind == USER_DELETED);
         self.count(confirmed).await?;
         for message in deleted {
-            let user = message.read::<AccountEvent>()?.user_id;
-            recent::forget(&self.pool, user).await?;
-            // The stream may be away, or switched off.
-            let mut transaction = self.pool.begin().await?;
-            analytics::lock(&mut transaction).await?;
-            viewed::forget(&mut transaction, user).await?;
-            erase_in_former_schemas(&mut transaction, &ERASE_FORMER, &[user.to_string()]).await?;
-            transaction.commit().await?;
+            erasure::erase(&self.databases, message.read::<AccountEvent>()?.user_id).await?;
         }
         Ok(())
     }
@@ -69,8 +56,11 @@ impl PurchaseHandler {
             }
         }
         if !orders.is_empty() {
-            let products = purchases::add(&self.pool, &orders).await?;
-            self.unpruned.add(products);
+            let route = self.databases.route().await?;
+            self.unpruned.add(purchases::add(&route.pool, &orders).await?);
+            if route.catalog.is_some() {
+                shop_kit_wake::announce(mirror::MIRROR);
+            }
         }
         Ok(())
     }

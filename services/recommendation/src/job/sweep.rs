@@ -1,7 +1,7 @@
 //! Removes the weakest pairs of products that gained new ones, days that no longer count for best sellers, and old rows of
-//! the inbox, of views and of events that were set aside.
+//! the inbox, of refunds, of views and of events that were set aside.
 
-use crate::store::{pairs, sales};
+use crate::store::{pairs, refunds, sales};
 use shop_kit_postgres::{Pool, StoreError, purge};
 use std::time::Duration;
 use uuid::Uuid;
@@ -25,5 +25,5 @@ pub async fn sweep(pool: &Pool) -> Result<(), StoreError> {
     purge(pool, "recommendation_inbox", "handled_at < now() - interval '30 days'").await?;
     purge(pool, "recommendation_viewed", "viewed_at < now() - interval '30 days'").await?;
     purge(pool, "recommendation_set_aside", "at < now() - interval '30 days'").await?;
-    Ok(())
+    refunds::remove_old(pool).await
 }

@@ -4,19 +4,15 @@
 pub mod analytics;
 pub mod clicks;
 pub mod cohorts;
+pub mod copy;
+pub mod erasure;
+mod for_sale;
+pub mod mirror;
 pub mod model;
 pub mod pairs;
 pub mod purchases;
 pub mod recent;
 pub mod refunds;
 pub mod sales;
+pub mod transfer;
 pub mod viewed;
-
-/// Whether the product of the row `candidate` is published, and it or one of its variants is in stock. Reads tables of `product` and
-/// `inventory`, which are in the same database. As a value, not a join, it is only asked until a list is full.
-/// An item's row in `stock_availability` takes precedence. The test whether that table has any row runs once for a statement.
-const FOR_SALE: &str = "(select published and exists (select from unnest(coalesce( \
-     nullif(array(select id from product_items where product_id = products.id), '{}'), array[products.id])) as item where coalesce( \
-     (select in_stock from stock_availability where product_id = item and exists (select from stock_availability)), \
-     (select true from stock_slots where product_id = item and on_hand > reserved limit 1))) \
-     from products where id = candidate.product_id)";

@@ -1,7 +1,8 @@
 //! The learned model and its training. A model is written beside the one in use, and one update switches to it. Only the
 //! database's clock counts.
 
-use super::FOR_SALE;
+use super::for_sale;
+use crate::databases::Route;
 use crate::model::Model;
 use serde_json::json;
 use shop_contract::api::recommendation::{TrainedModel, Training};
@@ -117,21 +118,22 @@ pub async fn remove_unused(pool: &Pool) -> Result<(), StoreError> {
 
 /// The neighbours of `products` that are for sale and not `excluded`: best first, with the sum of their similarities.
 pub async fn also_liked(
-    pool: &Pool,
+    route: &Route,
     products: &[Uuid],
     excluded: &[Uuid],
     limit: i64,
 ) -> Result<Vec<(Uuid, f64)>, StoreError> {
+    let (is_for_sale, fetched) = for_sale::clauses(route, limit);
     let select = format!(
         "select * from (select other as product_id, sum(score::double precision) as score \
          from recommendation_neighbours, unnest(others, scores) as neighbour (other, score) \
          where run = (select model_run from recommendation_training) and product_id = any($1) and other <> all($2) \
-         group by 1 order by 2 desc, 1 offset 0) as candidate where {FOR_SALE} order by score desc, product_id limit $3"
+         group by 1 order by 2 desc, 1 offset 0) as candidate where {is_for_sale} order by score desc, product_id limit $3"
     );
     let select = sqlx::query(AssertSqlSafe(select))
         .bind(products)
         .bind(excluded)
-        .bind(limit);
-    pool.fetch_all(select, |row| Ok((row.try_get(0)?, row.try_get(1)?)))
-        .await
+        .bind(fetched);
+    let read = |row: &PgRow| Ok((row.try_get(0)?, row.try_get(1)?));
+    for_sale::keep(route, route.pool.fetch_all(select, read).await?, limit).await
 }

@@ -1,6 +1,7 @@
 //! Products bought together: counts that only grow, and the score computed from them when they are read.
 
-use super::FOR_SALE;
+use super::for_sale;
+use crate::databases::Route;
 use shop_kit_postgres::{Pool, StoreError};
 use sqlx::postgres::PgRow;
 use sqlx::{AssertSqlSafe, Row};
@@ -15,11 +16,12 @@ const PRUNED_ABOVE: i64 = 400;
 
 /// Products for sale that were bought with any of `products`, without those in `excluded`: best first, with the sum of their scores.
 pub async fn bought_with(
-    pool: &Pool,
+    route: &Route,
     products: &[Uuid],
     excluded: &[Uuid],
     limit: i64,
 ) -> Result<Vec<(Uuid, f64)>, StoreError> {
+    let (is_for_sale, fetched) = for_sale::clauses(route, limit);
     let select = format!(
         "select * from (select pair.other_id as product_id, sum(pair.orders / sqrt(own.orders::double precision * other.orders) \
              * pair.orders / (pair.orders + 3.0::double precision)) as score \
@@ -29,15 +31,15 @@ pub async fn bought_with(
              where product_id = given.product_id order by orders desc, other_id limit $4) as pair \
          join recommendation_items as other on other.product_id = pair.other_id \
          where pair.other_id <> all($2) group by 1 order by 2 desc, 1 offset 0) as candidate \
-         where {FOR_SALE} order by score desc, product_id limit $3"
+         where {is_for_sale} order by score desc, product_id limit $3"
     );
     let select = sqlx::query(AssertSqlSafe(select))
         .bind(products)
         .bind(excluded)
-        .bind(limit)
+        .bind(fetched)
         .bind(SCORED_PAIRS);
     let read = |row: &PgRow| Ok((row.try_get("product_id")?, row.try_get("score")?));
-    pool.fetch_all(select, read).await
+    for_sale::keep(route, route.pool.fetch_all(select, read).await?, limit).await
 }
 
 /// Removes the weakest pairs of these products.

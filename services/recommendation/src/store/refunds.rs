@@ -1,7 +1,7 @@
-//! The refunds that were counted, by order. Only under `analytics::lock`.
+//! The refunds that were counted, by order. They are counted only under `analytics::lock`.
 
 use crate::refunds::Refunds;
-use shop_kit_postgres::{StoreError, Transaction};
+use shop_kit_postgres::{Pool, StoreError, Transaction, purge};
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
@@ -30,4 +30,13 @@ pub async fn counted(transaction: &mut Transaction, consumer: &str, orders: &[Uu
     transaction
         .fetch_all(select.bind(consumer).bind(orders), |row| row.try_get(0))
         .await
+}
+
+/// Forgets the orders that have had no refund for two years, by which time no chargeback can follow. An order's ID begins with
+/// its milliseconds, so the primary key finds the orders that are old enough.
+pub async fn remove_old(pool: &Pool) -> Result<(), StoreError> {
+    let is_old = "order_id < rpad(lpad(to_hex((extract(epoch from now() - interval '2 years') * 1000)::bigint), 12, '0'), 32, '0')::uuid \
+         and (select max((refund ->> 'at')::timestamptz) from jsonb_array_elements(refunds -> 'all') as refund) \
+             < now() - interval '2 years'";
+    purge(pool, "analytics_refunds", is_old).await.map(drop)
 }

@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 fn handler(shop: &Shop) -> AnalyticsHandler {
     AnalyticsHandler {
-        pool: shop.pool.clone(),
+        databases: shop.databases.clone(),
     }
 }
 

@@ -7,9 +7,10 @@ use jiff::{Timestamp, ToSpan};
 use serde_json::json;
 use shop_contract::event::{ORDER_CANCELLED, ORDER_CONFIRMED, PAYMENT_REFUND_FAILED, PAYMENT_REFUNDED, USER_MERGED};
 use shop_kit_events::Message;
+use shop_recommendation::job::sweep::sweep;
 use uuid::{NoContext, Uuid};
 
-fn refund(order: Uuid, amount: i64, total: i64, at: Timestamp) -> Message {
+pub fn refund(order: Uuid, amount: i64, total: i64, at: Timestamp) -> Message {
     let event = json!({"order_id": order, "payment_id": order, "amount_minor": amount.abs(), "refunded_minor": total, "at": at});
     message(
         if amount < 0 {
@@ -109,4 +110,24 @@ async fn customers_belong_to_the_month_of_their_first_order_also_as_a_guest() {
         Some(0.5)
     );
     assert_eq!(shop.metric(r#"shop_analytics_returning_ratio{age="2"}"#).await, None);
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn an_order_is_forgotten_two_years_after_its_last_refund() {
+    let shop = Shop::start().await;
+    let ago = |days: i64| Timestamp::now() - (days * 24).hours();
+    let order = || Uuid::new_v7(uuid::Timestamp::from_unix(NoContext, ago(800).as_second() as u64, 0));
+    let (forgotten, kept) = (order(), order());
+    let refunds = [
+        refund(forgotten, 10, 10, ago(740)),
+        refund(kept, 10, 10, ago(740)),
+        refund(kept, 10, 20, ago(720)),
+    ];
+    count(&shop, &refunds).await;
+    let totals = shop.counts().await;
+    sweep(&shop.pool).await.unwrap();
+    let select = sqlx::query_scalar("select order_id from analytics_refunds");
+    let left: Vec<Uuid> = select.fetch_all(shop.pool.executor()).await.unwrap();
+    assert_eq!((left, shop.counts().await), (vec![kept], totals));
 }

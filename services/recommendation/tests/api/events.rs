@@ -19,7 +19,12 @@ async fn a_confirmed_order_reaches_recommendations_and_analytics() {
     let (shop, broker) = (Shop::start().await, TestBroker::start_with(&queues).await);
     let stop = CancellationToken::new();
     let metrics = EventMetrics::new(&Registry::new()).unwrap();
-    let worker = tokio::spawn(work(shop.pool.clone(), broker.broker.clone(), metrics, stop.clone()));
+    let worker = tokio::spawn(work(
+        shop.databases.clone(),
+        broker.broker.clone(),
+        metrics,
+        stop.clone(),
+    ));
     for _ in 0..20 {
         let event = order(ORDER_CONFIRMED, Uuid::now_v7(), Uuid::now_v7(), &[1, 2]);
         broker.publish(ORDER_CONFIRMED, event.id, &event.payload).await;

@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 mod analytics;
+mod analytics_database;
 mod books;
 mod clicks;
 mod events;
@@ -12,3 +13,5 @@ mod shop;
 #[path = "../shoppers.rs"]
 mod shoppers;
 mod training;
+mod transfer;
+mod two_databases;

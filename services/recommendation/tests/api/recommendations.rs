@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 fn handler(shop: &Shop) -> PurchaseHandler {
     PurchaseHandler {
-        pool: shop.pool.clone(),
+        databases: shop.databases.clone(),
         unpruned: Unpruned::default(),
     }
 }
@@ -25,7 +25,7 @@ pub async fn handle(shop: &Shop, messages: &[Message]) {
 async fn handle_both(shop: &Shop, messages: &[Message]) {
     handle(shop, messages).await;
     let analytics = AnalyticsHandler {
-        pool: shop.pool.clone(),
+        databases: shop.databases.clone(),
     };
     analytics.handle(messages).await.unwrap();
 }

@@ -11,11 +11,13 @@ use shop_contract::api::recommendation::CLICK_VIEWED;
 use shop_kit_events::stream::Projection;
 use shop_kit_events::{Message, Outgoing};
 use shop_kit_http::HttpLayer;
-use shop_kit_postgres::Pool;
+use shop_kit_postgres::{DatabaseSettings, Pool, Reads};
 use shop_kit_telemetry::Metrics;
 use shop_kit_testshards::{OneDatabase, TIMEOUT};
 use shop_kit_token::{Claims, Signer};
 use shop_recommendation::best_sellers::BestSellers;
+use shop_recommendation::config::Storage;
+use shop_recommendation::databases::Databases;
 use shop_recommendation::http::click::Clicks;
 use shop_recommendation::job::gauges::Gauges;
 use shop_recommendation::job::projection::AnalyticsProjection;
@@ -29,7 +31,10 @@ use uuid::Uuid;
 pub struct Shop {
     app: Router,
     signer: Signer,
+    /// The catalogue.
     pub pool: Pool,
+    pub databases: Databases,
+    pub storage: Storage,
     /// What went to the stream.
     pub sent: Arc<Mutex<Vec<Message>>>,
     registry: Registry,
@@ -38,15 +43,20 @@ pub struct Shop {
 
 impl Shop {
     pub async fn start() -> Self {
-        Self::new(false).await
+        Self::new(false, false).await
     }
 
     pub async fn with_stream() -> Self {
-        Self::new(true).await
+        Self::new(true, false).await
+    }
+
+    /// A shop with a stream and the database `analytics`, whose transfer has not begun.
+    pub async fn with_analytics() -> Self {
+        Self::new(true, true).await
     }
 
     /// Best sellers are not cached.
-    async fn new(has_stream: bool) -> Self {
+    async fn new(has_stream: bool, has_analytics: bool) -> Self {
         let database = OneDatabase::start(&[
             (
                 || shop_kit_postgres::migrations!("$CARGO_MANIFEST_DIR/../product/migrations"),
@@ -58,7 +68,26 @@ impl Shop {
             ),
             (migrator, MIGRATIONS_TABLE),
         ]);
-        let pool = database.await.unwrap().pool("postgres/catalog");
+        let settings = |database: OneDatabase| DatabaseSettings {
+            credentials: database.credentials,
+            pooler: database.address.clone(),
+            primary: database.address,
+            replica: None,
+            timeouts: database.timeouts,
+        };
+        let database = database.await.unwrap();
+        let pool = database.pool("postgres/catalog");
+        let mut storage = Storage {
+            catalog: settings(database),
+            analytics: None,
+            may_begin_transfer: has_analytics,
+        };
+        if has_analytics {
+            let database = OneDatabase::start(&[(migrator, MIGRATIONS_TABLE)]);
+            storage.analytics = Some(settings(database.await.unwrap()));
+        }
+        let analytics = storage.analytics.as_ref().map(DatabaseSettings::pool);
+        let databases = Databases::new(pool.clone(), Reads::new(pool.clone(), None), analytics);
         catalogue(&pool).await;
         let signer = Signer::from_seed("AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=").unwrap();
         let mut layer = HttpLayer::new("recommendation", Metrics::new("recommendation").unwrap());
@@ -75,8 +104,8 @@ impl Shop {
         };
         let state = AppState {
             clicks: has_stream.then(|| Clicks::new(&registry, offer).unwrap()),
-            pool: pool.clone(),
-            best_sellers: BestSellers::with_max_age(pool.clone(), Duration::ZERO),
+            databases: databases.clone(),
+            best_sellers: BestSellers::with_max_age(databases.clone(), Duration::ZERO),
             verifier: signer.verifier(),
         };
         Self {
@@ -86,6 +115,8 @@ impl Shop {
             gauges: Gauges::new(&registry, has_stream).unwrap(),
             registry,
             pool,
+            databases,
+            storage,
         }
     }
 
@@ -122,7 +153,7 @@ impl Shop {
     }
 
     pub async fn project(&self, batch: &[Message]) {
-        let mut transaction = self.pool.begin().await.unwrap();
+        let mut transaction = self.databases.pool().await.unwrap().begin().await.unwrap();
         AnalyticsProjection.apply(&mut transaction, batch).await.unwrap();
         transaction.commit().await.unwrap();
     }

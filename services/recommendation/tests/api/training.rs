@@ -25,18 +25,18 @@ async fn request(shop: &Shop) {
 
 async fn run(shop: &Shop, model: impl Future<Output = Model>) -> Value {
     let model = Box::pin(async { Ok(model.await) });
-    train_if_due(&shop.pool, model, &CancellationToken::new())
+    train_if_due(&shop.databases.pool().await.unwrap(), model, &CancellationToken::new())
         .await
         .unwrap();
     shop.merchant(TRAINING).await
 }
 
-async fn train(shop: &Shop, events: &[Message]) -> Value {
+pub async fn train(shop: &Shop, events: &[Message]) -> Value {
     request(shop).await;
     run(shop, async { learn(events) }).await
 }
 
-fn viewed_together(products: &[u128]) -> Vec<Message> {
+pub fn viewed_together(products: &[u128]) -> Vec<Message> {
     (0..3)
         .flat_map(|user| products.iter().map(move |n| view(Uuid::from_u128(user), *n)))
         .collect()
