@@ -1,13 +1,13 @@
 //! Which buckets each new shard gets: adjacent ones of equal weight. Half of a bucket's weight is its share of all orders, which
-//! stands for its size, and half its share of last week's. The shards of `inventory` always get equal ranges, because
-//! the operator derives their map from their number.
+//! stands for its size, and half its share of last week's. A database that is sharded by product always gets equal
+//! ranges, because the operator derives its map from the number of shards.
 
 use crate::Work;
 use crate::state::State;
 use anyhow::{Result, ensure};
 use shop_api::moves::Share;
 use shop_contract::bucket::{BUCKETS, bucket_of};
-use shop_contract::database::INVENTORY;
+use shop_contract::database::SHARDED_BY_PRODUCT;
 use shop_contract::gate::MIGRATION;
 use shop_contract::shard_map::even_range;
 use uuid::Uuid;
@@ -24,7 +24,8 @@ const MOST_PEERS: &str = "select least(current_setting('max_logical_replication_
 
 impl Work<'_> {
     pub async fn plan(&mut self) -> Result<()> {
-        let (order, is_even) = (self.order, self.order.database == INVENTORY);
+        let order = self.order;
+        let is_even = SHARDED_BY_PRODUCT.contains(&order.database.as_str());
         // As if each bucket had one order more: a handful must not decide.
         let (mut size, mut traffic) = (vec![1.0; BUCKETS.into()], vec![1.0; BUCKETS.into()]);
         let (mut ranges, mut generation) = (Vec::new(), order.generation);

@@ -6,7 +6,7 @@ use crate::server::Server;
 use crate::table::Table;
 use anyhow::Result;
 use futures::future::try_join_all;
-use shop_contract::database::INVENTORY;
+use shop_contract::database::SHARDED_BY_PRODUCT;
 use std::collections::BTreeMap;
 
 const HASH_BITS: u32 = 60;
@@ -93,7 +93,7 @@ impl Work<'_> {
             ))
         } else {
             let misplaced = sums.mismatches().next();
-            let owner = if self.order.database == INVENTORY {
+            let owner = if SHARDED_BY_PRODUCT.contains(&self.order.database.as_str()) {
                 "product"
             } else {
                 "customer"

@@ -16,7 +16,7 @@ create event trigger shop_move on ddl_command_start execute function shop_move.r
 
 -- Where the rows of each table of `orders` belong: in every shard, with their order, or in a bucket. Any other row belongs
 -- to no customer, and goes with the first bucket of its shard. Expressions speak of the row `new`.
--- In `inventory`, the bucket is that of the row's product.
+-- In `inventory` and `content`, the bucket is that of the row's product.
 create view shop_move.tables as
 select relname::text as name,
     relname ~ '(inbox|_migrations|^stock_balances_cursor)$' as is_shared,
@@ -26,7 +26,7 @@ select relname::text as name,
         when relname = 'user_emails' then 'textsend(new.email)'
         when relname = 'voucher_uses' then 'uuid_send(new.voucher_id)'
         when relname ~ '_idempotency$' then 'uuid_send(new.owner)'
-        when has_product and current_database() = 'inventory' then 'uuid_send(new.product_id)'
+        when has_product and current_database() in ('inventory', 'content') then 'uuid_send(new.product_id)'
         when has_customer then $$uuid_send(nullif(new.user_id, '00000000-0000-0000-0000-000000000000'))$$
     end || ')' as bucket,
     format($$('x' || left(md5(row(%s)::text), 15))::bit(60)::bigint$$, columns) as hash,

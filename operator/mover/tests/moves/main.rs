@@ -3,6 +3,8 @@
 // Test code may stop at the first surprise; clippy counts only the tests themselves as such, not what they call.
 #![allow(clippy::unwrap_used)]
 
+mod analytics;
+mod content;
 mod resharding;
 mod servers;
 mod stock;
@@ -11,11 +13,15 @@ mod verification;
 use futures::future::join_all;
 use servers::Servers;
 use shop_api::moves::{Order, Phase, Report};
+use shop_contract::bucket::bucket_of_key;
+use shop_contract::shard_map::even_range;
 use shop_kit_postgres::Timeouts;
 use sqlx::{Connection, Executor, Row};
 use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::sleep;
+use uuid::Uuid;
 
 const PATIENCE: Duration = Duration::from_secs(180);
 const TIMEOUTS: Timeouts = Timeouts {
@@ -23,6 +29,15 @@ const TIMEOUTS: Timeouts = Timeouts {
     statement: PATIENCE,
     connections: 4,
 };
+
+/// The products that belong in one of so many shards with equal ranges of buckets.
+fn even_share(products: &BTreeSet<Uuid>, position: u16, shards: usize) -> Vec<Uuid> {
+    let (first, last) = even_range(position, shards.try_into().unwrap());
+    let is_own = |product: &&Uuid| (first..=last).contains(&bucket_of_key(product.as_bytes()).0);
+    let own = Vec::from_iter(products.iter().filter(is_own).copied());
+    assert!(!own.is_empty(), "shard {position} has no product");
+    own
+}
 
 /// What four customers have been told while `work` went on.
 async fn under_load<T>(customer: impl AsyncFn() -> T, work: impl Future<Output = ()>) -> Vec<T> {

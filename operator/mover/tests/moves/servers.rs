@@ -3,15 +3,16 @@
 use super::{PATIENCE, TIMEOUTS};
 use futures::future::try_join_all;
 use shop_api::moves::{Layout, MoveStatus, Order, Phase};
-use shop_contract::shard_map::Address;
+use shop_contract::shard_map::{Address, ShardMap};
 use shop_kit_config::Secret;
-use shop_kit_postgres::{Credentials, DatabaseSettings};
+use shop_kit_postgres::{Credentials, DatabaseSettings, ProductShardSettings, ShardedPool};
 use shop_kit_testbed::Postgres;
 use shop_mover::{Login, Mover};
 use sqlx::{AssertSqlSafe, Connection, Executor, PgConnection, Row};
 use std::path::Path;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
+use uuid::Uuid;
 
 pub struct Servers {
     pub all: Vec<Postgres>,
@@ -87,6 +88,21 @@ impl Servers {
             replica: None,
             timeouts: TIMEOUTS,
         }
+    }
+
+    /// The pools of a service whose database is sharded by product, and begins with the first server.
+    pub fn product_shards(&self) -> ShardedPool {
+        let settings = ProductShardSettings {
+            credentials: self.credentials.clone(),
+            map: ShardMap::even(1, 1, |it| self.at(it)),
+            timeouts: TIMEOUTS,
+        };
+        settings.open()
+    }
+
+    pub async fn ids(&self, index: usize, table: &str, column: &str) -> Vec<Uuid> {
+        let query = format!("select coalesce(json_agg({column} order by {column}), '[]') from {table}");
+        serde_json::from_str(&self.sql(index, &query).await).unwrap()
     }
 
     pub async fn session(&self, index: usize) -> PgConnection {

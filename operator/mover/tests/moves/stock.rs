@@ -1,11 +1,9 @@
 //! The products of the database `inventory` are split into more shards and merged again.
 
-use super::{Servers, TIMEOUTS, under_load};
+use super::{Servers, even_share, under_load};
 use shop_api::moves::{Order, Phase};
-use shop_contract::bucket::bucket_of_key;
 use shop_contract::database::INVENTORY;
-use shop_contract::shard_map::{ShardMap, even_range};
-use shop_kit_postgres::{ProductShardSettings, ShardedPool};
+use shop_kit_postgres::ShardedPool;
 use sqlx::AssertSqlSafe;
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -28,12 +26,7 @@ async fn start(count: u16) -> (Servers, ShardedPool) {
     let servers = Servers::start(INVENTORY, count, &["inventory/shards"]).await;
     let months = "select create_stock_movement_partitions(now())";
     servers.settings().pool().execute(months).await.unwrap();
-    let settings = ProductShardSettings {
-        credentials: servers.credentials.clone(),
-        map: ShardMap::even(1, 1, |it| servers.at(it)),
-        timeouts: TIMEOUTS,
-    };
-    let shards = settings.open();
+    let shards = servers.product_shards();
     (servers, shards)
 }
 
@@ -65,19 +58,11 @@ async fn sell_out(shards: &ShardedPool) -> Uuid {
 }
 
 impl Servers {
-    async fn ids(&self, index: usize, table: &str, column: &str) -> Vec<Uuid> {
-        let query = format!("select coalesce(json_agg({column} order by {column}), '[]') from {table}");
-        serde_json::from_str(&self.sql(index, &query).await).unwrap()
-    }
-
     /// Checks that these servers have all rows of the products, in equal ranges of buckets.
     async fn have_all_of(&self, indexes: &[usize], products: &BTreeSet<Uuid>) {
         let mut events = Vec::new();
         for (position, &index) in (0..).zip(indexes) {
-            let (first, last) = even_range(position, indexes.len().try_into().unwrap());
-            let is_own = |product: &&Uuid| (first..=last).contains(&bucket_of_key(product.as_bytes()).0);
-            let own = Vec::from_iter(products.iter().filter(is_own).copied());
-            assert!(!own.is_empty(), "server {index} has no product");
+            let own = even_share(products, position, indexes.len());
             for (table, column, rows) in PLACED {
                 let expected = Vec::from_iter(own.iter().flat_map(|it| vec![*it; rows]));
                 assert_eq!(self.ids(index, table, column).await, expected, "{table} of {index}");

@@ -294,6 +294,8 @@ async fn every_table_of_the_services_can_be_read_in_ranges() {
         "reconciliation",
     ];
     let servers = Servers::start("shop", 1, &services).await;
+    let content = include_str!("../../../../services/product/shards/migrations/0001_content.sql");
+    servers.sql(0, content).await;
     servers.sql(0, "create table keyless (number int unique)").await;
     servers.sql(0, include_str!("../../src/sql/prepare.sql")).await;
     let keyless = format!(
