@@ -6,12 +6,14 @@ use crate::shards;
 use crate::shop::Shop;
 use crate::terminal::{confirm, note};
 use anyhow::{Result, ensure};
-use shop_contract::database;
+use shop_api::ShopDeploymentStatus;
+use shop_api::transfer::TransferStatus;
+use shop_contract::database::{self, ANALYTICS, CATALOG};
 
 /// By the ends of their names: rows that are deleted on purpose, and balances that would be out of date.
 const HARMFUL: &str = "outbox inbox idempotency migrations sessions _links _erasures _mails _deliveries _to_release _uploads _pictures _picture_uses _imports _import_entries \
-    .payments .payment_transfer _restored_orders .stock_slots _reservations _movements _balances _balances_cursor _best_sellers .recommendation_sales \
-    .stock_transfer .stock_availability _availability_changes \
+    .payments _transfer _restored_orders .stock_slots _reservations _movements _balances _balances_cursor _best_sellers .recommendation_sales \
+    .stock_availability _availability_changes .product_content_pending _transfer_log _transfer_copy _mirror_changes _retention \
     _offsets _viewed _training _neighbours _search_index _cohorts .analytics_customers .analytics_refunds";
 
 pub fn table(text: &str) -> Result<(String, String), String> {
@@ -36,13 +38,10 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
         (Some((database, name)), _) => (database.clone(), format!("table:{name}")),
         (None, id) => (shards::of_customer(shop, id).await?, format!("customer:{id}")),
     };
-    if let Some((database, name)) = wanted.table.as_ref().filter(|_| shop.has_stock_in_shards()) {
-        ensure!(
-            database != database::CATALOG || !name.starts_with("stock_"),
-            refuse(format!(
-                "the stock is no longer stored in catalog: restore inventory.{name} instead"
-            ))
-        );
+    if let Some((database, name)) = &wanted.table
+        && let Some(why) = transfer_obstacle(&shop.status, database, name)
+    {
+        return Err(refuse(why));
     }
     let mut shards = shards::serving(shop).await?;
     shards.retain(|it| it.database == place || it.name == place);
@@ -93,6 +92,33 @@ pub async fn restore(shop: &Shop, point: &str, wanted: &Restore) -> Result<Strin
     restored
 }
 
+/// Why a transfer of data into another database rules out a restore of this table.
+fn transfer_obstacle(status: &ShopDeploymentStatus, database: &str, name: &str) -> Option<String> {
+    let has_begun = |transfer: &Option<TransferStatus>| transfer.as_ref().is_some_and(TransferStatus::has_begun);
+    let is_of_analytics = name.starts_with("analytics_") || name.starts_with("recommendation_");
+    let (data, table) = match database {
+        CATALOG if name.starts_with("stock_") && has_begun(&status.stock_transfer) => {
+            ("the stock is", format!("inventory.{name}"))
+        }
+        CATALOG if name == "product_revisions" && has_begun(&status.content_transfer) => {
+            ("the history of products is", "content.content_revisions".into())
+        }
+        CATALOG if is_of_analytics && has_begun(&status.analytics_transfer) => {
+            ("analytics and recommendations are", format!("analytics.{name}"))
+        }
+        ANALYTICS
+            if status
+                .analytics_transfer
+                .as_ref()
+                .is_some_and(TransferStatus::is_running) =>
+        {
+            return Some("the database analytics is still being filled: wait until its transfer has completed".into());
+        }
+        _ => return None,
+    };
+    Some(format!("{data} no longer stored in catalog: restore {table} instead"))
+}
+
 /// Of lines such as `products|3|0`.
 fn changes(shard: &str, counts: &str) -> String {
     let told = |line: &str| match Vec::from_iter(line.split('|'))[..] {
@@ -122,6 +148,74 @@ mod tests {
             "catalog.stock_transfer",
         ] {
             assert!(table(name).is_err_and(|why| why.contains("inconsistent")), "{name}");
+        }
+    }
+
+    #[test]
+    fn the_state_of_a_transfer_is_never_restored_alone() {
+        for name in [
+            "payments.payment_transfer",
+            "catalog.product_content_transfer",
+            "catalog.product_content_pending",
+            "catalog.recommendation_transfer",
+            "catalog.recommendation_transfer_log",
+            "analytics.recommendation_transfer_copy",
+            "analytics.recommendation_mirror_changes",
+        ] {
+            assert!(table(name).is_err_and(|why| why.contains("inconsistent")), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_transferred_table_is_restored_only_in_its_new_database() {
+        for (transfer, phase, wanted, refusal) in [
+            (
+                "stock",
+                "Copying",
+                "catalog.stock_changes",
+                Some("inventory.stock_changes"),
+            ),
+            ("stock", "Completed", "catalog.analytics_sales", None),
+            ("content", "Waiting", "catalog.product_revisions", None),
+            (
+                "content",
+                "Copying",
+                "catalog.product_revisions",
+                Some("content.content_revisions"),
+            ),
+            ("content", "Completed", "catalog.products", None),
+            ("content", "Completed", "content.content_descriptions", None),
+            ("analytics", "Waiting", "catalog.analytics_sales", None),
+            (
+                "analytics",
+                "Copying",
+                "analytics.analytics_sales",
+                Some("has completed"),
+            ),
+            ("analytics", "Completed", "analytics.analytics_sales", None),
+            (
+                "analytics",
+                "Completed",
+                "catalog.analytics_sales",
+                Some("analytics.analytics_sales"),
+            ),
+            (
+                "analytics",
+                "Completed",
+                "catalog.recommendation_pairs",
+                Some("analytics.recommendation_pairs"),
+            ),
+        ] {
+            let status = serde_json::json!({format!("{transfer}Transfer"): {"phase": phase}});
+            let (database, name) = table(wanted).unwrap();
+            let found = transfer_obstacle(&serde_json::from_value(status).unwrap(), &database, &name);
+            match refusal {
+                None => assert_eq!(found, None, "{wanted}"),
+                Some(words) => assert!(
+                    found.as_ref().is_some_and(|it| it.contains(words)),
+                    "{wanted}: {found:?}"
+                ),
+            }
         }
     }
 }

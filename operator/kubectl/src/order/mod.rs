@@ -67,9 +67,9 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<Answer> {
         let sql = match shard.database.as_str() {
             CATALOG => include_str!("catalog.sql").to_owned(),
             INVENTORY if shop.has_stock_in_shards() => include_str!("inventory.sql").to_owned(),
-            INVENTORY => continue,
             PAYMENTS => include_str!("payments.sql").replace(":findings", FINDINGS),
-            _ => include_str!("orders.sql").to_owned(),
+            ORDERS => include_str!("orders.sql").to_owned(),
+            _ => continue,
         };
         questions.push((shard.name.clone(), shard, sql));
         if shard.database == ORDERS && shop.status.payment_transfer.as_ref().is_some_and(|it| it.has_begun()) {

@@ -6,6 +6,7 @@ use super::sql;
 use anyhow::Result;
 
 pub const BRING: &str = include_str!("sql/bring.sql");
+const DESCRIPTIONS: &str = include_str!("sql/descriptions.sql");
 
 /// `overwrite` has columns, with commas between them. `count` and `apply` print a line for each table.
 pub fn run(repository: &Repository, step: &str, point: &str, selection: &str, overwrite: &str) -> Result<()> {
@@ -24,7 +25,10 @@ pub fn run(repository: &Repository, step: &str, point: &str, selection: &str, ov
         ("overwrite", overwrite),
         ("definition", DEFINITION),
     ];
-    let script = ["begin;\n", BRING, include_str!("sql/rows.sql"), end].concat();
+    let script = ["begin;\n", BRING, DESCRIPTIONS, include_str!("sql/rows.sql"), end].concat();
     print!("{}", sql(repository.database(), &variables, &script)?);
     Ok(())
 }
+
+#[cfg(test)]
+mod tests;

@@ -24,8 +24,8 @@ begin
         execute (
             select format('update %s live set %s %s from %s former where %s and (%s) and (%s)', live,
                 string_agg(format('%1$I = former.%1$I', it), ', '),
-                -- By it caches know that they are out of date.
-                case when 'version' = any (shared) then ', version = live.version + 1' end,
+                -- By it caches know that they are out of date. The version of a revision is that of its product.
+                case when 'version' = any (shared) and name !~ '_revisions$' then ', version = live.version + 1' end,
                 former, same_key, condition, string_agg(format('live.%1$I is distinct from former.%1$I', it), ' or '))
             from unnest(overwrite) as it);
         get diagnostics changed = row_count;

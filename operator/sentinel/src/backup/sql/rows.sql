@@ -40,6 +40,7 @@ where to_regclass('shop_rows.' || parent) is not null \gexec
 select format('comment on table orders is %L', 'Rows were last restored at ' || now())
 where coalesce(to_regclass('shop_rows.orders'), to_regclass('shop_rows.order_lines')) is not null \gexec
 
-select :'table', * from pg_temp.bring('shop_rows', :'table', overwrite => string_to_array(:'overwrite', ','));
+select :'table', * from pg_temp.bring('shop_rows', :'table',
+    overwrite => pg_temp.prepare_descriptions(:'table', string_to_array(:'overwrite', ',')));
 select format('select %1$L, * from pg_temp.bring(''shop_rows'', %1$L)', tablename)
 from pg_tables where schemaname = 'shop_rows' and tablename <> :'table' order by tablename \gexec

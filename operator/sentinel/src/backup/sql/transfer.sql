@@ -1,4 +1,4 @@
--- Refuses a loaded point from before the transfer of payments or stock into shards. It would make the old tables current again.
+-- Refuses a loaded point from before a transfer of data into other databases. It would make the old tables current again.
 do $$
 declare
     it record;
@@ -6,7 +6,9 @@ declare
 begin
     for it in select * from (values
         ('payment_transfer', 'payments were transferred into the shards'),
-        ('stock_transfer', 'the stock was transferred into the database inventory')) as transfers (name, event)
+        ('stock_transfer', 'the stock was transferred into the database inventory'),
+        ('product_content_transfer', 'descriptions and product history were transferred into the database content'),
+        ('recommendation_transfer', 'analytics and recommendations were transferred into the database analytics')) as transfers (name, event)
         where to_regclass('public.' || name) is not null
     loop
         -- Waits for a transfer that is beginning. None begins while a point is loaded.
