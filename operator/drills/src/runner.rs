@@ -13,7 +13,6 @@ use kube::core::DeserializeGuard;
 use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, ResourceExt};
 use shop_api::drill::{Action, FailoverDrill, Run, Verdict, WAITING};
-use shop_contract::database::INVENTORY;
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -229,9 +228,10 @@ impl Runner {
         if spec.target.action == Action::Move {
             victim::is_well(&world)?;
             ensure!(
-                spec.target.component != INVENTORY || world.shards.iter().any(|it| it.database == INVENTORY),
-                "{} has no database inventory",
-                world.name
+                !world.lacks_database(&spec.target.component),
+                "{} has no database {}",
+                world.name,
+                spec.target.component
             );
             let slots = world.spec["postgres"][&spec.target.component]["replicationSlots"].as_array();
             ensure!(

@@ -56,14 +56,12 @@ impl Victim {
                 .filter(|one| one.database == *component && !is_service),
         );
         ensure!(
-            component != INVENTORY || is_service || !shards.is_empty(),
-            "{} has no database inventory",
+            is_service || !world.lacks_database(component),
+            "{} has no database {component}",
             world.name
         );
         ensure!(
-            !is_service
-                || world.part(component).next().is_some()
-                || !world.shards.iter().any(|it| it.database == INVENTORY),
+            !is_service || world.part(component).next().is_some() || world.lacks_database(INVENTORY),
             "{} has no pods of the service inventory: set target.shard to target the database",
             world.name
         );

@@ -9,6 +9,7 @@ use serde::Deserialize;
 use shop_api::condition::ENCRYPTED;
 use shop_api::drill::Action;
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
+use shop_contract::database;
 use shop_contract::shard_map::{self, ShardMap};
 use shop_kit_tls::{Identity, Tls};
 use shop_plan::certificates::CLIENT;
@@ -126,6 +127,12 @@ impl World {
             patroni_password: value(&passwords, PATRONI_PASSWORD)?,
             shard_map: ShardMap::parse(files.get(shard_map::FILE).context("the shard map is empty")?)?,
         })
+    }
+
+    /// Whether this is the name of an optional database that the shop does not have.
+    pub fn lacks_database(&self, name: &str) -> bool {
+        let is_optional = database::KNOWN.contains(&name) && !database::ALL.contains(&name);
+        is_optional && !self.shards.iter().any(|it| it.database == name)
     }
 
     /// Such as `gateway` or `orders-0`.

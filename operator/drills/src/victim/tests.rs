@@ -130,6 +130,26 @@ fn inventory_is_the_service_unless_only_the_database_can_be_meant() {
 }
 
 #[test]
+fn an_optional_database_is_a_target_only_in_a_shop_that_has_it() {
+    for database in ["content", "analytics"] {
+        let drill = json!({"target": {"action": "podKill", "component": database}});
+        let without = decided(&drill, 1, |_| {});
+        assert!(
+            without.ends_with(&format!("demo has no database {database}")),
+            "{without}"
+        );
+        let with = decided(&drill, 1, |all| {
+            *all = all
+                .to_string()
+                .replace("orders-1", &format!("{database}-4"))
+                .parse()
+                .unwrap();
+        });
+        assert!(with.ends_with(&format!("podKill of demo-{database}-4-0")), "{with}");
+    }
+}
+
+#[test]
 fn a_zone_is_lost_with_all_its_nodes_and_only_by_a_shop_that_should_survive_it() {
     let decided = |reason: &str, zones: [&str; 7]| {
         decided(&json!({"target": {"action": "zoneLoss", "shard": 0}}), 1, |all| {

@@ -9,7 +9,7 @@ use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
 use kube::api::ListParams;
 use kube::{Api, ResourceExt};
 use serde_json::{Value, json};
-use shop_contract::database::{self, INVENTORY, ORDERS};
+use shop_contract::database::{self, ORDERS, SHARDED_BY_PRODUCT};
 use shop_plan::certificates::CLIENT;
 use shop_plan::component::postgres::store::ENTRIES;
 use shop_plan::component::storage::{self, ACCESS_KEY, AUTHORITY, SECRET_KEY};
@@ -105,7 +105,7 @@ fn databases(world: &World, claims: &[PersistentVolumeClaim]) -> Result<Value> {
         json!({"image": written["image"], "pods": pods(written), "paymentsDatabase": written["paymentsDatabase"]});
     for name in database::KNOWN {
         let shards = Vec::from_iter(world.shards.iter().filter(|it| it.database == name).map(|it| &it.name));
-        if name == INVENTORY && shards.is_empty() {
+        if world.lacks_database(name) {
             continue;
         }
         let is_its =
@@ -134,7 +134,7 @@ fn databases(world: &World, claims: &[PersistentVolumeClaim]) -> Result<Value> {
             "storage": {"size": size, "className": written[name]["storage"]["className"]},
             "resources": {"requests": requests, "limits": limits},
         });
-        if [ORDERS, INVENTORY].contains(&name) {
+        if name == ORDERS || SHARDED_BY_PRODUCT.contains(&name) {
             all[name]["shards"] = shards.len().into();
         }
     }
@@ -189,6 +189,7 @@ mod tests {
     use super::*;
     use k8s_openapi::api::core::v1::Pod;
     use serde_json::from_value;
+    use shop_contract::database::{ANALYTICS, CONTENT, INVENTORY};
     use shop_plan::component::postgres::names::SCOPE_LABEL;
     use shop_plan::component::postgres::records;
 
@@ -219,9 +220,19 @@ mod tests {
     }
 
     #[test]
-    fn the_copy_has_as_many_shards_of_the_stock_as_the_shop() {
-        assert_eq!(copy_with(&[]).get(INVENTORY), None);
-        let copy = copy_with(&["inventory-1", "inventory-2"]);
-        assert_eq!([&copy[ORDERS]["shards"], &copy[INVENTORY]["shards"]], [1, 2]);
+    fn the_copy_has_the_optional_databases_and_the_shards_of_the_shop() {
+        let plain = copy_with(&[]);
+        assert_eq!([INVENTORY, CONTENT, ANALYTICS].map(|it| plain.get(it)), [None; 3]);
+        let copy = copy_with(&[
+            "inventory-1",
+            "inventory-2",
+            "content-0",
+            "content-1",
+            "content-2",
+            "analytics-1",
+        ]);
+        assert_eq!([ORDERS, INVENTORY, CONTENT].map(|it| &copy[it]["shards"]), [1, 2, 3]);
+        assert_eq!(copy[ANALYTICS]["storage"]["size"], "1Gi");
+        assert_eq!(copy[ANALYTICS].get("shards"), None);
     }
 }
