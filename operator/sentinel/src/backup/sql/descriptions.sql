@@ -1,6 +1,7 @@
 -- Prepares the restore of a table, and returns the columns to overwrite. In `products`, a description is either the text, or
 -- an empty text with the digest that names it in the database `content`. The two columns are therefore only reset together.
-create function pg_temp.prepare_descriptions(name text, overwrite text[]) returns text[] language plpgsql as $$
+create function pg_temp.prepare_descriptions(name text, overwrite text[]) returns text[] language plpgsql
+set client_min_messages = warning as $$
 begin
     if name <> 'products' or to_regclass('public.product_content_transfer') is null then
         return overwrite;
