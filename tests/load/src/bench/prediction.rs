@@ -1,7 +1,8 @@
 //! The CPU time that the capacity model predicts for the pods of a running shop.
 
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
-use shop_plan::capacity::{Demand, Load, Measured};
+use shop_plan::capacity::{Demand, Load, Measured, Place};
+use shop_plan::transfer::Subject;
 use std::collections::BTreeMap;
 
 const STANDBY: &str = "-standby";
@@ -19,14 +20,25 @@ impl Shape<'_> {
         let has_one_standby = [CATALOG, ORDERS, PAYMENTS]
             .into_iter()
             .all(|database| self.pods.get(&*format!("{database}{STANDBY}")) == self.pods.get(database));
-        has_one_standby && !self.has_payments_in_shards && !self.has_stock_in_shards
+        let has_all_in_place = Subject::ALL.into_iter().all(|it| self.place(it) == Place::Source);
+        has_one_standby && has_all_in_place
+    }
+
+    /// A benchmark reads neither `content` nor `analytics`, and takes their transfers to be complete if they have pods.
+    fn place(&self, subject: Subject) -> Place {
+        let has_moved = match subject {
+            Subject::Payments => self.has_payments_in_shards,
+            Subject::Stock => self.has_stock_in_shards,
+            Subject::Content => self.pods.contains_key("content-database"),
+            Subject::Analytics => self.pods.contains_key("analytics-database"),
+        };
+        if has_moved { Place::Target } else { Place::Source }
     }
 
     /// The millicores of each part. A part without figures is left out.
     pub fn millicores(&self, figures: &Measured, load: Load) -> BTreeMap<&str, f64> {
-        let demand = Demand::of(&Default::default())
-            .with_payments_in_shards(self.has_payments_in_shards)
-            .with_stock_in_shards(self.has_stock_in_shards);
+        let place = |demand: Demand, subject| demand.with(subject, self.place(subject));
+        let demand = Subject::ALL.into_iter().fold(Demand::of(&Default::default()), place);
         let parts = self.pods.iter().filter_map(|(&part, &pods)| {
             let work = demand.cpu_from(figures, part)?;
             Some((part, work.rest * pods as f64 + load.times(work) * self.copies(part)))
@@ -99,5 +111,17 @@ mod tests {
         let sharded = shape(&expected.map(|(part, _)| (part, 1)), true);
         assert_eq!(Vec::from_iter(sharded.millicores(&figures(), LOAD)), expected);
         assert!(!sharded.is_that_of_the_model());
+    }
+
+    #[test]
+    fn an_analytics_database_takes_work_from_the_catalogue() {
+        let [without, with] = [&[][..], &[("analytics-database", 1)]]
+            .map(|more| shape(&[&[("catalog", 1), ("catalog-standby", 1)], more].concat(), false));
+        let [before, after] = [&without, &with].map(|it| it.millicores(&figures(), LOAD));
+        assert!(
+            after["catalog"] < before["catalog"] && after["analytics-database"] > 0.0,
+            "{after:?}"
+        );
+        assert!(without.is_that_of_the_model() && !with.is_that_of_the_model());
     }
 }

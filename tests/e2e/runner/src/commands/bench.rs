@@ -135,8 +135,9 @@ fn component_and_uid(pod: &Value) -> Option<String> {
     let name = labels["app.kubernetes.io/name"].as_str();
     let name = name.or(pod["spec"]["containers"][0]["name"].as_str())?;
     let mut words = Vec::from_iter(name.split('-').filter(|word| word.parse::<u16>().is_err()));
-    // Without its index, a shard of the stock would have the name of the service.
-    words.extend((words == ["inventory"] && name != "inventory").then_some("database"));
+    // The optional databases have a suffix, because a shard without its index could have the name of a service.
+    let is_optional = matches!(words[..], [it @ ("inventory" | "content" | "analytics")] if it != name);
+    words.extend(is_optional.then_some("database"));
     words.extend((labels["role"] == "replica").then_some("standby"));
     Some(format!("{}={}", words.join("-"), pod["metadata"]["uid"].as_str()?))
 }
@@ -147,13 +148,15 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn the_servers_of_the_stock_are_not_counted_as_the_inventory_service() {
+    fn the_servers_of_an_optional_database_are_not_counted_as_a_service() {
         for (name, role, component) in [
             ("inventory", "", "inventory"),
             ("inventory-work", "", "inventory-work"),
             ("inventory-1", "primary", "inventory-database"),
             ("inventory-1", "replica", "inventory-database-standby"),
             ("inventory-1-pooler", "", "inventory-pooler"),
+            ("content-2", "primary", "content-database"),
+            ("analytics-0", "replica", "analytics-database-standby"),
             ("orders-1", "replica", "orders-standby"),
         ] {
             let pod = json!({"metadata": {"uid": "u", "labels": {"app.kubernetes.io/name": name, "role": role}}});
