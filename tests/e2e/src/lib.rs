@@ -17,6 +17,7 @@ pub mod fixture;
 pub mod helm;
 pub mod ledger;
 pub mod measure;
+pub mod merchant;
 pub mod node;
 pub mod open_loop;
 pub mod operator;

@@ -12,7 +12,7 @@ use sqlx::{ConnectOptions, Connection};
 use uuid::Uuid;
 
 use crate::Shop;
-use crate::spec::tiny_inventory;
+use crate::spec::tiny_shards;
 use shop_api::ShopDeploymentStatus;
 use shop_api::transfer::{TransferPhase, TransferStatus};
 
@@ -148,19 +148,48 @@ pub async fn transfer_payments(shop: &Shop) {
 
 /// Also adds the database `inventory`. One edit asks for both, so that the transfers can share their waiting time.
 pub async fn transfer_payments_and_stock(shop: &Shop) {
-    shop.edit(json!({"postgres": {"paymentsDatabase": "orders", "inventory": tiny_inventory(1)}}))
+    shop.edit(json!({"postgres": {"paymentsDatabase": "orders", "inventory": tiny_shards(1)}}))
         .await;
     completes(shop, "the shards have all payments", |it| it.payment_transfer).await;
     completes(shop, "the shards have all stock", |it| it.stock_transfer).await;
     shop.settles().await;
 }
 
-/// Waits until a transfer is in the phase `Completed`.
-pub async fn completes(shop: &Shop, what: &str, transfer: fn(ShopDeploymentStatus) -> Option<TransferStatus>) {
+/// Waits for the transfers of a shop that has [`crate::spec::all_databases`]. That of the content only has to be under way,
+/// because it then rests for two minutes, which a test can use for other steps before it calls [`content_completes`].
+pub async fn short_transfers_complete(shop: &Shop) {
+    use TransferPhase::{Completed, Copying, Verifying};
+    completes(shop, "the shards have all payments", |it| it.payment_transfer).await;
+    completes(shop, "the shards have all stock", |it| it.stock_transfer).await;
+    completes(shop, "analytics has all its tables", |it| it.analytics_transfer).await;
+    let under_way = [Copying, Verifying, Completed];
+    reaches(
+        shop,
+        "the content is being transferred",
+        |it| it.content_transfer,
+        &under_way,
+    )
+    .await;
+    shop.settles().await;
+}
+
+pub async fn content_completes(shop: &Shop) {
+    completes(shop, "the shards have all content", |it| it.content_transfer).await;
+    shop.settles().await;
+}
+
+/// Takes one of the transfers from a status.
+type Transfer = fn(ShopDeploymentStatus) -> Option<TransferStatus>;
+
+async fn completes(shop: &Shop, what: &str, transfer: Transfer) {
+    reaches(shop, what, transfer, &[TransferPhase::Completed]).await;
+}
+
+async fn reaches(shop: &Shop, what: &str, transfer: Transfer, phases: &[TransferPhase]) {
     crate::eventually(2 * crate::TIMEOUT, what, || async {
         let transfer = shop.get().await?.status.and_then(transfer);
-        let is_completed = transfer.as_ref().is_some_and(|it| it.phase == TransferPhase::Completed);
-        anyhow::ensure!(is_completed, "{transfer:?}");
+        let has_reached = transfer.as_ref().is_some_and(|it| phases.contains(&it.phase));
+        anyhow::ensure!(has_reached, "{transfer:?}");
         Ok(())
     })
     .await;

@@ -29,9 +29,19 @@ pub fn tiny_spec() -> Value {
     })
 }
 
-/// The section `spec.postgres.inventory` of such a shop.
-pub fn tiny_inventory(shards: u16) -> Value {
+/// The section `spec.postgres.inventory` or `spec.postgres.content` of such a shop.
+pub fn tiny_shards(shards: u16) -> Value {
     json!({"shards": shards, "replicas": 0, "storage": {"size": "1Gi"}})
+}
+
+/// The section `spec.postgres` with which a tiny shop has payments in its shards and every optional database.
+pub fn all_databases(shards: u16) -> Value {
+    json!({
+        "paymentsDatabase": "orders",
+        "inventory": tiny_shards(shards),
+        "content": tiny_shards(shards),
+        "analytics": {"replicas": 0, "storage": {"size": "1Gi"}},
+    })
 }
 
 /// A change after which no node takes the shop's pods, for promises that its objects are enough for.

@@ -10,7 +10,8 @@ use shop_contract::database::ORDERS;
 use shop_e2e::backup::{self, KEY, next_point, put_secret};
 use shop_e2e::catalogue::{PRODUCT, add_product};
 use shop_e2e::fixture::minutes;
-use shop_e2e::spec::{merge, tiny_inventory};
+use shop_e2e::merchant::Merchant;
+use shop_e2e::spec::{all_databases, merge};
 use shop_e2e::status::condition;
 use shop_e2e::{Shop, TIMEOUT, eventually, ledger, postgres};
 use uuid::Uuid;
@@ -46,7 +47,7 @@ async fn no_empty_shop_opens_over_the_backups_of_a_lost_one() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn a_shop_with_sharded_stock_and_payments_is_restored_whole() {
-    let layout = json!({"postgres": {"paymentsDatabase": "orders", "inventory": tiny_inventory(2)}});
+    let layout = json!({"postgres": all_databases(2)});
     loses_the_cluster("lost-cluster-sharded", layout).await;
 }
 
@@ -80,6 +81,12 @@ async fn loses_the_cluster(name: &str, layout: Value) {
     let test = async |lost: Shop| {
         put_secret(&lost, json!({}), KEY).await;
         lost.comes_up().await;
+        let written = Merchant::of(&lost).await.writes_a_product().await;
+        if layout["postgres"]["content"].is_object() {
+            postgres::short_transfers_complete(&lost).await;
+            postgres::content_completes(&lost).await;
+            written.leaves_the_catalogue(&lost).await;
+        }
         let order = sell(&lost).await;
         add_product(&lost, other_product(), 7).await.unwrap();
         let left = on_hand(&lost).await;
@@ -105,11 +112,14 @@ async fn loses_the_cluster(name: &str, layout: Value) {
             shown.contains("\"captured\"") && shown.contains("\"stock\": \"claimed\""),
             "{shown}"
         );
+        let merchant = Merchant::of(&shop).await;
+        merchant.sees(&written).await;
+        merchant.sees_all_sales().await;
         sell(&shop).await;
         next_point(&shop, after_the_order).await;
         lost.cluster.begin_to_delete_namespace(NEW_CLUSTER).await;
     };
     let mut spec = backup::spec();
     merge(&mut spec, layout.clone());
-    minutes(20).with_tiny_shop(name, spec, test).await;
+    minutes(30).with_tiny_shop(name, spec, test).await;
 }

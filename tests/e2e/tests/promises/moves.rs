@@ -8,8 +8,9 @@ use serde_json::{Value, json};
 use shop_api::moves::{MoveStatus, Phase, REPORT_FILE, Report};
 use shop_e2e::customers::under_load;
 use shop_e2e::fixture::minutes;
+use shop_e2e::merchant::Merchant;
 use shop_e2e::operator::Operator;
-use shop_e2e::spec::tiny_inventory;
+use shop_e2e::spec::all_databases;
 use shop_e2e::{SOON, Shop, TIMEOUT, eventually, fault, postgres};
 use std::time::Duration;
 use tokio::time::sleep;
@@ -65,20 +66,28 @@ async fn shards_version_and_volumes_change_and_no_checkout_fails() {
     minutes(30).with_tiny_shop("moves", spec, test).await;
 }
 
+/// The content is split and merged along with the stock, and `analytics` moves to new servers meanwhile.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn the_stock_is_split_and_merged_and_no_checkout_fails() {
     let test = async |shop: Shop| {
         let work = async {
-            postgres::completes(&shop, "the shards have all stock", |it| it.stock_transfer).await;
-            for shards in [2, 1] {
-                complete(&shop, json!({"inventory": {"shards": shards}}), shards + 3).await;
+            let written = Merchant::of(&shop).await.writes_a_product().await;
+            postgres::short_transfers_complete(&shop).await;
+            postgres::content_completes(&shop).await;
+            written.leaves_the_catalogue(&shop).await;
+            for (revision, shards) in [(1, 2), (2, 1)] {
+                let sharded = json!({"shards": shards});
+                let change = json!({"inventory": sharded, "content": sharded, "analytics": {"revision": revision}});
+                complete(&shop, change, 2 * shards + 4).await;
+                Merchant::of(&shop).await.sees(&written).await;
             }
         };
-        assert_eq!(under_load(&shop, 4, work).await, [""; 0]);
+        assert_eq!(under_load(&shop, 4, Box::pin(work)).await, [""; 0]);
     };
-    let spec = json!({"services": null, "postgres": {"inventory": tiny_inventory(1), "moves": {"undoWindow": "2m"}}});
-    minutes(30).with_tiny_shop("moves-stock", spec, test).await;
+    let mut spec = json!({"services": null, "postgres": all_databases(1)});
+    spec["postgres"]["moves"] = json!({"undoWindow": "2m"});
+    minutes(40).with_tiny_shop("moves-stock", spec, test).await;
 }
 
 /// By the mover itself: the operator may be away.

@@ -6,7 +6,9 @@ use serde_json::json;
 use shop_e2e::backup::{self, KEY, next_point, put_secret};
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::fixture::minutes;
-use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger, pod};
+use shop_e2e::merchant::Merchant;
+use shop_e2e::spec::all_databases;
+use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger, pod, postgres};
 use uuid::Uuid;
 
 async fn buy(customer: &Customer) -> Uuid {
@@ -58,6 +60,8 @@ async fn a_point_before_the_transfers_is_refused(shop: &Shop, point: &str) {
         ("payments", "payments were transferred"),
         ("catalog", "the stock was transferred"),
         ("inventory", "inventory was added"),
+        ("content", "content was added"),
+        ("analytics", "analytics was added"),
     ] {
         eventually(TIMEOUT, format!("{database} refuses the point"), || async {
             let report = shop.sql(database, "select pg_read_file('/tmp/backup-report')").await;
@@ -70,17 +74,25 @@ async fn a_point_before_the_transfers_is_refused(shop: &Shop, point: &str) {
 }
 
 /// `earlier` is a restore point from before the transfers.
-async fn payments_are_kept_and_the_stock_is_restored_in_the_shards(shop: &Shop, earlier: &str) {
+async fn payments_are_kept_and_the_added_databases_are_restored(shop: &Shop, earlier: &str) {
     let stock = async || {
         eventually(SOON, "the stock is read", || ledger::stock(shop, PRODUCT))
             .await
             .on_hand
     };
     let in_catalog = stock().await;
-    shop_e2e::postgres::transfer_payments_and_stock(shop).await;
+    let merchant = Merchant::of(shop).await;
+    let (written, sales) = (merchant.writes_a_product().await, merchant.sees_all_sales().await);
+    shop.edit(json!({"postgres": all_databases(1)})).await;
+    postgres::short_transfers_complete(shop).await;
     assert_eq!(stock().await, in_catalog);
-    let transferred = Timestamp::now();
     a_point_before_the_transfers_is_refused(shop, earlier).await;
+    postgres::content_completes(shop).await;
+    written.leaves_the_catalogue(shop).await;
+    let transferred = Timestamp::now();
+    let merchant = Merchant::of(shop).await;
+    merchant.sees(&written).await;
+    assert_eq!(merchant.sees_all_sales().await, sales);
 
     let (point, _) = next_point(shop, transferred).await;
     let register = || async { anyhow::Ok(shop.gateway().await?.register().await?) };
@@ -94,8 +106,23 @@ async fn payments_are_kept_and_the_stock_is_restored_in_the_shards(shop: &Shop, 
     let shown = show().await;
     assert!(shown.contains("\"stock\": \"claimed\""), "{shown}");
     assert!(stock().await < in_catalog);
+    eventually(SOON, "the database analytics counts the new order", || async {
+        let counted = shop.sql("analytics", "select sum(orders) from analytics_sales").await;
+        anyhow::ensure!(counted.parse::<i64>()? > sales, "it counts {counted} orders");
+        Ok(())
+    })
+    .await;
+    let mistake = format!(
+        "delete from content_descriptions where product_id = '{0}'; delete from content_revisions where product_id = '{0}'",
+        written.product.id
+    );
+    shop.sql("content", &mistake).await;
+
     shop.plugin(&["restore", &point, "--yes"]).await.unwrap();
     assert_eq!(stock().await, in_catalog);
+    let merchant = Merchant::of(shop).await;
+    merchant.sees(&written).await;
+    assert_eq!(merchant.sees_all_sales().await, sales);
     let shown = show().await;
     assert!(
         shown.contains("\"captured\"") && shown.contains("\"order\": null"),
@@ -175,8 +202,8 @@ async fn a_mistake_is_taken_back() {
             buy(&customer).await
         );
         assert_eq!(shop.sql("orders", &total).await, "1250");
-        Box::pin(payments_are_kept_and_the_stock_is_restored_in_the_shards(&shop, &point)).await;
+        Box::pin(payments_are_kept_and_the_added_databases_are_restored(&shop, &point)).await;
         a_failed_expiry_is_reported(&shop).await;
     };
-    minutes(30).with_tiny_shop("goes-back", backup::spec(), test).await;
+    minutes(35).with_tiny_shop("goes-back", backup::spec(), test).await;
 }

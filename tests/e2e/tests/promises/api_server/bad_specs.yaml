@@ -236,3 +236,24 @@
         orders: {endpoints: ["db.example.com:5432"], secretRef: {name: orders}}
         payments: {endpoint: "db.example.com:5432", secretRef: {name: payments}}
   answer: ["spec.postgres.inventory", "cannot be combined with spec.postgres.external"]
+- what: too many shards of the content
+  change: {postgres: {content: {shards: 33}}}
+  answer: ["spec.postgres.content.shards", "32"]
+- what: a content database beside external databases
+  change:
+    postgres:
+      content: {}
+      external:
+        catalog: {endpoint: "db.example.com:5432", secretRef: {name: catalog}}
+        orders: {endpoints: ["db.example.com:5432"], secretRef: {name: orders}}
+        payments: {endpoint: "db.example.com:5432", secretRef: {name: payments}}
+  answer: ["spec.postgres.content", "cannot be combined with spec.postgres.external"]
+- what: an analytics database beside external databases
+  change:
+    postgres:
+      analytics: {}
+      external:
+        catalog: {endpoint: "db.example.com:5432", secretRef: {name: catalog}}
+        orders: {endpoints: ["db.example.com:5432"], secretRef: {name: orders}}
+        payments: {endpoint: "db.example.com:5432", secretRef: {name: payments}}
+  answer: ["spec.postgres.analytics", "cannot be combined with spec.postgres.external"]
