@@ -290,10 +290,10 @@ spec:
                   component:
                     default: orders
                     description: |-
-                      The component to target. For a database (`orders`, `catalog`, `payments` or `inventory`), the drill targets the
-                      primary. For any other component, such as `gateway`, `redis`, `rabbitmq` or `order-work`, each run targets the
-                      next pod in turn. `inventory` means the service of that name, unless `shard` is set or the action is
-                      `switchover`, `diskHang` or `move`. Defaults to `orders`.
+                      The component to target. For a database (`orders`, `catalog`, `payments`, `inventory`, `content` or
+                      `analytics`), the drill targets the primary. For any other component, such as `gateway`, `redis`, `rabbitmq` or
+                      `order-work`, each run targets the next pod in turn. `inventory` means the service of that name, unless `shard`
+                      is set or the action is `switchover`, `diskHang` or `move`. Defaults to `orders`.
                     maxLength: 63
                     minLength: 1
                     type: string
@@ -528,12 +528,12 @@ spec:
           rule: self.metadata.name.size() <= 63
         - fieldPath: .spec.target.component
           message: >-
-            must be one of catalog, orders, payments, inventory when shard is set or the
-            action is switchover, diskHang or move
+            must be one of catalog, orders, payments, inventory, content, analytics when
+            shard is set or the action is switchover, diskHang or move
           rule: >-
-            self.spec.target.component in ["catalog", "orders", "payments", "inventory"] ||
-            !(has(self.spec.target.shard) || self.spec.target.action in ['switchover',
-            'diskHang', 'move'])
+            self.spec.target.component in ["catalog", "orders", "payments", "inventory",
+            "content", "analytics"] || !(has(self.spec.target.shard) || self.spec.target.action
+            in ['switchover', 'diskHang', 'move'])
         - fieldPath: .spec.target.component
           message: must be redis, rabbitmq, kafka or opensearch when the action is dependencyDown
           rule: >-

@@ -592,9 +592,11 @@ spec:
                               seconds.
                             properties:
                               policies:
+                                description: Limits on the rate of scaling.
                                 items:
                                   properties:
                                     periodSeconds:
+                                      description: The length of the period in seconds, from 1 to 1800.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -602,11 +604,13 @@ spec:
                                       - message: must be between 1 and 1800
                                         rule: self >= 1 && self <= 1800
                                     type:
+                                      description: "The unit of `value`: `Pods` or `Percent`."
                                       enum:
                                       - Pods
                                       - Percent
                                       type: string
                                     value:
+                                      description: The largest change allowed in one period, from 1 to 10000.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -622,12 +626,16 @@ spec:
                                 type: array
                               selectPolicy:
                                 default: Max
+                                description: "Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction."
                                 enum:
                                 - Max
                                 - Min
                                 - Disabled
                                 type: string
                               stabilizationWindowSeconds:
+                                description: >-
+                                  How long a change must be recommended before it is applied, in seconds, from 0
+                                  to 3600.
                                 maximum: 65535.0
                                 minimum: 0.0
                                 type: integer
@@ -635,6 +643,9 @@ spec:
                                 - message: must be between 0 and 3600
                                   rule: self >= 0 && self <= 3600
                               tolerance:
+                                description: >-
+                                  The fraction by which CPU usage can deviate from its target without scaling,
+                                  such as `"0.05"`.
                                 pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                 type: string
                             type: object
@@ -3364,8 +3375,332 @@ spec:
                     storage: {}
                 description: |-
                   Configures the PostgreSQL databases: `catalog`, `orders` (sharded by customer), `payments` and, optionally,
-                  `inventory` (sharded by product).
+                  `inventory` and `content` (both sharded by product) and `analytics`.
                 properties:
+                  analytics:
+                    description: |-
+                      Gives recommendations and sales figures their own database, `analytics`, which has no shards. Adding the section
+                      transfers the existing data online. It cannot be removed after the database has been created, or combined with
+                      `external`.
+                    properties:
+                      parameters:
+                        additionalProperties:
+                          type: string
+                        default: {}
+                        description: "Up to 64 `postgresql.conf` parameters, such as `work_mem: 16MB`."
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: "must not contain a parameter that the operator manages: archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file, data_checksums, data_directory, default_transaction_read_only, fsync, full_page_writes, hba_file, hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command, session_preload_libraries, shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories, unix_socket_group, wal_level, wal_log_hints"
+                          rule: >-
+                            self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
+                            'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
+                            'data_directory', 'default_transaction_read_only', 'fsync', 'full_page_writes',
+                            'hba_file', 'hot_standby', 'ident_file', 'listen_addresses',
+                            'local_preload_libraries', 'max_connections', 'max_replication_slots', 'max_wal_senders', 'port',
+                            'primary_conninfo', 'primary_slot_name', 'recovery_target', 'reserved_connections',
+                            'restore_command', 'session_preload_libraries', 'shared_preload_libraries', 'ssl',
+                            'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names',
+                            'unix_socket_directories', 'unix_socket_group', 'wal_level', 'wal_log_hints']))
+                        - message: >-
+                            parameter names must consist of lower-case letters, digits, '_' and '.', and
+                            start with a letter or '_'
+                          rule: self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))
+                      pods:
+                        description: >-
+                          Scheduling constraints, labels and annotations for this database and its
+                          connection poolers, merged with `spec.postgres.pods`.
+                        properties:
+                          affinity:
+                            properties:
+                              nodeAffinity:
+                                properties:
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    items:
+                                      properties:
+                                        preference:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        weight:
+                                          format: int32
+                                          type: integer
+                                      required:
+                                      - preference
+                                      - weight
+                                      type: object
+                                    type: array
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    properties:
+                                      nodeSelectorTerms:
+                                        items:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        type: array
+                                    required:
+                                    - nodeSelectorTerms
+                                    type: object
+                                type: object
+                            type: object
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: annotations starting with shop-operator.io/ are reserved for the operator
+                              rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                          labels:
+                            additionalProperties:
+                              type: string
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: >-
+                                must not contain a label reserved for the operator or Kubernetes
+                                (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                              rule: >-
+                                self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                                !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                                'role']))
+                          nodeSelector:
+                            additionalProperties:
+                              type: string
+                            maxProperties: 32
+                            type: object
+                          priorityClassName:
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                          tolerations:
+                            items:
+                              properties:
+                                effect:
+                                  type: string
+                                key:
+                                  type: string
+                                operator:
+                                  type: string
+                                tolerationSeconds:
+                                  format: int64
+                                  type: integer
+                                value:
+                                  type: string
+                              type: object
+                            maxItems: 32
+                            type: array
+                        type: object
+                      pooler:
+                        description: Configures the PgBouncer connection poolers of this database.
+                        properties:
+                          resources:
+                            default:
+                              limits: {}
+                              requests: {}
+                            description: >-
+                              The compute resources of each pooler, and of the pod that coordinates a move of
+                              the database.
+                            properties:
+                              limits:
+                                default: {}
+                                properties:
+                                  cpu:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                              requests:
+                                default: {}
+                                properties:
+                                  cpu:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                            type: object
+                        type: object
+                      replicas:
+                        description: The number of standbys for each primary, from 0 to 8.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 0 and 8
+                          rule: self >= 0 && self <= 8
+                      replicationSlots:
+                        description: Up to 8 logical replication slots for your own consumers, such as Debezium.
+                        items:
+                          properties:
+                            name:
+                              description: >-
+                                The name of the slot, which consists of lower-case letters, digits and
+                                underscores.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9_]+$
+                              type: string
+                            plugin:
+                              description: "The output plugin: `pgoutput` or `test_decoding`."
+                              enum:
+                              - pgoutput
+                              - test_decoding
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        maxItems: 8
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      resources:
+                        default:
+                          limits: {}
+                          requests: {}
+                        description: The compute resources of each instance.
+                        properties:
+                          limits:
+                            default: {}
+                            properties:
+                              cpu:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          requests:
+                            default: {}
+                            properties:
+                              cpu:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                        type: object
+                      revision:
+                        description: An arbitrary number, initially 0.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                      storage:
+                        default: {}
+                        description: The persistent volume of each instance.
+                        properties:
+                          className:
+                            description: The name of the StorageClass.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          size:
+                            description: The volume size in bytes, such as `20Gi`.
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                      synchronous:
+                        description: Whether synchronous replication is used.
+                        type: boolean
+                      version:
+                        description: "The major version of PostgreSQL: 17 or 18."
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be one of 17, 18
+                          rule: self in [17, 18]
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .synchronous
+                      message: "needs replicas of at least 1: a commit waits for a standby"
+                      rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
                   catalog:
                     default:
                       parameters: {}
@@ -3714,6 +4049,341 @@ spec:
                         description: |-
                           The major version of PostgreSQL: 17 or 18. Defaults to 17 for a new database, and to the current version for an
                           existing one. Changing it starts an online migration to new servers (see `spec.postgres.moves`).
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be one of 17, 18
+                          rule: self in [17, 18]
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .synchronous
+                      message: "needs replicas of at least 1: a commit waits for a standby"
+                      rule: "!has(self.synchronous) || !self.synchronous || !has(self.replicas) || self.replicas >= 1"
+                  content:
+                    description: |-
+                      Gives the descriptions and the edit history of products their own database, `content`, which is sharded by
+                      product. A search then finds words in descriptions only with `spec.opensearch`. Adding the section transfers the
+                      existing data online. It cannot be removed after the database has been created, or combined with `external`.
+                    properties:
+                      parameters:
+                        additionalProperties:
+                          type: string
+                        default: {}
+                        description: "Up to 64 `postgresql.conf` parameters, such as `work_mem: 16MB`."
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: "must not contain a parameter that the operator manages: archive_cleanup_command, archive_command, archive_library, archive_mode, cluster_name, config_file, data_checksums, data_directory, default_transaction_read_only, fsync, full_page_writes, hba_file, hot_standby, ident_file, listen_addresses, local_preload_libraries, max_connections, max_replication_slots, max_wal_senders, port, primary_conninfo, primary_slot_name, recovery_target, reserved_connections, restore_command, session_preload_libraries, shared_preload_libraries, ssl, superuser_reserved_connections, synchronous_commit, synchronous_standby_names, unix_socket_directories, unix_socket_group, wal_level, wal_log_hints"
+                          rule: >-
+                            self.all(name, !(name in ['archive_cleanup_command', 'archive_command',
+                            'archive_library', 'archive_mode', 'cluster_name', 'config_file', 'data_checksums',
+                            'data_directory', 'default_transaction_read_only', 'fsync', 'full_page_writes',
+                            'hba_file', 'hot_standby', 'ident_file', 'listen_addresses',
+                            'local_preload_libraries', 'max_connections', 'max_replication_slots', 'max_wal_senders', 'port',
+                            'primary_conninfo', 'primary_slot_name', 'recovery_target', 'reserved_connections',
+                            'restore_command', 'session_preload_libraries', 'shared_preload_libraries', 'ssl',
+                            'superuser_reserved_connections', 'synchronous_commit', 'synchronous_standby_names',
+                            'unix_socket_directories', 'unix_socket_group', 'wal_level', 'wal_log_hints']))
+                        - message: >-
+                            parameter names must consist of lower-case letters, digits, '_' and '.', and
+                            start with a letter or '_'
+                          rule: self.all(name, name.matches('^[a-z_][a-z0-9_.]*$'))
+                      pods:
+                        description: >-
+                          Scheduling constraints, labels and annotations for this database and its
+                          connection poolers, merged with `spec.postgres.pods`.
+                        properties:
+                          affinity:
+                            properties:
+                              nodeAffinity:
+                                properties:
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    items:
+                                      properties:
+                                        preference:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        weight:
+                                          format: int32
+                                          type: integer
+                                      required:
+                                      - preference
+                                      - weight
+                                      type: object
+                                    type: array
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    properties:
+                                      nodeSelectorTerms:
+                                        items:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                            matchFields:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                          type: object
+                                        type: array
+                                    required:
+                                    - nodeSelectorTerms
+                                    type: object
+                                type: object
+                            type: object
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: annotations starting with shop-operator.io/ are reserved for the operator
+                              rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                          labels:
+                            additionalProperties:
+                              type: string
+                            maxProperties: 32
+                            type: object
+                            x-kubernetes-validations:
+                            - message: >-
+                                must not contain a label reserved for the operator or Kubernetes
+                                (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                              rule: >-
+                                self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                                !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                                'role']))
+                          nodeSelector:
+                            additionalProperties:
+                              type: string
+                            maxProperties: 32
+                            type: object
+                          priorityClassName:
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                          tolerations:
+                            items:
+                              properties:
+                                effect:
+                                  type: string
+                                key:
+                                  type: string
+                                operator:
+                                  type: string
+                                tolerationSeconds:
+                                  format: int64
+                                  type: integer
+                                value:
+                                  type: string
+                              type: object
+                            maxItems: 32
+                            type: array
+                        type: object
+                      pooler:
+                        description: Configures the PgBouncer connection poolers of this database.
+                        properties:
+                          resources:
+                            default:
+                              limits: {}
+                              requests: {}
+                            description: >-
+                              The compute resources of each pooler, and of the pod that coordinates a move of
+                              the database.
+                            properties:
+                              limits:
+                                default: {}
+                                properties:
+                                  cpu:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                              requests:
+                                default: {}
+                                properties:
+                                  cpu:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                  memory:
+                                    maxLength: 24
+                                    minimum: 0.0
+                                    pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                    x-kubernetes-int-or-string: true
+                                type: object
+                            type: object
+                        type: object
+                      replicas:
+                        description: The number of standbys for each primary, from 0 to 8.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 0 and 8
+                          rule: self >= 0 && self <= 8
+                      replicationSlots:
+                        description: Up to 8 logical replication slots for your own consumers, such as Debezium.
+                        items:
+                          properties:
+                            name:
+                              description: >-
+                                The name of the slot, which consists of lower-case letters, digits and
+                                underscores.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9_]+$
+                              type: string
+                            plugin:
+                              description: "The output plugin: `pgoutput` or `test_decoding`."
+                              enum:
+                              - pgoutput
+                              - test_decoding
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        maxItems: 8
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      resources:
+                        default:
+                          limits: {}
+                          requests: {}
+                        description: The compute resources of each instance.
+                        properties:
+                          limits:
+                            default: {}
+                            properties:
+                              cpu:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          requests:
+                            default: {}
+                            properties:
+                              cpu:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                        type: object
+                      revision:
+                        description: An arbitrary number, initially 0.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                      shards:
+                        description: |-
+                          The number of shards, each with its own primary, from 1 to 32. The default is derived from `spec.audience` when
+                          the database is created. Changing it starts online resharding (see `spec.postgres.moves`). One change can
+                          increase or decrease the number by a factor of at most 4.
+                        maximum: 65535.0
+                        minimum: 0.0
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be between 1 and 32
+                          rule: self >= 1 && self <= 32
+                      storage:
+                        default: {}
+                        description: The persistent volume of each instance.
+                        properties:
+                          className:
+                            description: The name of the StorageClass.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          size:
+                            description: The volume size in bytes, such as `20Gi`.
+                            maxLength: 24
+                            minimum: 0.0
+                            pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                            x-kubernetes-int-or-string: true
+                        type: object
+                      synchronous:
+                        description: Whether synchronous replication is used.
+                        type: boolean
+                      version:
+                        description: "The major version of PostgreSQL: 17 or 18."
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -4135,10 +4805,7 @@ spec:
                         minimum: 0.0
                         type: integer
                       shards:
-                        description: |-
-                          The number of shards, each with its own primary, from 1 to 32. The default is derived from `spec.audience` when
-                          the database is created. Changing it starts online resharding (see `spec.postgres.moves`). One change can
-                          increase or decrease the number by a factor of at most 4.
+                        description: The number of shards, each with its own primary, from 1 to 32.
                         maximum: 65535.0
                         minimum: 0.0
                         type: integer
@@ -5069,9 +5736,19 @@ spec:
                 x-kubernetes-validations:
                 - fieldPath: .inventory
                   message: >-
-                    cannot be combined with spec.postgres.external, where the stock stays in the
+                    cannot be combined with spec.postgres.external, where its data stays in the
                     database catalog
                   rule: "!has(self.inventory) || !has(self.external)"
+                - fieldPath: .content
+                  message: >-
+                    cannot be combined with spec.postgres.external, where its data stays in the
+                    database catalog
+                  rule: "!has(self.content) || !has(self.external)"
+                - fieldPath: .analytics
+                  message: >-
+                    cannot be combined with spec.postgres.external, where its data stays in the
+                    database catalog
+                  rule: "!has(self.analytics) || !has(self.external)"
               rabbitmq:
                 default:
                   resources:
@@ -5703,9 +6380,8 @@ spec:
               restoreFrom:
                 description: |-
                   Initializes a new shop from a restore point in the backups of another or an earlier shop. Those backups are only
-                  read. By default, a new shop starts empty. The shop must have as many shards of `orders` and `inventory` as the
-                  restore point. The field can be removed once the shop is ready, which triggers a rolling restart of the
-                  databases.
+                  read. By default, a new shop starts empty. The shop must have as many shards of each database as the restore
+                  point. The field can be removed once the shop is ready, which triggers a rolling restart of the databases.
                 properties:
                   bucket:
                     description: The name of the bucket or Azure container that holds the backups.
@@ -5870,9 +6546,11 @@ spec:
                               description: The rules for scaling down.
                               properties:
                                 policies:
+                                  description: Limits on the rate of scaling.
                                   items:
                                     properties:
                                       periodSeconds:
+                                        description: The length of the period in seconds, from 1 to 1800.
                                         maximum: 65535.0
                                         minimum: 0.0
                                         type: integer
@@ -5880,11 +6558,13 @@ spec:
                                         - message: must be between 1 and 1800
                                           rule: self >= 1 && self <= 1800
                                       type:
+                                        description: "The unit of `value`: `Pods` or `Percent`."
                                         enum:
                                         - Pods
                                         - Percent
                                         type: string
                                       value:
+                                        description: The largest change allowed in one period, from 1 to 10000.
                                         maximum: 65535.0
                                         minimum: 0.0
                                         type: integer
@@ -5900,12 +6580,16 @@ spec:
                                   type: array
                                 selectPolicy:
                                   default: Max
+                                  description: "Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction."
                                   enum:
                                   - Max
                                   - Min
                                   - Disabled
                                   type: string
                                 stabilizationWindowSeconds:
+                                  description: >-
+                                    How long a change must be recommended before it is applied, in seconds, from 0
+                                    to 3600.
                                   maximum: 65535.0
                                   minimum: 0.0
                                   type: integer
@@ -5913,6 +6597,9 @@ spec:
                                   - message: must be between 0 and 3600
                                     rule: self >= 0 && self <= 3600
                                 tolerance:
+                                  description: >-
+                                    The fraction by which CPU usage can deviate from its target without scaling,
+                                    such as `"0.05"`.
                                   pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                   type: string
                               type: object
@@ -5920,9 +6607,11 @@ spec:
                               description: The rules for scaling up.
                               properties:
                                 policies:
+                                  description: Limits on the rate of scaling.
                                   items:
                                     properties:
                                       periodSeconds:
+                                        description: The length of the period in seconds, from 1 to 1800.
                                         maximum: 65535.0
                                         minimum: 0.0
                                         type: integer
@@ -5930,11 +6619,13 @@ spec:
                                         - message: must be between 1 and 1800
                                           rule: self >= 1 && self <= 1800
                                       type:
+                                        description: "The unit of `value`: `Pods` or `Percent`."
                                         enum:
                                         - Pods
                                         - Percent
                                         type: string
                                       value:
+                                        description: The largest change allowed in one period, from 1 to 10000.
                                         maximum: 65535.0
                                         minimum: 0.0
                                         type: integer
@@ -5950,12 +6641,16 @@ spec:
                                   type: array
                                 selectPolicy:
                                   default: Max
+                                  description: "Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction."
                                   enum:
                                   - Max
                                   - Min
                                   - Disabled
                                   type: string
                                 stabilizationWindowSeconds:
+                                  description: >-
+                                    How long a change must be recommended before it is applied, in seconds, from 0
+                                    to 3600.
                                   maximum: 65535.0
                                   minimum: 0.0
                                   type: integer
@@ -5963,6 +6658,9 @@ spec:
                                   - message: must be between 0 and 3600
                                     rule: self >= 0 && self <= 3600
                                 tolerance:
+                                  description: >-
+                                    The fraction by which CPU usage can deviate from its target without scaling,
+                                    such as `"0.05"`.
                                   pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                   type: string
                               type: object
@@ -6305,9 +7003,11 @@ spec:
                                   description: The rules for scaling down.
                                   properties:
                                     policies:
+                                      description: Limits on the rate of scaling.
                                       items:
                                         properties:
                                           periodSeconds:
+                                            description: The length of the period in seconds, from 1 to 1800.
                                             maximum: 65535.0
                                             minimum: 0.0
                                             type: integer
@@ -6315,11 +7015,13 @@ spec:
                                             - message: must be between 1 and 1800
                                               rule: self >= 1 && self <= 1800
                                           type:
+                                            description: "The unit of `value`: `Pods` or `Percent`."
                                             enum:
                                             - Pods
                                             - Percent
                                             type: string
                                           value:
+                                            description: The largest change allowed in one period, from 1 to 10000.
                                             maximum: 65535.0
                                             minimum: 0.0
                                             type: integer
@@ -6335,12 +7037,16 @@ spec:
                                       type: array
                                     selectPolicy:
                                       default: Max
+                                      description: "Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction."
                                       enum:
                                       - Max
                                       - Min
                                       - Disabled
                                       type: string
                                     stabilizationWindowSeconds:
+                                      description: >-
+                                        How long a change must be recommended before it is applied, in seconds, from 0
+                                        to 3600.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -6348,6 +7054,9 @@ spec:
                                       - message: must be between 0 and 3600
                                         rule: self >= 0 && self <= 3600
                                     tolerance:
+                                      description: >-
+                                        The fraction by which CPU usage can deviate from its target without scaling,
+                                        such as `"0.05"`.
                                       pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                       type: string
                                   type: object
@@ -6355,9 +7064,11 @@ spec:
                                   description: The rules for scaling up.
                                   properties:
                                     policies:
+                                      description: Limits on the rate of scaling.
                                       items:
                                         properties:
                                           periodSeconds:
+                                            description: The length of the period in seconds, from 1 to 1800.
                                             maximum: 65535.0
                                             minimum: 0.0
                                             type: integer
@@ -6365,11 +7076,13 @@ spec:
                                             - message: must be between 1 and 1800
                                               rule: self >= 1 && self <= 1800
                                           type:
+                                            description: "The unit of `value`: `Pods` or `Percent`."
                                             enum:
                                             - Pods
                                             - Percent
                                             type: string
                                           value:
+                                            description: The largest change allowed in one period, from 1 to 10000.
                                             maximum: 65535.0
                                             minimum: 0.0
                                             type: integer
@@ -6385,12 +7098,16 @@ spec:
                                       type: array
                                     selectPolicy:
                                       default: Max
+                                      description: "Selects which of `policies` applies: `Max`, `Min`, or `Disabled` to prevent scaling in this direction."
                                       enum:
                                       - Max
                                       - Min
                                       - Disabled
                                       type: string
                                     stabilizationWindowSeconds:
+                                      description: >-
+                                        How long a change must be recommended before it is applied, in seconds, from 0
+                                        to 3600.
                                       maximum: 65535.0
                                       minimum: 0.0
                                       type: integer
@@ -6398,6 +7115,9 @@ spec:
                                       - message: must be between 0 and 3600
                                         rule: self >= 0 && self <= 3600
                                     tolerance:
+                                      description: >-
+                                        The fraction by which CPU usage can deviate from its target without scaling,
+                                        such as `"0.05"`.
                                       pattern: ^(0\.[0-9]{1,3}|[0-9]{1,3}m)$
                                       type: string
                                   type: object
@@ -7154,6 +7874,26 @@ spec:
               The most recently observed state of the shop. It is read-only. Fast-changing values, such as latency, are exported
               as metrics instead.
             properties:
+              analyticsTransfer:
+                description: >-
+                  The transfer of recommendations and sales figures. It is absent unless
+                  `spec.postgres.analytics` is set.
+                properties:
+                  message:
+                    default: ""
+                    type: string
+                  phase:
+                    default: Waiting
+                    enum:
+                    - Waiting
+                    - Copying
+                    - Verifying
+                    - Completed
+                    - Preparing
+                    type: string
+                  sourceInUse:
+                    type: boolean
+                type: object
               autoscaling:
                 description: The scaling bounds of each component that does not have a fixed number of pods.
                 items:
@@ -7361,6 +8101,26 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              contentTransfer:
+                description: >-
+                  The transfer of descriptions and history. It is absent unless
+                  `spec.postgres.content` is set.
+                properties:
+                  message:
+                    default: ""
+                    type: string
+                  phase:
+                    default: Waiting
+                    enum:
+                    - Waiting
+                    - Copying
+                    - Verifying
+                    - Completed
+                    - Preparing
+                    type: string
+                  sourceInUse:
+                    type: boolean
+                type: object
               degradations:
                 description: |-
                   The ejected pods, open circuit breakers and degraded responses that the gateway pods observed in about the last
@@ -7784,12 +8544,28 @@ spec:
             self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$')
         - fieldPath: .spec.postgres.inventory
           message: >-
-            cannot be removed after the database has been created, because the stock cannot
+            cannot be removed after the database has been created, because its data cannot
             be transferred back to catalog
           rule: >-
             has(self.spec.postgres) && has(self.spec.postgres.inventory) ||
             !(has(oldSelf.spec.postgres) && has(oldSelf.spec.postgres.inventory) && has(oldSelf.status) &&
             has(oldSelf.status.stockTransfer))
+        - fieldPath: .spec.postgres.content
+          message: >-
+            cannot be removed after the database has been created, because its data cannot
+            be transferred back to catalog
+          rule: >-
+            has(self.spec.postgres) && has(self.spec.postgres.content) ||
+            !(has(oldSelf.spec.postgres) && has(oldSelf.spec.postgres.content) && has(oldSelf.status) &&
+            has(oldSelf.status.contentTransfer))
+        - fieldPath: .spec.postgres.analytics
+          message: >-
+            cannot be removed after the database has been created, because its data cannot
+            be transferred back to catalog
+          rule: >-
+            has(self.spec.postgres) && has(self.spec.postgres.analytics) ||
+            !(has(oldSelf.spec.postgres) && has(oldSelf.spec.postgres.analytics) && has(oldSelf.status) &&
+            has(oldSelf.status.analyticsTransfer))
     served: true
     storage: true
     subresources:

@@ -14,6 +14,8 @@ spec:
   postgres:
     paymentsDatabase: orders                # payments scale with the shards; see docs/payments-in-shards.md
     inventory: {}                           # the stock has shards of its own; see docs/stock-database.md
+    content: {}                             # so do descriptions and history; see docs/content-database.md
+    analytics: {}                           # a database for recommendations; see docs/analytics-database.md
   kafka: {}                                 # the event stream; its volumes follow from ordersPerDay
   opensearch:                               # its volumes follow from products
     resources:

@@ -88,7 +88,7 @@ groups:
                 1
               ),
               "shop", "$1", "persistentvolumeclaim",
-              "data-(.+)-(?:(?:catalog|inventory|orders|payments)-[0-9]+|rabbitmq|redis|storage)-[0-9]+"
+              "data-(.+)-(?:(?:analytics|catalog|content|inventory|orders|payments)-[0-9]+|rabbitmq|redis|storage)-[0-9]+"
             ))
             and on (namespace, shop) shop_component_state
           )

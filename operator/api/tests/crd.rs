@@ -75,7 +75,12 @@ fn a_shared_field_is_described_where_it_is_nearest_to_the_root() {
         let field = path.split('.').fold(root, |schema, name| &schema["properties"][name]);
         field["description"].as_str().map(str::to_owned)
     };
-    for path in ["spec.pods.nodeSelector", "spec.audience", "status.conditions"] {
+    for path in [
+        "spec.pods.nodeSelector",
+        "spec.postgres.catalog.replicas",
+        "spec.audience",
+        "status.conditions",
+    ] {
         assert_eq!(
             description(&installed, path).unwrap(),
             description(&documented, path).unwrap()

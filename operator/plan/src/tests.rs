@@ -113,13 +113,23 @@ fn what_a_tiny_shop_consists_of() {
     insta::assert_snapshot!(listing(&everything(&tiny_shop())));
 }
 
-#[test]
-fn what_the_stock_database_adds_to_a_small_shop() {
+/// The lines that a spec adds to the listing of a small shop. It must take none away.
+fn added_by(spec: &str) -> String {
     let without = listing(&everything(&shop()));
-    let with = listing(&everything(&fixtures::shop_of("postgres: {inventory: {}}")));
+    let with = listing(&everything(&fixtures::shop_of(spec)));
     assert!(without.lines().all(|line| with.lines().any(|it| it == line)));
     let added = with.lines().filter(|line| without.lines().all(|it| it != *line));
-    insta::assert_snapshot!(Vec::from_iter(added).join("\n"));
+    Vec::from_iter(added).join("\n")
+}
+
+#[test]
+fn what_the_stock_database_adds_to_a_small_shop() {
+    insta::assert_snapshot!(added_by("postgres: {inventory: {}}"));
+}
+
+#[test]
+fn what_content_and_analytics_add_to_a_small_shop() {
+    insta::assert_snapshot!(added_by("postgres: {content: {}, analytics: {}}"));
 }
 
 #[test]

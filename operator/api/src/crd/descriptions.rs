@@ -2,11 +2,12 @@
 //! and the annotations of an object are limited to 256 KiB.
 
 use serde_json::Value;
+use shop_contract::database::ANALYTICS;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// A description that occurs this often belongs to a type that most components have, such as `resources`. The
-/// fields of a database occur four times.
-const COMMON: usize = 5;
+/// fields of a database occur six times.
+const COMMON: usize = 7;
 
 /// A repeated description stays complete where it is nearest to the root. Its other occurrences keep their first
 /// sentence, or are removed if the description is common. In `status`, only the direct fields stay described.
@@ -35,8 +36,11 @@ pub fn abridge(root: &mut Value) {
 fn descriptions(root: &Value) -> Vec<(String, String)> {
     let (mut found, mut queue) = (Vec::new(), VecDeque::from([(String::new(), root)]));
     while let Some((pointer, schema)) = queue.pop_front() {
-        // The fields are sorted here so that the result does not depend on the features of `serde_json`.
-        for (name, field) in BTreeMap::from_iter(schema["properties"].as_object().into_iter().flatten()) {
+        // The fields are sorted here so that the result does not depend on the features of `serde_json`. Few shops have
+        // the database `analytics`, so `catalog` keeps the descriptions that they share.
+        let mut fields = Vec::from_iter(schema["properties"].as_object().into_iter().flatten());
+        fields.sort_by_key(|(name, _)| (*name == ANALYTICS, *name));
+        for (name, field) in fields {
             queue.push_back((format!("{pointer}/properties/{name}"), field));
         }
         for keyword in ["items", "additionalProperties"] {

@@ -4,7 +4,7 @@ use super::connect::named;
 use super::{Login, PostgresError, connect};
 use futures::future::try_join_all;
 use serde_json::Value;
-use shop_contract::database::{INVENTORY, ORDERS, RELAY_LOCK};
+use shop_contract::database::{ANALYTICS, CONTENT, INVENTORY, ORDERS, RELAY_LOCK};
 use shop_contract::gate;
 use shop_plan::datastore::postgres::backup::{POINT_NAME, Report};
 use sqlx::{AssertSqlSafe, PgConnection, Row};
@@ -75,10 +75,16 @@ pub async fn make(logins: &[(String, Login)]) -> Result<String, PostgresError> {
 }
 
 /// A database is marked before those that its rows depend on, so that the point has whatever a row refers to. A checkout
-/// reserves stock before it writes an order, and a product is in `catalog` before it has stock.
+/// reserves stock before it writes an order, and a product or an edit is in `catalog` before it has stock or content.
+/// `catalog` gives content up only minutes after it was copied, but its record of the transfer to `analytics` relies on the
+/// copy at once.
 fn turn(database: &str) -> usize {
-    let first = [ORDERS, INVENTORY];
-    first.iter().position(|it| *it == database).unwrap_or(first.len())
+    match database {
+        ORDERS => 0,
+        INVENTORY | CONTENT => 1,
+        ANALYTICS => 3,
+        _ => 2,
+    }
 }
 
 /// While no event is published, and in the order of [`turn`].
@@ -146,7 +152,15 @@ mod tests {
     use shop_contract::database::{CATALOG, PAYMENTS};
 
     #[test]
-    fn the_stock_is_marked_after_the_orders_and_before_the_catalogue() {
-        assert_eq!([ORDERS, INVENTORY, CATALOG, PAYMENTS].map(turn), [0, 1, 2, 2]);
+    fn a_database_is_marked_before_those_that_it_depends_on() {
+        for (earlier, later) in [
+            (ORDERS, INVENTORY),
+            (ORDERS, PAYMENTS),
+            (INVENTORY, CATALOG),
+            (CONTENT, CATALOG),
+            (CATALOG, ANALYTICS),
+        ] {
+            assert!(turn(earlier) < turn(later), "{earlier}, {later}");
+        }
     }
 }

@@ -118,8 +118,14 @@ impl World {
         let is_done = is_current && self.is_selling() && reason(status, READY) == "CheckoutSucceeds";
         forbid(INVARIANT, (!is_done).then(|| describe(status)))?;
         let mut spec = self.shop.spec.clone();
-        for database in DATABASES {
-            let (serving, running) = (&self.truth.serving[database], self.shards_of(database));
+        for (database, _) in self.shop.spec.postgres.databases() {
+            let Some(serving) = self.truth.serving.get(database) else {
+                return Err(Violation::new(
+                    INVARIANT,
+                    format!("nothing was transferred into {database}"),
+                ));
+            };
+            let running = self.shards_of(database);
             let differs = running.len() != serving.len() || running.iter().any(|it| !serving.contains(it));
             forbid(
                 INVARIANT,
@@ -130,7 +136,7 @@ impl World {
             let revision = layout
                 .and_then(|it| serde_json::from_str::<Layout>(it).ok())
                 .map_or(0, |it| it.revision);
-            let shards = spec.postgres.orders.shards.filter(|_| database == ORDERS);
+            let shards = spec.postgres.shards_of(database);
             let written = section(&mut spec, database);
             let fields = [
                 ("shards", shards, serving.len() as u16),

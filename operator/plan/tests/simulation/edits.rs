@@ -2,13 +2,14 @@
 
 use shop_api::ShopDeploymentSpec;
 use shop_api::spec::{Count, Database, Quantity};
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS};
+use shop_contract::database::{ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS};
 use std::mem::replace;
 
 /// The first field of an edit of one database is the name of the database. `None` removes the field.
 #[derive(Clone, Debug)]
 pub enum Edit {
     Shards(Option<u16>),
+    ContentShards(Option<u16>),
     Revision(&'static str, Option<u16>),
     Size(&'static str, Option<String>),
     Replicas(&'static str, Option<u16>),
@@ -20,10 +21,13 @@ pub enum Edit {
     Suspend(bool),
 }
 
+/// Adds the section of an optional database if the spec lacks it.
 pub fn section<'a>(spec: &'a mut ShopDeploymentSpec, database: &str) -> &'a mut Database {
     match database {
         CATALOG => &mut spec.postgres.catalog,
         INVENTORY => &mut spec.postgres.inventory.get_or_insert_default().database,
+        CONTENT => &mut spec.postgres.content.get_or_insert_default().database,
+        ANALYTICS => spec.postgres.analytics.get_or_insert_default(),
         ORDERS => &mut spec.postgres.orders.database,
         _ => &mut spec.postgres.payments,
     }
@@ -38,6 +42,9 @@ impl Edit {
         let quantity = |field: &mut Option<Quantity>, new: Option<String>| Some(replace(field, new.map(Quantity))?.0);
         match self {
             Self::Shards(new) => Self::Shards(replace(&mut spec.postgres.orders.shards, new)),
+            Self::ContentShards(new) => {
+                Self::ContentShards(replace(&mut spec.postgres.content.get_or_insert_default().shards, new))
+            }
             Self::Revision(it, new) => Self::Revision(it, replace(&mut section(spec, it).revision, new)),
             Self::Size(it, new) => Self::Size(it, quantity(&mut section(spec, it).storage.size, new)),
             Self::Replicas(it, new) => Self::Replicas(it, replace(&mut section(spec, it).replicas, new)),

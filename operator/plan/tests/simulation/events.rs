@@ -1,6 +1,6 @@
 //! What users and faults do to the world. An event that does not apply to the present state does nothing.
 
-use crate::edits::Edit;
+use crate::edits::{Edit, section};
 use crate::invariants::Checked;
 use crate::observe::Source;
 use crate::planner::names;
@@ -10,7 +10,7 @@ use jiff::SignedDuration;
 use kube::ResourceExt;
 use shop_api::ShopDeploymentSpec;
 use shop_api::backup::CONFIRM_ANNOTATION;
-use shop_contract::database::ORDERS;
+use shop_contract::database::{CONTENT, KNOWN, ORDERS};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug)]
@@ -40,8 +40,8 @@ pub enum Event {
     /// Sets `restoreTo` to the newest restore point.
     RequestRestore,
     ConfirmRestore,
-    /// Sets `spec.postgres.inventory`, which cannot be reverted.
-    AddStockDatabase,
+    /// Sets the sections of these optional databases in one edit, which cannot be reverted.
+    AddDatabases(Vec<&'static str>),
     RotatePasswords,
     UpgradeOperator,
     RollBackOperator,
@@ -122,11 +122,13 @@ impl World {
                 }
             }
             Event::UndoMoves => {
-                for database in DATABASES {
+                for database in KNOWN {
                     let Some(order) = self.order(database) else { continue };
                     self.happen(Event::Edit(Edit::Revision(database, Some(order.from.revision))));
                     if database == ORDERS {
                         self.happen(Event::Edit(Edit::Shards(Some(order.from.shards))));
+                    } else if database == CONTENT {
+                        self.happen(Event::Edit(Edit::ContentShards(Some(order.from.shards))));
                     }
                 }
             }
@@ -141,9 +143,11 @@ impl World {
                     self.shop.annotations_mut().insert(CONFIRM_ANNOTATION.into(), code);
                 }
             }
-            Event::AddStockDatabase => {
+            Event::AddDatabases(databases) => {
                 let mut spec = self.shop.spec.clone();
-                spec.postgres.inventory.get_or_insert_default();
+                for database in databases {
+                    section(&mut spec, database);
+                }
                 self.set_spec(spec);
             }
             Event::RotatePasswords => {
@@ -190,8 +194,7 @@ impl World {
 
     pub fn set_spec(&mut self, mut spec: ShopDeploymentSpec) {
         for database in DATABASES {
-            let [before, after] =
-                [&mut self.shop.spec, &mut spec].map(|it| crate::edits::section(it, database).replicas);
+            let [before, after] = [&mut self.shop.spec, &mut spec].map(|it| section(it, database).replicas);
             if before != after {
                 self.truth.has_standbys.remove(database);
             }

@@ -6,7 +6,6 @@ use crate::planner::{DatastoreTask, Observed, Plan, Planned, PostgresTask, Seen,
 use crate::postgres::database_of;
 use crate::world::{DATABASES, World};
 use jiff::{SignedDuration, Timestamp};
-use shop_contract::database::INVENTORY;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// After this time, a restarted pod that has not come back no longer delays the restarts of other datastores.
@@ -127,8 +126,9 @@ impl World {
 
     /// Runs before an order is taken.
     pub fn check_databases_agree(&self) -> Checked {
-        // The database of the stock may be younger than the last restore.
-        let is_younger = |it: &str| it.contains(INVENTORY) && self.read(it).is_some_and(|it| it.live.is_none());
+        // An optional database may be younger than the last restore.
+        let is_optional = |it: &str| database_of(it).is_some_and(|it| !DATABASES.contains(&it));
+        let is_younger = |it: &str| is_optional(it) && self.read(it).is_some_and(|it| it.live.is_none());
         let shards = self.truth.serving.values().flatten().filter(|it| !is_younger(it));
         let restores = BTreeMap::from_iter(shards.filter_map(|it| Some((&self.read(it)?.live, it))));
         let finding = (restores.len() > 1).then(|| format!("the shards have the restores {restores:?}"));

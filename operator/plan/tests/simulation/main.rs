@@ -16,15 +16,15 @@ mod reconcile;
 mod regressions;
 mod scenario;
 mod search;
-mod stock;
 mod tasks;
+mod transfers;
 mod world;
 
 /// The number of seeds that every test run tries.
 const SEEDS: u64 = 64;
 
 /// How often each of these must happen in a hundred seeds, so that the test cannot pass by doing nothing.
-const MINIMUM_COVERAGE: [(&str, u64); 17] = [
+const MINIMUM_COVERAGE: [(&str, u64); 19] = [
     ("shops converged", 80),
     ("cutovers", 30),
     ("cutovers back", 8),
@@ -34,6 +34,8 @@ const MINIMUM_COVERAGE: [(&str, u64); 17] = [
     ("upgrades finished", 10),
     ("password rotations finished", 5),
     ("stock transferred", 10),
+    ("content transferred", 10),
+    ("analytics transferred", 10),
     ("operations overlapped", 25),
     ("switchovers", 30),
     ("volumes deleted", 50),

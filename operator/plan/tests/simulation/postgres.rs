@@ -4,7 +4,7 @@
 use crate::cluster::{Claim, DEPLOYMENT, STATEFUL_SET, ordinal};
 use crate::invariants::Checked;
 use crate::mover::State;
-use crate::planner::{Member, POSTGRES, PostgresView, ReportedContents, claim_of, names};
+use crate::planner::{Member, POSTGRES, PostgresView, ReportedContents, Subject, claim_of, names};
 use crate::world::{DATABASES, SHOP, World};
 use shop_api::moves::Layout;
 use shop_contract::database::KNOWN;
@@ -191,7 +191,9 @@ impl World {
         if self.truth.serving.is_empty() {
             self.truth.serving = DATABASES.map(|it| (it, self.shards_of(it))).into();
         }
-        self.transfer_stock()?;
+        for subject in Subject::WITH_OWN_DATABASE {
+            self.transfer(subject)?;
+        }
         self.check_databases_agree()?;
         self.truth.last_order += 1;
         let order = Some(self.truth.last_order);

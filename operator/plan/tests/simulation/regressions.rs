@@ -7,7 +7,7 @@ use crate::observe::Source;
 use crate::scenario::Start;
 use crate::world::Coverage;
 use shop_api::spec::Count;
-use shop_contract::database::{CATALOG, INVENTORY, ORDERS, PAYMENTS};
+use shop_contract::database::{ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS, PAYMENTS};
 
 fn play(start: Start, steps: &[(Event, Pause)]) -> Coverage {
     let steps = Vec::from_iter(steps.iter().cloned().map(|(event, pause)| Step { event, pause }));
@@ -131,16 +131,23 @@ fn the_switchover_before_a_scale_down_waits_for_the_restart_of_another_database(
 }
 
 #[test]
-fn the_stock_database_is_added_restored_and_moved() {
+fn the_optional_databases_are_added_restored_and_moved() {
     let steps = [
-        (Event::AddStockDatabase, Minutes(3)),
+        (Event::AddDatabases(vec![INVENTORY, CONTENT]), Reconciles(4)),
+        (Event::AddDatabases(vec![ANALYTICS]), Minutes(3)),
         (Event::RequestRestore, UntilQuiet),
         (Event::ConfirmRestore, UntilQuiet),
-        (Event::Edit(Edit::Revision(INVENTORY, Some(1))), UntilQuiet),
+        (Event::Edit(Edit::Revision(INVENTORY, Some(1))), Reconciles(0)),
+        (Event::Edit(Edit::ContentShards(Some(2))), Reconciles(0)),
+        (Event::Edit(Edit::Revision(ANALYTICS, Some(1))), UntilQuiet),
     ];
     let coverage = play(Start::TinyWithStandbys, &steps);
-    assert_eq!(
-        ["stock transferred", "restores finished", "moves completed"].map(|it| coverage[it]),
-        [1; 3]
-    );
+    let once = [
+        "stock transferred",
+        "content transferred",
+        "analytics transferred",
+        "restores finished",
+    ];
+    assert_eq!(once.map(|it| coverage[it]), [1; 4]);
+    assert_eq!(coverage["moves completed"], 3);
 }

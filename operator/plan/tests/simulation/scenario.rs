@@ -6,12 +6,12 @@ use crate::observe::Source;
 use crate::reconcile::Interruption;
 use crate::world::{DATABASES, World};
 use proptest::prelude::*;
-use proptest::sample::select;
+use proptest::sample::{select, subsequence};
 use proptest::strategy::Union;
 use serde_json::json;
 use shop_api::ShopDeploymentSpec;
 use shop_api::spec::Count;
-use shop_contract::database::ORDERS;
+use shop_contract::database::{ANALYTICS, CONTENT, INVENTORY, ORDERS};
 use std::sync::OnceLock;
 
 #[derive(Clone, Copy, Debug)]
@@ -188,8 +188,11 @@ fn sizing(database: Database) -> Union<BoxedStrategy<Event>> {
 }
 
 fn administration() -> impl Strategy<Value = Event> {
+    const OPTIONAL: &[&str] = &[INVENTORY, CONTENT, ANALYTICS];
     prop_oneof![
-        3 => Just(Event::AddStockDatabase),
+        4 => subsequence(OPTIONAL, 1..=3).prop_map(Event::AddDatabases),
+        1 => edit((select(OPTIONAL), 1..3_u16).prop_map(|(it, number)| Edit::Revision(it, Some(number)))),
+        1 => edit((1..3_u16).prop_map(|count| Edit::ContentShards(Some(count)))),
         2 => Just(Event::RotatePasswords),
         2 => Just(Event::UpgradeOperator),
         1 => Just(Event::RollBackOperator),

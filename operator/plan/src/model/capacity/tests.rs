@@ -1,5 +1,6 @@
 //! Sizes, warnings and sums, and that the documentation has the same.
 
+mod content_and_analytics;
 mod stock;
 
 use super::print::{money, number};

@@ -149,6 +149,11 @@ fn doubts(spec: &ShopDeploymentSpec) -> Vec<String> {
             "the peak has more checkouts than requests: raise spec.audience.peakRequestsPerSecond".into(),
         ),
         (
+            spec.postgres.content.is_some() && spec.opensearch.is_none(),
+            "with spec.postgres.content, searches do not find words that occur only in descriptions: add spec.opensearch"
+                .into(),
+        ),
+        (
             spec.overcommit,
             "with spec.overcommit, requests and cost do not reflect the audience, and CPU is not checked".into(),
         ),

@@ -1,3 +1,4 @@
+mod several;
 mod world;
 
 use crate::arbiter::{Operation, Stage};
