@@ -2,7 +2,7 @@
 //! See docs/decisions/content-database.md.
 
 use crate::store::content::{Reference, shard, transfer};
-use crate::store::history;
+use crate::store::{history, product};
 use futures::future::try_join_all;
 use shop_contract::api::product::{CatalogProduct, Revision};
 use shop_kit_postgres::{Pool, ProductShardSettings, ShardedPool, StoreError};
@@ -12,6 +12,10 @@ use uuid::Uuid;
 
 /// How long a list waits for its descriptions. It needs most shards, and is still useful without them.
 const LIST_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// How long an edit waits for a description while it holds a connection to the catalogue, which checkouts need too.
+const LOCKED_TIMEOUT: Duration = Duration::from_secs(1);
+const TIER: &str = "postgres/content";
 
 /// A product as the catalogue has it.
 #[derive(Clone, Debug)]
@@ -37,7 +41,7 @@ impl Content {
 
     pub fn shards(&self) -> Result<&ShardedPool, StoreError> {
         self.shards.as_ref().ok_or_else(|| StoreError::Unavailable {
-            tier: "postgres/content".into(),
+            tier: TIER.into(),
             detail: "this process was started without the database".to_owned(),
         })
     }
@@ -90,6 +94,34 @@ impl Content {
     pub async fn complete(&self, stored: Vec<Stored>) -> Result<Vec<CatalogProduct>, StoreError> {
         let texts = self.descriptions(&references(&stored)).await?;
         Ok(with_texts(stored, &texts))
+    }
+
+    /// Like [`Content::complete`], for a caller that has locked the products.
+    pub async fn complete_locked(&self, stored: Vec<Stored>) -> Result<Vec<CatalogProduct>, StoreError> {
+        let completed = tokio::time::timeout(LOCKED_TIMEOUT, self.complete(stored)).await;
+        completed.map_err(|_| StoreError::Unavailable {
+            tier: TIER.into(),
+            detail: "the product's shard does not answer".to_owned(),
+        })?
+    }
+
+    /// Waits until the shard of a product answers, so that an edit spends a failover here and not in its transaction.
+    pub async fn wait_for_shard(&self, catalog: &Pool, product: Uuid) -> Result<(), StoreError> {
+        if self.shards.is_some() {
+            product::find(catalog, self, &[product]).await?;
+        }
+        Ok(())
+    }
+
+    /// Like [`Content::complete`], but the inner error is a product whose description is lost.
+    pub async fn complete_strictly(
+        &self,
+        stored: Vec<Stored>,
+    ) -> Result<Result<Vec<CatalogProduct>, Uuid>, StoreError> {
+        let wanted = references(&stored);
+        let texts = self.descriptions(&wanted).await?;
+        let lost = wanted.iter().find(|it| !texts.contains_key(*it));
+        Ok(lost.map_or_else(|| Ok(with_texts(stored, &texts)), |it| Err(it.product)))
     }
 
     /// Like [`Content::complete`], but leaves the descriptions out if a shard fails or is slow. Returns whether it did.

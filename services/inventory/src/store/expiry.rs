@@ -193,7 +193,26 @@ impl Partition {
             return Ok(None);
         };
         let has_expired = self.has_expired(&mut transaction, cutoff, through).await?;
-        transaction.commit().await.map(|()| has_expired.then_some(through))
+        transaction.commit().await?;
+        Ok((has_expired && !self.has_recent_row(pool, cutoff).await?).then_some(through))
+    }
+
+    /// After shards were merged, the row with the highest ID need not be the newest. This reads the partition in short steps.
+    async fn has_recent_row(&self, pool: &Pool, cutoff: Cutoff) -> Result<bool, StoreError> {
+        const PAGES: i64 = 2_000;
+        let size = sqlx::query("select pg_relation_size($1::text::regclass) / current_setting('block_size')::bigint");
+        let pages: i64 = pool.fetch_one(size.bind(&self.name), |row| row.try_get(0)).await?;
+        for first in (0..pages).step_by(PAGES as usize) {
+            let select = sqlx::query(AssertSqlSafe(format!(
+                "select exists (select from {} where ctid >= '({first},0)' and ctid < '({},0)' and created_at >= $1)",
+                self.name,
+                first + PAGES
+            )));
+            if pool.fetch_one(select.bind(cutoff.time), |row| row.try_get(0)).await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// An order that still has a reservation can still return goods, and `reconciliation` compares it with its movements.

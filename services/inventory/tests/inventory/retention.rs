@@ -156,10 +156,16 @@ async fn sales_expire_only_when_nothing_needs_them() {
          insert into stock_movements (product_id, order_id, kind, quantity) values ('{product}', '{returned}', 'returned', 1)"
     );
     run(pool, prepare).await;
+    // As after a merge of shards, an old sale has a higher ID than the recent return.
+    let merged = sell(pool, product, 10).await;
     balance(pool).await;
     let late = sell(pool, product, 9).await;
     expire(&shop).await;
-    assert_eq!(sold_orders(pool).await.len(), 9, "reconciliation has released no order");
+    assert_eq!(
+        sold_orders(pool).await.len(),
+        10,
+        "reconciliation has released no order"
+    );
 
     release_orders(pool, attached).await;
     expire(&shop).await;
@@ -167,6 +173,7 @@ async fn sales_expire_only_when_nothing_needs_them() {
         reserved_without_partition,
         reserved,
         returned,
+        merged,
         unbalanced,
         late,
         attached,
@@ -179,8 +186,11 @@ async fn sales_expire_only_when_nothing_needs_them() {
     release_orders(pool, Uuid::max()).await;
     balance(pool).await;
     expire(&shop).await;
-    assert_eq!(sold_orders(pool).await, [returned, recent]);
-    assert_eq!(number(pool, "select quantity from stock_balances").await, -8);
+    assert_eq!(
+        sold_orders(pool).await,
+        [returned.min(merged), returned.max(merged), recent]
+    );
+    assert_eq!(number(pool, "select quantity from stock_balances").await, -9);
 }
 
 #[tokio::test]

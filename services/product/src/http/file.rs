@@ -35,10 +35,13 @@ pub struct ExportPage {
     operation_id = "exportProducts",
     tag = "products",
     params(ExportPage),
-    responses((
-        status = 200, description = "One file", body = String, content_type = "text/csv",
-        headers(("link" = String, description = "The next file (RFC 8288); absent after the last"))
-    )),
+    responses(
+        (
+            status = 200, description = "One file", body = String, content_type = "text/csv",
+            headers(("link" = String, description = "The next file (RFC 8288); absent after the last"))
+        ),
+        (status = 409, description = "The database `content` has lost the description of a product")
+    ),
     security(("bearer" = []))
 )]
 pub async fn export(
@@ -53,7 +56,12 @@ pub async fn export(
             .await?
             .into_iter()
             .unzip();
-        let products = state.content.complete(stored).await?;
+        // An import of the file would take an empty cell for the merchant's wish.
+        let products = state.content.complete_strictly(stored).await?.map_err(|product| {
+            ApiError::conflict(format!(
+                "the description of product {product} is lost: restore it or write it again"
+            ))
+        })?;
         for (handle, product) in handles.iter().zip(&products) {
             let rows = file::rows(handle, product);
             if after != first && file.len() + rows.len() > MAX_EXPORT_BYTES {

@@ -130,6 +130,7 @@ pub async fn remove(
     ProductId(id): ProductId,
 ) -> Result<StatusCode, ApiError> {
     run_to_completion(async move {
+        state.content.wait_for_shard(&state.catalog, id).await?;
         let mut transaction = state.catalog.begin().await?;
         let before = product::lock(&mut transaction, &state.content, id)
             .await?
@@ -228,6 +229,7 @@ async fn update(
     edit: impl FnOnce(CatalogProduct) -> Result<CatalogProduct, ApiError> + Send + 'static,
 ) -> Result<Response, ApiError> {
     run_to_completion(async move {
+        state.content.wait_for_shard(&state.catalog, id).await?;
         let mut transaction = state.catalog.begin().await?;
         let before = product::lock(&mut transaction, &state.content, id)
             .await?

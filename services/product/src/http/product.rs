@@ -88,12 +88,19 @@ pub(super) async fn show_many(state: &AppState, ids: &[Uuid]) -> Result<Response
     let cached = state.cache.get_many(Kind::Product, &keys).await;
     let missing = ids.iter().zip(&cached).filter(|(_, entry)| entry.is_none());
     let (missing, begun) = (Vec::from_iter(missing.map(|(id, _)| *id)), Instant::now());
-    let loaded = match missing.is_empty() {
-        true => HashMap::new(),
-        false => load(&state.catalog, &state.content, &missing).await?,
+    let (found, lacks_descriptions) = match missing.is_empty() {
+        true => (Vec::new(), false),
+        false => {
+            product::find_rows(&state.catalog, &missing)
+                .await?
+                .complete_list(&state.content)
+                .await
+        }
     };
-    let filled = loaded.into_iter().map(|(id, entry)| async move {
-        let entry = state.cache.fill(Kind::Product, &id.to_string(), entry, begun).await;
+    let filled = entries(&missing, found).into_iter().map(|(id, mut entry)| async move {
+        if !lacks_descriptions {
+            entry = state.cache.fill(Kind::Product, &id.to_string(), entry, begun).await;
+        }
         (id, entry.body)
     });
     let cached = ids.iter().copied().zip(cached.into_iter().map(|entry| entry?.body));
@@ -101,14 +108,18 @@ pub(super) async fn show_many(state: &AppState, ids: &[Uuid]) -> Result<Response
     bodies.extend(join_all(filled).await);
     let items: Vec<&[u8]> = ids.iter().filter_map(|id| bodies.get(id)?.as_deref()).collect();
     let items = items.join(&b","[..]);
-    Ok(json([b"{\"items\":[", &items[..], b"]}"].concat().into()))
+    let degraded = lacks_descriptions.then(|| Degradation::NoDescriptions.header());
+    Ok((degraded, json([b"{\"items\":[", &items[..], b"]}"].concat().into())).into_response())
+}
+
+pub(crate) async fn load(pool: &Pool, content: &Content, ids: &[Uuid]) -> Result<HashMap<Uuid, Entry>, StoreError> {
+    Ok(entries(ids, product::find(pool, content, ids).await?))
 }
 
 /// One entry per id; version 0 for what never existed.
-pub(crate) async fn load(pool: &Pool, content: &Content, ids: &[Uuid]) -> Result<HashMap<Uuid, Entry>, StoreError> {
-    let mut loaded: HashMap<Uuid, Entry> = ids.iter().map(|id| (*id, Entry::absent(0))).collect();
-    loaded.extend(product::find(pool, content, ids).await?.into_iter().map(entry));
-    Ok(loaded)
+fn entries(ids: &[Uuid], found: Vec<Found>) -> HashMap<Uuid, Entry> {
+    let absent = ids.iter().map(|id| (*id, Entry::absent(0)));
+    absent.chain(found.into_iter().map(entry)).collect()
 }
 
 fn entry(found: Found) -> (Uuid, Entry) {

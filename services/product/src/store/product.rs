@@ -29,17 +29,36 @@ pub struct Rows(Vec<(Stored, bool)>);
 
 impl Rows {
     pub async fn complete(self, content: &Content) -> Result<Vec<Found>, StoreError> {
-        let (mut found, mut present) = (Vec::new(), Vec::new());
+        let (mut found, present) = self.split();
+        found.extend(content.complete(present).await?.into_iter().map(Found::from));
+        Ok(found)
+    }
+
+    /// See [`Content::complete_list`].
+    pub async fn complete_list(self, content: &Content) -> (Vec<Found>, bool) {
+        let (mut found, present) = self.split();
+        let (present, lacks_descriptions) = content.complete_list(present).await;
+        found.extend(present.into_iter().map(Found::from));
+        (found, lacks_descriptions)
+    }
+
+    /// The removed products, which need no description, and the others.
+    fn split(self) -> (Vec<Found>, Vec<Stored>) {
+        let (mut removed, mut present) = (Vec::new(), Vec::new());
         for (stored, is_removed) in self.0 {
             let CatalogProduct { id, version, .. } = stored.product;
             match is_removed {
-                true => found.push(Found::Removed { id, version }),
+                true => removed.push(Found::Removed { id, version }),
                 false => present.push(stored),
             }
         }
-        let present = content.complete(present).await?;
-        found.extend(present.into_iter().map(|product| Found::Product(product.into())));
-        Ok(found)
+        (removed, present)
+    }
+}
+
+impl From<CatalogProduct> for Found {
+    fn from(product: CatalogProduct) -> Self {
+        Self::Product(product.into())
     }
 }
 
@@ -100,7 +119,7 @@ pub async fn lock(
     let stored = transaction
         .fetch_all(sqlx::query(AssertSqlSafe(select)).bind(id), read)
         .await?;
-    Ok(content.complete(stored).await?.pop())
+    Ok(content.complete_locked(stored).await?.pop())
 }
 
 /// The product that files call so, also a removed one. That is its id, unless it came from a file.

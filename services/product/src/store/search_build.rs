@@ -174,7 +174,16 @@ pub async fn batch(
     range: &Range,
     limit: usize,
 ) -> Result<Option<Batch>, StoreError> {
-    match reads.run(|pool| batch_of(pool, content, range, limit)).await? {
+    let read = |pool: Pool| async move {
+        match batch_of(pool.clone(), content, range, limit).await {
+            // A shard of `content` has failed, which is no reason to turn to the primary.
+            Err(StoreError::Unavailable { tier, detail }) if tier != *pool.tier() => {
+                Ok(Err(StoreError::Unavailable { tier, detail }))
+            }
+            other => other.map(Ok),
+        }
+    };
+    match reads.run(read).await?? {
         None => batch_of(primary.clone(), content, range, limit).await,
         found => Ok(found),
     }

@@ -1,7 +1,9 @@
 -- What the document of each published product is made of. Sales count in powers of two, so that few orders change it.
-select id, language, brand, price_minor, properties, name, categories,
-    -- This stays the same when the description is moved to the database `content`.
-    coalesce(case when description = '' then description_digest end, sha256(convert_to(description, 'UTF8'))) as description_digest,
+select id, language, brand, price_minor, properties,
+    -- With the database `content`, a hash stands for the description, and stays the same when the text is moved.
+    case when not exists (select from product_content_transfer) then description else encode(coalesce(
+        case when description = '' then description_digest end, sha256(convert_to(description, 'UTF8'))), 'hex') end as description_key,
+    name, categories,
     product_text(array[sku, jsonb_path_query_array(variants, '$[*].sku')::text]) as skus,
     array(
         select distinct member from product_categories, unnest(array[slug, parent]) as member

@@ -53,12 +53,16 @@ async fn without_the_shards_a_shop_starts_sells_and_lists_but_hides_no_gap() {
 
     let (status, offers) = shop.get(&format!("/internal/v1/offers?ids={id}")).await;
     assert_eq!((status, &offers["items"][0]["price_minor"]), (200, &json!(100)));
-    let list = shop.ask("GET", "/api/v1/products", None, None, &[]).await;
-    assert_eq!(list.body["items"][0]["name"], "Kettle");
-    assert_eq!(
-        [&list.headers[DEGRADED], &list.headers["cache-control"]],
-        ["no-descriptions", "no-store"]
-    );
+    for query in [String::new(), format!("?ids={id}")] {
+        let list = shop
+            .ask("GET", &format!("/api/v1/products{query}"), None, None, &[])
+            .await;
+        assert_eq!(list.body["items"][0]["name"], "Kettle");
+        assert_eq!(
+            [&list.headers[DEGRADED], &list.headers["cache-control"]],
+            ["no-descriptions", "no-store"]
+        );
+    }
     assert_eq!(shop.get(&path(id)).await.0, 503);
     assert_eq!(shop.send("PATCH", &path(id), json!({"name": "Pot"})).await.status, 503);
     assert!(documents(&shop.pool, &shop.content, &[id]).await.is_err());
@@ -85,6 +89,11 @@ async fn a_lost_description_stops_no_edit_and_returns_when_its_row_is_restored()
     sharded.change(id, json!({"name": "Pot"})).await;
     assert_eq!(count(&shop.pool, "products where description_digest is null").await, 0);
     assert!(!is_indexed_in_full().await);
+    let export = shop.send("GET", "/api/v1/products/export", json!({})).await;
+    assert!(
+        export.status == 409 && export.text.contains(&id.to_string()),
+        "{export:?}"
+    );
 
     sharded.in_shards("insert into content_descriptions table saved").await;
     assert_eq!(sharded.description(id).await, "Boils.");

@@ -57,9 +57,12 @@ async fn an_existing_catalogue_is_transferred_and_shown_as_before() {
     let id = shop.create(json!({})).await;
     sharded.describe(id, "Boils \"quietly\", für 5 €.\nIt's \\ 静か.").await;
     search::take_lease(&shop.pool, Uuid::now_v7(), TIMEOUT).await.unwrap();
-    let before = everything_shown(&sharded, id).await;
+    let untouched = everything_shown(&sharded, id).await;
 
     sharded.mover.begin().await.unwrap();
+    let before = everything_shown(&sharded, id).await;
+    // Only the digests of the search documents, in the last two entries, change when the transfer begins.
+    assert_eq!(before[..8], untouched[..8]);
     sharded.round().await;
     sharded.round().await;
     // The synthetic product has a description too.
