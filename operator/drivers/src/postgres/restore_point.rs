@@ -4,7 +4,7 @@ use super::connect::named;
 use super::{Login, PostgresError, connect};
 use futures::future::try_join_all;
 use serde_json::Value;
-use shop_contract::database::{ANALYTICS, CONTENT, INVENTORY, ORDERS, RELAY_LOCK};
+use shop_contract::database::{CONTENT, INVENTORY, ORDERS, RELAY_LOCK};
 use shop_contract::gate;
 use shop_plan::datastore::postgres::backup::{POINT_NAME, Report};
 use sqlx::{AssertSqlSafe, PgConnection, Row};
@@ -76,13 +76,11 @@ pub async fn make(logins: &[(String, Login)]) -> Result<String, PostgresError> {
 
 /// A database is marked before those that its rows depend on, so that the point has whatever a row refers to. A checkout
 /// reserves stock before it writes an order, and a product or an edit is in `catalog` before it has stock or content.
-/// `catalog` gives content up only minutes after it was copied, but its record of the transfer to `analytics` relies on the
-/// copy at once.
+/// The transfer to `analytics` needs no order, because each of its steps shares the lock that [`mark`] holds.
 fn turn(database: &str) -> usize {
     match database {
         ORDERS => 0,
         INVENTORY | CONTENT => 1,
-        ANALYTICS => 3,
         _ => 2,
     }
 }
@@ -158,7 +156,6 @@ mod tests {
             (ORDERS, PAYMENTS),
             (INVENTORY, CATALOG),
             (CONTENT, CATALOG),
-            (CATALOG, ANALYTICS),
         ] {
             assert!(turn(earlier) < turn(later), "{earlier}, {later}");
         }

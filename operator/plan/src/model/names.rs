@@ -64,6 +64,8 @@ pub const RESIZABLE_ANNOTATION: &str = "shop-operator.io/resizable";
 pub const LAYOUT_ANNOTATION: &str = "shop-operator.io/layout";
 /// Annotation on the StatefulSets and claims of a database: its [`crate::datastore::postgres::MemoryBasis`].
 pub const MEMORY_BASIS_ANNOTATION: &str = "shop-operator.io/memory-basis";
+/// Annotation on the StatefulSets and claims of a database that is younger than the shop's other databases.
+pub const ADDED_ANNOTATION: &str = "shop-operator.io/added";
 /// Annotation on a StatefulSet: the size that is asked for its volumes. They may have been grown beyond it by hand.
 pub const VOLUME_SIZE_ANNOTATION: &str = "shop-operator.io/volume-size";
 /// Annotations of what outlives its shop: volume claims and passwords. Argo CD takes whatever has the label

@@ -151,3 +151,17 @@ fn the_optional_databases_are_added_restored_and_moved() {
     assert_eq!(once.map(|it| coverage[it]), [1; 4]);
     assert_eq!(coverage["moves completed"], 3);
 }
+
+/// The added database has missed the first restore, which does not mean that the restore was interrupted.
+#[test]
+fn a_recreated_shop_remembers_that_a_database_is_younger_than_its_last_restore() {
+    let steps = [
+        (Event::RequestRestore, UntilQuiet),
+        (Event::ConfirmRestore, UntilSwitch),
+        (Event::Edit(Edit::Revision(INVENTORY, Some(1))), UntilQuiet),
+        (Event::RequestRestore, UntilQuiet),
+        (Event::AddDatabases(vec![ANALYTICS]), UntilQuiet),
+        (Event::RecreateShop, Minutes(3)),
+    ];
+    assert_eq!(play(Start::TinyWithStandbys, &steps)["restores finished"], 1);
+}

@@ -5,7 +5,7 @@ use super::config::{PATRONI_PORT, POSTGRES_PORT};
 use super::{Shard, config, names, pod};
 use crate::component::common_objects::{Backends, port_named};
 use crate::component::workload::{Stateful, stateful_set};
-use crate::names::{KEPT_ANNOTATIONS, LAYOUT_ANNOTATION, MEMORY_BASIS_ANNOTATION};
+use crate::names::{ADDED_ANNOTATION, KEPT_ANNOTATIONS, LAYOUT_ANNOTATION, MEMORY_BASIS_ANNOTATION};
 use crate::object::{Body, Object};
 use crate::observed::Observed;
 use crate::volume::claim_of;
@@ -59,6 +59,13 @@ pub fn objects(shard: &Shard<'_>, instances: u32, seen: &Observed) -> Vec<Object
                 MEMORY_BASIS_ANNOTATION.into(),
                 shard.database.memory_basis.name().into(),
             )])
+            .chain(
+                shard
+                    .database
+                    .floor
+                    .addition
+                    .map(|_| (ADDED_ANNOTATION.into(), "true".into())),
+            )
             .collect(),
     };
     objects.push(stateful_set(&owner, &wanted, pod::pod(shard), seen));

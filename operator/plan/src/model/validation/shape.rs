@@ -53,6 +53,8 @@ pub struct Shape {
     pub replicas: Option<u16>,
     pub volume: Option<Volume>,
     pub memory_basis: Option<MemoryBasis>,
+    /// See [`names::ADDED_ANNOTATION`].
+    pub is_added: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -121,13 +123,17 @@ impl ImmutableShape {
         found.or_else(|| self.claims.get(stateful_set).and_then(&part))
     }
 
-    /// Whether a StatefulSet or a claim of this database exists.
+    /// The shapes of the StatefulSets and the claims of a database.
+    pub fn of_database(&self, shop: &str, database: &str) -> impl Iterator<Item = &Shape> {
+        let (prefix, all) = (
+            format!("{shop}-{database}-"),
+            self.stateful_sets.iter().chain(&self.claims),
+        );
+        all.filter(move |(name, _)| name.starts_with(&prefix)).map(|(_, it)| it)
+    }
+
     pub fn has_database(&self, shop: &str, database: &str) -> bool {
-        let prefix = format!("{shop}-{database}-");
-        self.stateful_sets
-            .keys()
-            .chain(self.claims.keys())
-            .any(|it| it.starts_with(&prefix))
+        self.of_database(shop, database).next().is_some()
     }
 
     /// See [`crate::datastore::postgres::Floor::is_being_added`].
@@ -157,12 +163,14 @@ impl Shape {
             replicas: annotation(&set.metadata, names::REPLICAS_ANNOTATION),
             volume,
             memory_basis: memory_basis(&set.metadata),
+            is_added: annotation(&set.metadata, names::ADDED_ANNOTATION) == Some(true),
         }
     }
 
     fn add(&mut self, claim: &PersistentVolumeClaim, ordinal: u32) {
         self.layout = self.layout.or(annotation(&claim.metadata, names::LAYOUT_ANNOTATION));
         self.memory_basis = self.memory_basis.max(memory_basis(&claim.metadata));
+        self.is_added |= annotation(&claim.metadata, names::ADDED_ANNOTATION) == Some(true);
         let annotated = annotation(&claim.metadata, names::SHARDS_ANNOTATION);
         self.shards = self.shards.max(annotated);
         self.replicas = self.replicas.max(u16::try_from(ordinal.saturating_add(1)).ok());

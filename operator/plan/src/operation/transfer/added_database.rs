@@ -5,7 +5,7 @@
 use crate::component::postgres::{self, Database, Shard, restored_shards};
 use crate::component::service;
 use crate::component::workload_status::services_exist;
-use crate::datastore::postgres::Addition;
+use crate::datastore::postgres::{Addition, Floor};
 use crate::health::State;
 use crate::observed::{Observed, Seen};
 use crate::operation::backup;
@@ -26,10 +26,13 @@ pub fn record(shop: &ShopDeployment, shape: &mut ImmutableShape, seen: &Observed
     );
     for subject in Subject::WITH_OWN_DATABASE {
         let database = subject.terms().target;
-        // A shop that is recreated on its volumes has no record, and its manifest may have gained the section meanwhile.
-        let is_missing = shape.has_database(name, CATALOG) && !shape.has_database(name, database);
-        if !has_record && is_missing && subject.is_requested(&shop.spec.postgres) {
-            shape.floors.entry(database.into()).or_default().addition = Some(Addition::Requested);
+        if !has_record && subject.is_requested(&shop.spec.postgres) {
+            let addition = by_volumes(name, database, shape);
+            let floor = addition.map(|_| Floor {
+                addition,
+                ..Floor::default()
+            });
+            shape.floors.extend(floor.map(|it| (database.to_owned(), it)));
         }
         if let Some(floor) = shape.floors.get_mut(database) {
             floor.addition = match floor.addition {
@@ -41,6 +44,15 @@ pub fn record(shop: &ShopDeployment, shape: &mut ImmutableShape, seen: &Observed
             };
         }
     }
+}
+
+/// A shop that is recreated on its volumes has no record, and its manifest may have gained the section meanwhile. The claims
+/// of an added database do not show how far the addition had come, so the database is taken to have data.
+fn by_volumes(shop: &str, database: &str, shape: &ImmutableShape) -> Option<Addition> {
+    if shape.of_database(shop, database).any(|it| it.is_added) {
+        return Some(Addition::InUse);
+    }
+    (shape.has_database(shop, CATALOG) && !shape.has_database(shop, database)).then_some(Addition::Requested)
 }
 
 /// Whether the database is known to replace no data. Once a transfer has begun, a service that lacks the database does
