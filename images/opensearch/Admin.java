@@ -18,11 +18,14 @@ final class Admin {
     static final int PORT = 8081;
     private static final Duration HUNG_AFTER = Duration.ofMinutes(5);
 
-    /** The problem, the blocker and the member may be null. */
+    /** The problem, the blocker, the member and the allocation may be null. */
     record Report(
         boolean ready, boolean serves, String problem, String restartBlocker, Members.Member member, Map<String, Number> metrics,
-        List<Integer> vacated
+        Allocation allocation
     ) {}
+
+    /** The ordinals of the members that have a shard, and the names of the nodes that get none. */
+    record Allocation(List<Integer> holding, List<String> excluded) {}
 
     private volatile Report report;
     private volatile long reportedAt = System.nanoTime();
@@ -30,7 +33,7 @@ final class Admin {
 
     Admin() throws IOException {
         var starting = Main.NAME + " is starting";
-        report = new Report(false, false, starting, Members.names().size() == 1 ? null : starting, null, Map.of(), List.of());
+        report = new Report(false, false, starting, Members.names().size() == 1 ? null : starting, null, Map.of(), null);
         var server = HttpServer.create(new InetSocketAddress(Main.BIND, PORT), 0);
         server.setExecutor(Executors.newCachedThreadPool());
         server.createContext("/", this::answer);
@@ -69,7 +72,9 @@ final class Admin {
             .field("problem", report.problem())
             .field("restartBlocker", stopping ? Main.NAME + " is stopping" : report.restartBlocker())
             .field("member", report.member() == null ? null : report.member().toJson())
-            .field("vacated", report.vacated())
+            .field("staying", Members.staying())
+            .field("holding", report.allocation() == null ? null : report.allocation().holding())
+            .field("excluded", report.allocation() == null ? null : report.allocation().excluded())
             .endObject()
             .toString();
     }

@@ -26,19 +26,21 @@ final class Members {
 
     private static List<String> names = List.of();
     private static int staying;
+    private static Optional<String> excluded = Optional.empty();
     private static boolean unreadable;
 
     static int ordinal(String pod) {
         return Integer.parseInt(pod.substring(pod.lastIndexOf('-') + 1));
     }
 
-    static String pod(int ordinal) {
-        return Main.NAME.substring(0, Main.NAME.lastIndexOf('-') + 1) + ordinal;
-    }
-
     /** How many of the members that were last listed keep data. The others are about to be removed. */
     static synchronized int staying() {
         return staying;
+    }
+
+    /** The names of the nodes that are to hold no shards, separated by commas. Empty if the operator gives no list. */
+    static synchronized Optional<String> excluded() {
+        return excluded;
     }
 
     /** The current list, or the last one that could be read. */
@@ -50,6 +52,8 @@ final class Members {
             }
             names = listed.stream().map(String.class::cast).toList();
             staying = config.get("staying") instanceof Number count ? count.intValue() : names.size();
+            excluded = Optional.ofNullable((List<?>) config.get("excluded"))
+                .map(nodes -> String.join(",", nodes.stream().map(String.class::cast).toList()));
             unreadable = false;
         } catch (IOException | RuntimeException error) {
             if (!unreadable) {

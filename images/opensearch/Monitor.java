@@ -30,6 +30,7 @@ import org.opensearch.discovery.Discovery;
 import org.opensearch.gateway.GatewayService;
 import org.opensearch.indices.IndicesService;
 import org.opensearch.node.Node;
+import shop.search.Admin.Allocation;
 import shop.search.Admin.Report;
 import shop.search.Members.Member;
 
@@ -75,14 +76,14 @@ final class Monitor {
 
         if (state.nodes().getClusterManagerNode() == null || state.blocks().hasGlobalBlock(GatewayService.STATE_NOT_RECOVERED_BLOCK)) {
             var problem = foundOrExplain(names, self) + (lowSpace == null ? "" : "; " + lowSpace);
-            return new Report(false, false, problem, names.size() == 1 ? null : "there is no cluster manager", self, metrics, List.of());
+            return new Report(false, false, problem, names.size() == 1 ? null : "there is no cluster manager", self, metrics, null);
         }
         if (++checks % CHECKS_PER_RETRY == 0 && state.nodes().isLocalNodeElectedClusterManager()) {
             retryFailedShards(state);
         }
         var staying = Members.staying();
         if (state.nodes().isLocalNodeElectedClusterManager()) {
-            exclude(state, staying, names.size());
+            Members.excluded().ifPresent(wanted -> exclude(state, wanted));
         }
 
         var shards = shards(state);
@@ -98,8 +99,7 @@ final class Monitor {
         // An index that is lost anyway holds up no restart.
         var fragile = first(absence(state, staying), searchable && missing > 0 ? "replicas of the index are missing" : null);
         var serves = searchable && shards.stream().noneMatch(shard -> readOnly(state, shard.shardId().getIndexName()));
-        var vacated = vacated(state, staying, names.size());
-        return new Report(true, serves, first(outage, lowSpace, fragile), names.size() == 1 ? null : fragile, self, metrics, vacated);
+        return new Report(true, serves, first(outage, lowSpace, fragile), names.size() == 1 ? null : fragile, self, metrics, allocation(state));
     }
 
     /** Founds the cluster if this is the first member and all are empty. Returns why there is no manager. */
@@ -145,11 +145,7 @@ final class Monitor {
         return state.nodes().getNodes().values().stream().map(it -> Members.ordinal(it.getName())).collect(Collectors.toSet());
     }
 
-    /** Has the shards moved off the members that leave. One that is no longer listed stays excluded until it has stopped. */
-    private void exclude(ClusterState state, int staying, int listed) {
-        var members = new TreeSet<>(present(state));
-        IntStream.range(0, listed).forEach(members::add);
-        var wanted = members.tailSet(Math.max(staying, Members.MANAGERS)).stream().map(Members::pod).collect(Collectors.joining(","));
+    private void exclude(ClusterState state, String wanted) {
         if (!wanted.equals(excluded(state))) {
             var settings = wanted.isEmpty() ? Settings.builder().putNull(EXCLUDED) : Settings.builder().put(EXCLUDED, wanted);
             node.client().admin().cluster().prepareUpdateSettings().setPersistentSettings(settings).execute(ActionListener.wrap(
@@ -157,17 +153,14 @@ final class Monitor {
         }
     }
 
-    /** The members that are about to be removed, hold no shard and get none. */
-    private static List<Integer> vacated(ClusterState state, int staying, int listed) {
-        var excluded = List.of(excluded(state).split(","));
-        var holding = new TreeSet<String>();
+    private static Allocation allocation(ClusterState state) {
+        var holding = new TreeSet<Integer>();
         for (var node : state.getRoutingNodes()) {
             if (node.size() > 0 && node.node() != null) {
-                holding.add(node.node().getName());
+                holding.add(Members.ordinal(node.node().getName()));
             }
         }
-        return IntStream.range(staying, listed).boxed()
-            .filter(member -> excluded.contains(Members.pod(member)) && !holding.contains(Members.pod(member))).toList();
+        return new Allocation(List.copyOf(holding), Stream.of(excluded(state).split(",")).filter(name -> !name.isEmpty()).toList());
     }
 
     private static String excluded(ClusterState state) {

@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -53,7 +52,7 @@ final class AdminPort {
     /** Publishes the last status of this process. */
     synchronized void stop() {
         var why = "this member is stopping";
-        publish(new Status(Config.ME, false, false, why, Member.blocker(why), null, status.volume(), null, List.of()));
+        publish(Status.withoutCluster(false, false, why, Member.blocker(why), status.volume()));
         stopping = true;
     }
 

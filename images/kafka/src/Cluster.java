@@ -86,14 +86,14 @@ record Cluster(Config config, QuorumInfo quorum, Set<Integer> brokers, Map<Strin
         return replicasMissing() > 0 ? "replicas of some partitions are not in sync" : null;
     }
 
-    /** The members that are about to be removed and hold no replica. */
-    List<Integer> vacated() {
-        return members().skip(config.staying())
-            .filter(member -> partitions().noneMatch(partition -> ids(partition.replicas()).contains(member))).toList();
+    List<Integer> holding() {
+        return partitions().flatMap(partition -> ids(partition.replicas()).stream()).distinct().sorted().toList();
     }
 
-    boolean hasStayingBrokers() {
-        return members().limit(config.staying()).allMatch(brokers::contains);
+    /** Empty if there is no such partition. */
+    List<Integer> replicas(String topic, int number) {
+        return Stream.ofNullable(topics.get(topic)).flatMap(found -> found.partitions().stream())
+            .filter(partition -> partition.partition() == number).flatMap(partition -> ids(partition.replicas()).stream()).toList();
     }
 
     private boolean isCaughtUp(int member, long now) {

@@ -13,7 +13,7 @@ import java.util.Objects;
  *
  * @param staying how many of the members keep data; the others are about to be removed
  */
-record Config(List<String> members, Integer staying, Broker broker, List<User> users, List<Topic> topics) {
+record Config(List<String> members, Integer staying, Broker broker, List<User> users, List<Topic> topics, List<Reassignment> reassignments) {
     record Broker(String passwordFile, String acceptedFile) {}
 
     record User(String name, String acceptedFile, List<String> read, List<String> write, boolean subscriber) {
@@ -27,10 +27,25 @@ record Config(List<String> members, Integer staying, Broker broker, List<User> u
         }
     }
 
-    /** `replicas` has the members of each partition. Without it, the controllers hold all partitions. */
-    record Topic(String name, int partitions, List<List<Integer>> replicas, Map<String, String> config) {
+    /**
+     * @param replicas the members on which each partition is created; if null, the controllers
+     * @param keep the settings that are not changed if the topic exists
+     */
+    record Topic(String name, int partitions, List<List<Integer>> replicas, Map<String, String> config, List<String> keep) {
         Topic {
             config = Objects.requireNonNullElse(config, Map.of());
+            keep = Objects.requireNonNullElse(keep, List.of());
+            if (replicas != null && replicas.size() != partitions) {
+                throw new IllegalArgumentException("the replicas of " + name + " do not match its partitions");
+            }
+        }
+    }
+
+    /** It applies only while the partition has the replicas `from`. If `to` is null, it cancels the running reassignment. */
+    record Reassignment(String topic, int partition, List<Integer> from, List<Integer> to) {
+        Reassignment {
+            Objects.requireNonNull(topic, "the topic of a reassignment is missing");
+            Objects.requireNonNull(from, "the replicas of a reassignment are missing");
         }
     }
 
@@ -51,6 +66,7 @@ record Config(List<String> members, Integer staying, Broker broker, List<User> u
         Objects.requireNonNull(broker, "broker is missing");
         Objects.requireNonNull(topics, "topics is missing");
         staying = Objects.requireNonNullElse(staying, members.size());
+        reassignments = Objects.requireNonNullElse(reassignments, List.of());
         if (members.size() <= ME) {
             throw new IllegalArgumentException("this member is not listed");
         }
@@ -74,6 +90,10 @@ record Config(List<String> members, Integer staying, Broker broker, List<User> u
 
     List<String> controllers() {
         return members.subList(0, Math.min(CONTROLLERS, members.size()));
+    }
+
+    boolean isPlacedByOperator() {
+        return members.size() > CONTROLLERS;
     }
 
     int replicationFactor() {

@@ -3,7 +3,6 @@ package shop.kafka;
 import java.io.IOException;
 import java.security.Security;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
@@ -137,8 +136,7 @@ final class Member {
             LOG.warn("no answer from the cluster: {}", reason(error));
             var last = port.status();
             if (last.ready() && System.nanoTime() - answeredAt < PATIENCE.toNanos()) {
-                port.publish(new Status(Config.ME, true, last.serves(), last.problem(), blocker("the cluster does not answer"), null, volume, null,
-                    List.of()));
+                port.publish(Status.withoutCluster(true, last.serves(), last.problem(), blocker("the cluster does not answer"), volume));
             } else {
                 outside(first(Peers.ask(config).deadEnd(), "this member does not reach a majority of the members"));
             }
@@ -148,7 +146,9 @@ final class Member {
     private void inside(Config config, Cluster cluster) throws ExecutionException, InterruptedException, IOException {
         volume = volume.remember(cluster.voters());
         var reconciler = new Reconciler(admin, config, cluster);
-        var refused = cluster.quorum().leaderId() == Config.ME ? reconciler.run() : null;
+        boolean leads = cluster.quorum().leaderId() == Config.ME;
+        var refused = leads ? reconciler.run() : null;
+        var layout = leads && config.isPlacedByOperator() ? Layout.observe(admin, cluster) : null;
         hadAcls = hadAcls || reconciler.hasAcls();
         String outage = null;
         if (!hadAcls || !cluster.hasTopics()) {
@@ -162,12 +162,12 @@ final class Member {
         var weakness = first(outage, cluster.weakness());
         port.publish(new Status(Config.ME, caughtUp && cluster.brokers().contains(Config.ME), outage == null,
             first(ownProblem(), refused, weakness), blocker(weakness), cluster.replicasMissing(), volume, cluster.irreplaceable(),
-            cluster.vacated()));
+            config.staying(), cluster.holding(), layout));
     }
 
     private void outside(String why) {
         caughtUp = false;
-        port.publish(new Status(Config.ME, false, false, first(ownProblem(), why), blocker(why), null, volume, null, List.of()));
+        port.publish(Status.withoutCluster(false, false, first(ownProblem(), why), blocker(why), volume));
     }
 
     private String ownProblem() {

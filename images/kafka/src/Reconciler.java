@@ -8,16 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -34,10 +33,9 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Makes ACLs, quotas and topics what the configuration says. */
 record Reconciler(Admin admin, Config config, Cluster cluster) {
     static final String MIN_IN_SYNC = "min.insync.replicas";
-    private static final String RETENTION_BYTES = "retention.bytes";
     private static final Map<String, Double> QUOTA = Map.of("consumer_byte_rate", 2.0 * 1024 * 1024, "request_percentage", 25.0);
     private static final Config.Topic OFFSETS =
-        new Config.Topic("__consumer_offsets", 3, null, Map.of("cleanup.policy", "compact", "segment.bytes", "8388608"));
+        new Config.Topic("__consumer_offsets", 3, null, Map.of("cleanup.policy", "compact", "segment.bytes", "8388608"), null);
 
     private interface Step {
         void run() throws ExecutionException, InterruptedException;
@@ -55,7 +53,8 @@ record Reconciler(Admin admin, Config config, Cluster cluster) {
 
     /** Returns what failed, or null. A failure does not hold up the other steps. */
     String run() throws InterruptedException {
-        List<Step> steps = List.of(this::acls, this::quotas, this::create, this::configure, this::reassign);
+        List<Step> steps = List.of(this::acls, this::quotas, this::create, this::configure,
+            config.isPlacedByOperator() ? this::reassign : this::replicate);
         String problem = null;
         for (var step : steps) {
             try {
@@ -127,13 +126,15 @@ record Reconciler(Admin admin, Config config, Cluster cluster) {
         for (var topic : topics(config)) {
             if (!cluster.topics().containsKey(topic.name())) {
                 var replicas = new HashMap<Integer, List<Integer>>();
-                IntStream.range(0, topic.partitions()).forEach(partition -> replicas.put(partition, placement(topic.name(), partition)));
+                IntStream.range(0, topic.partitions()).forEach(partition -> replicas.put(partition,
+                    topic.replicas() == null ? onControllers(topic.name(), partition) : topic.replicas().get(partition)));
                 missing.add(new NewTopic(topic.name(), replicas).configs(settings(topic, config.replicationFactor() == 3)));
             }
         }
         // Replicas can be given only to members that have joined once.
         boolean haveJoined = cluster.voters().size() >= config.controllers().size()
-            && (config.staying() <= Config.CONTROLLERS || cluster.hasStayingBrokers());
+            && config.topics().stream().flatMap(topic -> Stream.ofNullable(topic.replicas())).flatMap(List::stream)
+                .allMatch(cluster.brokers()::containsAll);
         if (!missing.isEmpty() && haveJoined) {
             admin.createTopics(missing).all().get();
             Member.LOG.info("created the topics {}", missing.stream().map(NewTopic::name).toList());
@@ -149,14 +150,10 @@ record Reconciler(Admin admin, Config config, Cluster cluster) {
             // Raised when that stops no writer, and never lowered.
             var wanted = settings(topic, !present.get(MIN_IN_SYNC).value().equals("1")
                 || cluster.topics().get(topic.name()).partitions().stream().allMatch(partition -> partition.isr().size() > 1));
-            // The room that further members add is there only when the partitions have moved to them.
-            if (topic.replicas() != null && !isSettled(topic.name())) {
-                long limit = Long.parseLong(present.get(RETENTION_BYTES).value());
-                wanted.computeIfPresent(RETENTION_BYTES, (key, bytes) -> limit > 0 && limit < Long.parseLong(bytes) ? String.valueOf(limit) : bytes);
-            }
+            topic.keep().forEach(wanted::remove);
             var operations = new ArrayList<AlterConfigOp>();
             for (var entry : present.entries()) {
-                if (entry.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                if (entry.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG || topic.keep().contains(entry.name())) {
                     continue;
                 }
                 if (!wanted.containsKey(entry.name())) {
@@ -181,51 +178,46 @@ record Reconciler(Admin admin, Config config, Cluster cluster) {
         return settings;
     }
 
-    private void reassign() throws ExecutionException, InterruptedException {
+    /** Copies every partition to all members when one member has grown to three. */
+    private void replicate() throws ExecutionException, InterruptedException {
         // A member is away, or our list of members is not yet the newest.
-        if (!cluster.hasStayingBrokers() || cluster.voters().size() != config.controllers().size()) {
+        if (cluster.brokers().size() != config.members().size() || !cluster.brokers().equals(cluster.voters().keySet())) {
             return;
         }
         var moves = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
-        var running = admin.listPartitionReassignments().reassignments().get();
-        // One that the operator no longer asks for may wait for a member that never returns.
-        running.forEach((partition, move) -> {
-            if (!placement(partition.topic(), partition.partition()).containsAll(move.addingReplicas())) {
-                moves.put(partition, Optional.empty());
+        cluster.topics().forEach((name, topic) -> topic.partitions().forEach(partition -> {
+            var wanted = onControllers(name, partition.partition());
+            if (!Cluster.ids(partition.replicas()).containsAll(wanted)) {
+                moves.put(new TopicPartition(name, partition.partition()), Optional.of(new NewPartitionReassignment(wanted)));
             }
-        });
-        for (var topic : running.isEmpty() ? new TreeSet<>(cluster.topics().keySet()) : Set.<String>of()) {
-            misplaced(topic).forEach(partition -> moves.put(
-                new TopicPartition(topic, partition), Optional.of(new NewPartitionReassignment(placement(topic, partition)))));
-            // A volume has room for the old and the new replicas of one topic, but not of all.
-            if (!moves.isEmpty() && config.members().size() > Config.CONTROLLERS) {
-                break;
+        }));
+        alter(moves);
+    }
+
+    /** Applies the operator's reassignments. The file may be a minute old, so each is skipped unless its premise still holds. */
+    private void reassign() throws ExecutionException, InterruptedException {
+        var running = admin.listPartitionReassignments().reassignments().get();
+        var moves = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+        for (var asked : config.reassignments()) {
+            var partition = new TopicPartition(asked.topic(), asked.partition());
+            boolean applies = asked.to() == null
+                ? running.containsKey(partition) && running.get(partition).replicas().equals(asked.from())
+                : running.isEmpty() && cluster.replicas(asked.topic(), asked.partition()).equals(asked.from());
+            if (applies) {
+                moves.put(partition, Optional.ofNullable(asked.to()).map(NewPartitionReassignment::new));
             }
         }
+        alter(moves);
+    }
+
+    private void alter(Map<TopicPartition, Optional<NewPartitionReassignment>> moves) throws ExecutionException, InterruptedException {
         if (!moves.isEmpty()) {
             admin.alterPartitionReassignments(moves).all().get();
-            Member.LOG.info("reassigning {} partitions", moves.size());
+            Member.LOG.info("reassigning the partitions {}", moves.keySet());
         }
     }
 
-    /** While a partition moves, it lists both its old and its new replicas. */
-    private boolean isSettled(String topic) {
-        return cluster.topics().get(topic).partitions().stream()
-            .allMatch(partition -> Set.copyOf(Cluster.ids(partition.replicas())).equals(Set.copyOf(placement(topic, partition.partition()))));
-    }
-
-    private List<Integer> misplaced(String topic) {
-        return cluster.topics().get(topic).partitions().stream()
-            .filter(partition -> !Cluster.ids(partition.replicas()).containsAll(placement(topic, partition.partition())))
-            .map(TopicPartitionInfo::partition).toList();
-    }
-
-    private List<Integer> placement(String topic, int partition) {
-        for (var listed : config.topics()) {
-            if (listed.name().equals(topic) && listed.replicas() != null && partition < listed.replicas().size()) {
-                return listed.replicas().get(partition);
-            }
-        }
+    private List<Integer> onControllers(String topic, int partition) {
         return IntStream.range(0, config.replicationFactor())
             .mapToObj(replica -> Math.floorMod((long) topic.hashCode() + partition + replica, config.controllers().size())).toList();
     }

@@ -7,7 +7,15 @@ import java.util.List;
  *
  * @param volume null while it is empty
  * @param irreplaceable the members that must not join with an empty volume; null while the cluster does not answer
- * @param vacated the members that are about to be removed and hold no replica
+ * @param staying the number in the configuration that this member has read
+ * @param holding the members that have a replica; null while the cluster does not answer
+ * @param layout null unless this member leads the quorum of a cluster with more than three members
  */
 record Status(int member, boolean ready, boolean serves, String problem, String restartBlocker, Integer replicasMissing,
-    Volume volume, List<Integer> irreplaceable, List<Integer> vacated) {}
+    Volume volume, List<Integer> irreplaceable, Integer staying, List<Integer> holding, Layout layout) {
+
+    static Status withoutCluster(boolean ready, boolean serves, String problem, String restartBlocker, Volume volume) {
+        var config = Config.current();
+        return new Status(Config.ME, ready, serves, problem, restartBlocker, null, volume, null, config == null ? null : config.staying(), null, null);
+    }
+}

@@ -1,6 +1,11 @@
 //! The event stream: Kafka with its topics, logins and rights, which its members take from one file. See docs/events.md.
 
+mod assignment;
+mod flow;
 mod partitions;
+mod reassignment;
+#[cfg(test)]
+mod tests;
 
 use super::fragment::env::{plain, secret};
 use super::fragment::passwords;
@@ -11,14 +16,16 @@ use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanEr
 use crate::datastore::self_managed::pieces_per_node;
 use crate::health::Health;
 use crate::names::{self, key::ACCEPTED};
-use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Wave};
+use crate::object::{Body, ComponentId, GeneratedKey, Generator, Object, Waiting, Wave};
 use crate::observed::Observed;
+use crate::pod;
 use crate::shop::{Bytes, ValidatedShop};
 use crate::task::SecretRef;
 use crate::topology::sizing::GI;
 use crate::validation::{Context, Problems};
 use crate::volume::Volume;
 use k8s_openapi::api::core::v1::EnvVar;
+use reassignment::{Cluster, Step};
 use serde_json::{Value, json};
 use shop_api::spec::Subscriber;
 use shop_contract::env;
@@ -146,23 +153,41 @@ impl Component for Kafka {
                 how: Generator::Password { length: 32 },
             });
         }
-        let staying = ENGINE.nodes(shop, &self.0, seen).staying;
+        let nodes = ENGINE.nodes(shop, &self.0, seen);
+        let staying = ENGINE.members(shop, nodes.staying);
         // Volumes may not have grown yet.
-        let sizes = ENGINE
-            .members(shop, staying)
-            .into_iter()
-            .filter_map(|pod| Some(Volume::of(seen, &pod)?.size()));
+        let sizes = staying.iter().filter_map(|pod| Some(Volume::of(seen, pod)?.size()));
         let room = sizes.min().unwrap_or(self.0.storage.size);
-        let config = json!({
+        // Up to three members, each holds everything, and they see to that themselves.
+        let progress = (nodes.count > COPIES).then(|| {
+            let view = ENGINE.view(shop, seen);
+            let cluster = view
+                .known()
+                .and_then(|view| Cluster::of(view, &staying, zones(&name, &staying, seen)));
+            cluster.map(|it| it.progress()).unwrap_or_default()
+        });
+        let topics = (0..).zip(TOPICS).map(|(index, it)| {
+            let keeps = |bytes| progress.as_ref().is_some_and(|all| all.keeps_retention(it.name, bytes));
+            topic(shop, index, it, self.0.pieces, nodes.staying, room, keeps)
+        });
+        let mut config = json!({
             "broker": {"passwordFile": passwords::path(BROKER_PASSWORD), "acceptedFile": passwords::path(&of_brokers)},
             "users": users,
-            "topics": Vec::from_iter((0..).zip(TOPICS).map(|(index, it)| topic(shop, index, it, self.0.pieces, staying, room))),
+            "topics": Vec::from_iter(topics),
         });
+        let step = progress.and_then(|it| it.step);
+        if let Some(Step::Apply(reassignments)) = &step {
+            config["reassignments"] = json!(reassignments);
+        }
         let volumes = PodVolumes::default()
             .passwords(shop, &[BROKER_PASSWORD, &of_brokers, &of_services])
             .whole_secret("subscribers", &name, SUBSCRIBERS_FOLDER);
         let noted = more_partitions(&self.0).map(|count| (names::SHARDS_ANNOTATION.to_owned(), count));
         let mut plan = ENGINE.plan(shop, &self.0, config, volumes, noted.into_iter().collect(), seen);
+        plan.waiting.extend(step.map(|step| Waiting {
+            component: self.id(),
+            reason: format!("{NAME} is reassigning partitions: {step}"),
+        }));
         plan.objects.extend((!keys.is_empty()).then(|| Object {
             component: self.id(),
             wave: Wave::Prerequisites,
@@ -201,7 +226,23 @@ fn subscribers(shop: &ValidatedShop) -> impl Iterator<Item = &Subscriber> {
     shop.spec.kafka.iter().flat_map(|it| &it.subscribers)
 }
 
-fn topic(shop: &ValidatedShop, index: u16, topic: Topic, count: u16, nodes: u16, volume: Bytes) -> Value {
+/// The zone of each of these members, if all are known.
+fn zones<'a>(stateful_set: &str, members: &[String], seen: &'a Observed) -> Option<Vec<&'a str>> {
+    let pods = pod::of_stateful_set(seen, stateful_set);
+    let zone = |member: &String| pod::zone(pods.iter().find(|it| pod::name(it) == member)?);
+    members.iter().map(zone).collect()
+}
+
+/// `keeps_retention` says whether the topic keeps its present `retention.bytes` instead of the given limit.
+fn topic(
+    shop: &ValidatedShop,
+    index: u16,
+    topic: Topic,
+    count: u16,
+    nodes: u16,
+    volume: Bytes,
+    keeps_retention: impl Fn(u64) -> bool,
+) -> Value {
     let days = retention_days(shop);
     let bytes = volume.0 / 100 * PERCENT_FOR_TOPICS / 100 * topic.percent / u64::from(pieces_per_node(count, nodes));
     let config = [
@@ -216,6 +257,9 @@ fn topic(shop: &ValidatedShop, index: u16, topic: Topic, count: u16, nodes: u16,
     let mut all = json!({"name": topic.name, "partitions": count, "config": config});
     if nodes > COPIES {
         all["replicas"] = json!(partitions::replicas(index, count, nodes));
+    }
+    if keeps_retention(bytes) {
+        all["keep"] = json!(["retention.bytes"]);
     }
     all
 }

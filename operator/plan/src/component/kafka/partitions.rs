@@ -1,4 +1,4 @@
-//! How many partitions a topic has, and which members hold them. See docs/events.md.
+//! How many partitions a topic has, and on which members they are created. See docs/events.md.
 
 use crate::capacity::Demand;
 use crate::component::self_managed::COPIES;
@@ -7,7 +7,7 @@ use shop_contract::stream::PARTITIONS;
 
 pub const LEAST: u16 = PARTITIONS as u16;
 /// Every relay and consumer has a connection to each.
-const MOST: u16 = 48;
+pub const MOST: u16 = 48;
 /// Assumed: the orders a second at the peak for which a topic gets one partition.
 const ORDERS_PER_PARTITION: f64 = 50.0;
 /// Assumed: the orders a second at the peak that one broker takes.
@@ -34,8 +34,9 @@ fn for_load(demand: &Demand) -> u16 {
     (demand.peak.checkouts / ORDERS_PER_PARTITION).ceil() as u16
 }
 
-/// The members that hold each partition of the topic with this index, the preferred leader first. They are dealt out in turn,
-/// so that no member has more than one replica of a topic above any other.
+/// The members on which each partition of the topic with this index is created, the preferred leader first. They are dealt out
+/// in turn, so that no member has more than one replica of a topic above any other. An earlier image also moves existing
+/// partitions there, so the result must not change between releases.
 pub fn replicas(topic: u16, partitions: u16, nodes: u16) -> Vec<Vec<u16>> {
     let mut led = vec![0_u16; nodes.into()];
     let place = |partition: u16| {

@@ -2,20 +2,21 @@
 
 use super::fragment::env::plain;
 use super::fragment::volume::PodVolumes;
-use super::self_managed::{Engine, Load, Settings};
+use super::self_managed::{COPIES, Engine, Load, Settings};
 use crate::capacity::Demand;
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
 use crate::health::Health;
-use crate::names;
 use crate::object::ComponentId;
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
 use crate::validation::{Context, Problems};
+use crate::{names, pod};
 use k8s_openapi::api::core::v1::EnvVar;
 use serde_json::json;
 use shop_contract::env::SEARCH_URL;
 use shop_contract::port::{SEARCH, SEARCH_TRANSPORT};
 use shop_contract::service::Uses;
+use std::collections::BTreeSet;
 
 pub const NAME: &str = "opensearch";
 pub const ENGINE: Engine = Engine {
@@ -74,6 +75,17 @@ pub(super) fn environment(shop: &ValidatedShop) -> Option<Vec<EnvVar>> {
     Some(vec![plain(SEARCH_URL, format!("{scheme}://{address}"))])
 }
 
+/// The nodes that are to hold no shards. A removed node stays excluded until its pod is gone, because OpenSearch would move
+/// shards back to it while it stops. `None` leaves the cluster's setting as it is.
+fn excluded(stateful_set: &str, count: u16, staying: u16, seen: &Observed) -> Option<Vec<String>> {
+    seen.pods.known()?;
+    let pods = pod::of_stateful_set(seen, stateful_set).into_iter();
+    let running = pods.filter_map(|it| Some(pod::ordinal(pod::name(it))?.1));
+    let all = BTreeSet::from_iter(running.chain(0..count.into()));
+    let leaving = all.range(u32::from(staying.max(COPIES))..);
+    Some(leaving.map(|ordinal| names::pod(stateful_set, *ordinal)).collect())
+}
+
 impl Component for OpenSearch {
     fn id(&self) -> ComponentId {
         NAME.into()
@@ -84,7 +96,10 @@ impl Component for OpenSearch {
     }
 
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
-        Ok(ENGINE.plan(shop, &self.0, json!({}), PodVolumes::default(), [].into(), seen))
+        let nodes = ENGINE.nodes(shop, &self.0, seen);
+        let excluded = excluded(&ENGINE.object_name(&shop.name), nodes.count, nodes.staying, seen);
+        let config = excluded.map_or_else(|| json!({}), |pods| json!({"excluded": pods}));
+        Ok(ENGINE.plan(shop, &self.0, config, PodVolumes::default(), [].into(), seen))
     }
 
     fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {

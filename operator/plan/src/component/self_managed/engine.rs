@@ -1,8 +1,9 @@
 //! Such an engine as the rest of the operator sees it.
 
-use super::Status;
+use super::{COPIES, Status};
 use crate::datastore;
 use crate::datastore::Target;
+use crate::datastore::self_managed::Layout;
 use crate::object::{ComponentId, Object};
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
@@ -74,12 +75,15 @@ impl contract::Engine for Engine {
             set.metadata.name.as_deref()?,
             set.spec.as_ref()?.replicas?.unsigned_abs(),
         );
+        let staying = u16::try_from(nodes).ok()?;
         let well = |ordinal| {
             (
                 names::pod(name, ordinal),
                 Status {
                     serves: true,
-                    vacated: Some(Vec::new()),
+                    staying: Some(staying),
+                    holding: Some((0..staying).collect()),
+                    layout: (self.keeps_data && ordinal == 0 && staying > COPIES).then(Layout::default),
                     ..Status::default()
                 },
             )

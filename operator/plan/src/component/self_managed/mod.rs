@@ -1,5 +1,6 @@
 //! What Kafka and OpenSearch have in common. Their members read a file, form and repair their cluster by themselves, and tell
-//! how it does at their admin port, so the operator has no task there. A shop has them only when its spec says so, and no order
+//! how it does at their admin port. Beyond three members, the planner also decides where the data goes, and writes its
+//! instructions into that file, so the operator has no task there. A shop has them only when its spec says so, and no order
 //! passes them.
 
 mod engine;
@@ -200,7 +201,7 @@ impl Engine {
         )]
     }
 
-    fn view<'a>(&self, shop: &ValidatedShop, seen: &'a Observed) -> Seen<&'a View> {
+    pub(super) fn view<'a>(&self, shop: &ValidatedShop, seen: &'a Observed) -> Seen<&'a View> {
         seen.datastore(&self.object_name(&shop.name), super::View::self_managed)
     }
 

@@ -37,15 +37,15 @@ impl Engine {
         };
         let why = if wanted < present {
             objection(wanted, &|status| {
-                let has_data = |ordinal: &u16| !status.vacated.iter().flatten().any(|it| it == ordinal);
-                match (wanted..present).find(has_data) {
-                    Some(ordinal) => Some(format!("{} hands over its data", names::pod(&set, ordinal.into()))),
+                let mut leaving = (wanted..present).map(|ordinal| (names::pod(&set, ordinal.into()), ordinal));
+                match leaving.find(|(pod, ordinal)| !status.has_seen_vacate(pod, *ordinal)) {
+                    Some((pod, _)) => Some(format!("{pod} hands over its data")),
                     None => status.weakness(),
                 }
             })
         } else if exists && present <= COPIES && wanted > COPIES {
             let restart = || "its pods have to restart with the image of this release first".to_owned();
-            objection(present, &|status| status.vacated.is_none().then(restart))
+            objection(present, &|status| (!status.can_grow()).then(restart))
         } else {
             None
         };

@@ -52,7 +52,7 @@ impl Engine {
                 format!("must be at least {}", self.least_memory),
             );
         }
-        // The engines do not know the zones, so only three nodes are sure to have a copy in each.
+        // Only with three nodes is every zone sure to have a copy of all data.
         // An image that the user names may be of a release in which every node votes.
         let stays_least =
             least_nodes == 1 || context.spec.overcommit || context.spec.spans_zones() || spec.image.is_some();

@@ -3,7 +3,7 @@
 use crate::shop::{Bytes, Storage};
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Settings {
@@ -49,12 +49,70 @@ pub struct Status {
     pub serves: bool,
     pub problem: Option<String>,
     pub restart_blocker: Option<String>,
-    /// The ordinals of the members that were asked to leave and hold no data. `None` from an image that cannot run more
-    /// than three members.
+    /// How many members keep data, according to the configuration that this member has read.
+    pub staying: Option<u16>,
+    /// The ordinals of the members that hold data. `None` while the cluster does not answer.
+    pub holding: Option<Vec<u16>>,
+    /// The names of the nodes that OpenSearch allocates no shards to. It is reported together with `holding`.
+    pub excluded: Option<Vec<String>>,
+    /// Only the leader of Kafka's quorum reports it, and only in a cluster of more than three members.
+    pub layout: Option<Layout>,
+    /// The ordinals of the members that were asked to leave and hold no data. An earlier image, which moves data without
+    /// instructions, reports this instead of the four fields above. The image of 0.1.0 reports none of them.
     pub vacated: Option<Vec<u16>>,
 }
 
+/// Where the replicas of Kafka's partitions are.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Layout {
+    /// The epoch of the quorum's leader. If two members report a layout, the higher epoch is the current one.
+    pub epoch: u64,
+    /// The members that are not fenced.
+    pub brokers: BTreeSet<u16>,
+    pub topics: BTreeMap<String, TopicLayout>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct TopicLayout {
+    /// It is negative if there is no limit.
+    pub retention_bytes: i64,
+    /// In the order of their numbers.
+    pub partitions: Vec<Partition>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Partition {
+    /// The preferred leader is first. During a reassignment, the list has both the old and the new members.
+    pub replicas: Vec<u16>,
+    pub in_sync: Vec<u16>,
+    pub adding: Vec<u16>,
+    pub removing: Vec<u16>,
+}
+
+impl Partition {
+    pub fn is_moving(&self) -> bool {
+        !self.adding.is_empty() || !self.removing.is_empty()
+    }
+}
+
 impl Status {
+    /// Whether its image can run more than three members.
+    pub fn can_grow(&self) -> bool {
+        self.staying.is_some() || self.vacated.is_some()
+    }
+
+    /// Whether this member knows that the other one is leaving, holds no data and will get none.
+    pub fn has_seen_vacate(&self, pod: &str, ordinal: u16) -> bool {
+        if let Some(vacated) = &self.vacated {
+            return vacated.contains(&ordinal);
+        }
+        self.staying.is_some_and(|staying| staying <= ordinal)
+            && self.holding.as_ref().is_some_and(|all| !all.contains(&ordinal))
+            && self.excluded.as_ref().is_none_or(|all| all.iter().any(|it| it == pod))
+    }
+
     /// Why some data are not known to have all their copies.
     pub fn weakness(&self) -> Option<String> {
         let outage = || {

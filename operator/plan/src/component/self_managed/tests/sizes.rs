@@ -9,11 +9,11 @@ use shop_contract::env::KAFKA_PARTITIONS;
 
 const HUGE: &str = "audience: {dailyActiveUsers: 20M, ordersPerDay: 10M, products: 500M}";
 
-fn both(audience: &str, section: &str) -> String {
+pub(super) fn both(audience: &str, section: &str) -> String {
     format!("{{{audience}, kafka: {{{section}}}, opensearch: {{{section}}}}}")
 }
 
-fn world(spec: &str) -> Observed {
+pub(super) fn world(spec: &str) -> Observed {
     let shop = shop_of(spec);
     let objects = plan(&shop, &empty_world()).unwrap().objects;
     let sets = objects.iter().filter(|it| it.kind() == "StatefulSet");
@@ -24,7 +24,7 @@ fn world(spec: &str) -> Observed {
     }
 }
 
-fn shop_in(spec: &str, seen: &Observed) -> ValidatedShop {
+pub(super) fn shop_in(spec: &str, seen: &Observed) -> ValidatedShop {
     validate(&deployment(spec), &inputs(), &ImmutableShape::of(seen).unwrap()).unwrap()
 }
 
@@ -34,12 +34,12 @@ fn body<'a>(plan: &'a Plan, kind: &str, engine: &str) -> &'a Value {
     found.unwrap().applied().unwrap()
 }
 
-fn config(plan: &Plan, engine: &str) -> Value {
+pub(super) fn config(plan: &Plan, engine: &str) -> Value {
     let text = body(plan, "ConfigMap", engine)["data"]["config.json"].as_str();
     text.unwrap().parse().unwrap()
 }
 
-fn report(seen: &mut Observed, engine: &str, change: impl FnOnce(&mut View)) {
+pub(super) fn report(seen: &mut Observed, engine: &str, change: impl FnOnce(&mut View)) {
     match datastores(seen).get_mut(&format!("demo-{engine}")) {
         Some(Seen::Known(datastore::View::SelfManaged(view))) => change(view),
         _ => panic!("it has a view"),
@@ -56,6 +56,17 @@ fn claim(engine: &str, ordinal: u16, annotations: &Value) -> k8s_openapi::api::c
         json!({"phase": "Bound", "capacity": size}),
     );
     serde_json::from_value(json!({"metadata": metadata, "spec": spec, "status": status})).unwrap()
+}
+
+fn only_three_hold_data(engine: &str, view: &mut View) {
+    for status in view.values_mut() {
+        (status.staying, status.holding) = (Some(3), Some(vec![0, 1, 2]));
+        status.excluded = (engine == "opensearch").then(|| [3, 4].map(|it| format!("demo-opensearch-{it}")).into());
+    }
+}
+
+pub(super) fn of_earlier_image(vacated: &[u16]) -> Status {
+    serde_json::from_value(json!({"serves": true, "vacated": vacated})).unwrap()
 }
 
 /// Kafka's nodes and partitions, and the nodes of OpenSearch.
@@ -127,7 +138,7 @@ fn a_cluster_grows_beyond_three_only_with_an_image_that_can() {
         let shop = shop_in(&both("audience: {}", "nodes: 5"), &seen);
         let grown = plan(&shop, &seen).unwrap();
         report(&mut seen, engine, |view| {
-            view.values_mut().last().unwrap().vacated = None
+            view.values_mut().last().unwrap().staying = None
         });
         let held = plan(&shop, &seen).unwrap();
         let [after, before] = [&grown, &held].map(|it| &body(it, "StatefulSet", engine)["spec"]);
@@ -149,7 +160,7 @@ fn members_are_removed_only_when_all_others_say_that_they_hold_nothing() {
         let replicas = |change: fn(&mut View)| {
             let mut seen = five.clone();
             report(&mut seen, engine, |view| {
-                view.values_mut().for_each(|it| it.vacated = Some(vec![3, 4]));
+                only_three_hold_data(engine, view);
                 change(view);
             });
             let planned = plan(&shop, &seen).unwrap();
@@ -165,7 +176,12 @@ fn members_are_removed_only_when_all_others_say_that_they_hold_nothing() {
         assert_eq!(replicas(|_| {}), 3);
         assert_eq!(replicas(|view| drop(view.pop_last())), 3, "it may never have started");
         assert_eq!(replicas(|view| drop(view.pop_first())), 5);
-        assert_eq!(replicas(|view| first(view).vacated = Some(vec![4])), 5);
+        assert_eq!(replicas(|view| first(view).holding = Some(vec![0, 1, 2, 3])), 5);
+        assert_eq!(replicas(|view| first(view).holding = None), 5);
+        assert_eq!(replicas(|view| first(view).staying = Some(4)), 5);
+        assert_eq!(replicas(|view| first(view).excluded = Some(Vec::new())), 5);
+        assert_eq!(replicas(|view| *first(view) = of_earlier_image(&[3, 4])), 3);
+        assert_eq!(replicas(|view| *first(view) = of_earlier_image(&[4])), 5);
         assert_eq!(replicas(|view| first(view).serves = false), 5);
         assert_eq!(replicas(|view| first(view).restart_blocker = Some("behind".into())), 5);
     }
@@ -175,9 +191,7 @@ fn members_are_removed_only_when_all_others_say_that_they_hold_nothing() {
 fn the_volume_of_a_removed_broker_is_deleted_only_with_proof() {
     let spec = both("audience: {}", "nodes: 3");
     let mut five = world(&both("audience: {}", "nodes: 5"));
-    report(&mut five, "kafka", |view| {
-        view.values_mut().for_each(|it| it.vacated = Some(vec![3, 4]))
-    });
+    report(&mut five, "kafka", |view| only_three_hold_data("kafka", view));
     let shrunk = plan(&shop_in(&spec, &five), &five).unwrap();
     let record = &body(&shrunk, "StatefulSet", "kafka")["metadata"]["annotations"][names::FORMER_REPLICAS_ANNOTATION];
     let is_deleted = |record: Option<&str>, blocker: Option<&str>| {
