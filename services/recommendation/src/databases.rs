@@ -69,6 +69,15 @@ impl Databases {
             }
             answer => answer?,
         };
+        if !is_open && transfer::read(&self.catalog).await?.is_some_and(|it| it.is_settled) {
+            // The old tables are out of date, so nothing may be read from them.
+            self.location.send_if_modified(|known| known.take().is_some());
+            return Err(StoreError::Unavailable {
+                tier: analytics.tier().clone(),
+                detail: "it has lost the tables that were transferred into it: restore the shop from a backup"
+                    .to_owned(),
+            });
+        }
         let found = if is_open {
             Location::Analytics
         } else {

@@ -181,6 +181,7 @@ async fn the_switch_survives_a_failover_of_either_database() {
     run(shop.analytics(), &undo_analytics).await;
     let error = shop.worker(100).round().await.unwrap_err();
     assert!(error.to_string().contains("restore the shop"), "{error}");
+    assert!(shop.databases.locate().await.is_err() && shop.databases.pool().await.is_err());
 }
 
 #[tokio::test]
