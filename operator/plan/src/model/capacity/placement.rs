@@ -6,11 +6,11 @@ use super::part;
 use crate::transfer::Subject;
 use shop_contract::database::{ALL, ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS, PAYMENTS};
 
-// Assumed: the bytes of a product, with indexes.
-/// Its name, prices, variants and facets, which always stay in `catalog`.
-const LISTED_PRODUCT: f64 = 2048.0;
+// The bytes of a product, with indexes. The first figure is measured in docs/benchmarks.md, and the others are assumed.
+/// Its name, prices and facets, which always stay in `catalog`.
+const LISTED_PRODUCT: f64 = 2560.0;
 /// Its description and the history of its edits.
-const DESCRIBED_PRODUCT: f64 = 6144.0;
+const DESCRIBED_PRODUCT: f64 = 5632.0;
 /// Its stock in the database `inventory`.
 const STOCKED_PRODUCT: f64 = 512.0;
 
