@@ -165,3 +165,20 @@ fn a_recreated_shop_remembers_that_a_database_is_younger_than_its_last_restore()
     ];
     assert_eq!(play(Start::TinyWithStandbys, &steps)["restores finished"], 1);
 }
+
+#[test]
+fn a_database_that_is_added_to_a_recreated_and_partly_restored_shop_is_left_out_of_the_restore() {
+    let steps = [
+        (Event::RequestRestore, UntilQuiet),
+        (Event::ConfirmRestore, UntilSwitch),
+        (Event::PrimaryCrashes(ORDERS, 0), Reconciles(0)),
+        (Event::RecreateShop, UntilQuiet),
+        (Event::RecreateShop, UntilQuiet),
+        (Event::AddDatabases(vec![CONTENT]), UntilQuiet),
+    ];
+    let coverage = play(Start::TinyWithStandbys, &steps);
+    assert_eq!(
+        ["restores finished", "content transferred"].map(|it| coverage[it]),
+        [1; 2]
+    );
+}

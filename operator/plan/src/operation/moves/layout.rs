@@ -7,6 +7,7 @@ use crate::component::postgres::{ShardId, names, sentinel, size};
 use crate::datastore::postgres::Database;
 use crate::datastore::postgres::moves::{MOVER, Move, Pending};
 use crate::shop::{Bytes, Storage};
+use crate::transfer::Subject;
 use crate::validation::{Context, Problems, Shape, immutable};
 use shop_api::moves::Layout;
 use shop_api::spec;
@@ -235,7 +236,13 @@ impl Wish<'_> {
         if spec.suspend || !(*status)?.has_sold() {
             return Some("when the shop accepts orders".into());
         }
-        if shape.is_being_added(self.name) {
+        // An optional database has no tables before its transfer, and the transfer would wait for the move.
+        let has_begun = |it: Subject| {
+            status
+                .and_then(|status| it.in_status(status))
+                .is_some_and(|it| it.has_begun())
+        };
+        if shape.is_being_added(self.name) || !Subject::of_database(self.name).is_none_or(has_begun) {
             return Some("when the database is in use".into());
         }
         if let Some(other) = Operation::of_database(Stage::Copy, self.name).blocker(&self.context.operations()) {

@@ -69,8 +69,8 @@ fn runs_without(subject: Subject, shop: &ShopDeployment, seen: &Observed) -> boo
 /// Whether the other databases have the shop's data before this one exists. In a shop that is still being created, the
 /// database starts or is restored together with them.
 fn is_added(database: &str, shop: &ShopDeployment, seen: &Observed) -> bool {
-    if !services_exist(seen) {
-        return restored_shards::is_missing(shop, database, seen);
+    if !services_exist(seen) && restored_shards::is_missing(shop, database, seen) {
+        return true;
     }
     let was_published = shop.status.as_ref().and_then(|it| it.shard_map_generation) > Some(0);
     let is_new = seen

@@ -167,6 +167,17 @@ fn the_services_follow_a_move_of_either_database() {
 }
 
 #[test]
+fn a_database_is_not_moved_before_its_transfer_has_given_it_tables() {
+    let mut world = World::running("{}");
+    (0..3).for_each(|_| world.reconcile(BOTH).unwrap());
+    assert_eq!(modes(&world)[2], "prepare");
+    assert!(!world.status.analytics_transfer.as_ref().unwrap().has_begun());
+    world.reconcile(&BOTH.replace("{}", "{revision: 1}")).unwrap();
+    let pending = world.shop.database(ANALYTICS).pending.clone().unwrap();
+    assert_eq!(pending.why, "it starts when the database is in use");
+}
+
+#[test]
 fn what_cannot_work_is_refused_for_either_database() {
     let external = "{catalog: {endpoint: 'a:5432', database: a, secretRef: {name: a}}, \
                     orders: {endpoints: ['a:5432'], secretRef: {name: a}}, \
