@@ -23,6 +23,7 @@ const SHARED_TYPES: &[(&str, &str)] = &[
     ("spec.gateway.resources.limits", "CPU and memory"),
     ("spec.kafka.storage", "Volume"),
     ("status.paymentTransfer", "Transfer status"),
+    ("spec.postgres.inventory", "Database sharded by product"),
     ("spec.postgres.external.catalog", "External database"),
     ("spec.observability.alerts.heartbeat", "Alert webhook"),
     (
