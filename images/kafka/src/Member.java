@@ -148,7 +148,7 @@ final class Member {
         var reconciler = new Reconciler(admin, config, cluster);
         boolean leads = cluster.quorum().leaderId() == Config.ME;
         var refused = leads ? reconciler.run() : null;
-        var layout = leads && config.isPlacedByOperator() ? Layout.observe(admin, cluster) : null;
+        var layout = leads && config.isPlacedByOperator() ? Status.Layout.observe(admin, cluster) : null;
         hadAcls = hadAcls || reconciler.hasAcls();
         String outage = null;
         if (!hadAcls || !cluster.hasTopics()) {
