@@ -16,6 +16,7 @@ use serde_json::json;
 use shop_contract::shard_map::ShardMap;
 use shop_plan::component::postgres;
 use shop_plan::datastore::DatastoreTask;
+use shop_plan::names::IN_USE_ANNOTATION;
 use shop_plan::task::{SecretRef, Task};
 
 /// What was done, or why it failed, in words.
@@ -55,6 +56,7 @@ pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task,
         }
         Task::RestartPod { pod, uid, reason } => restart(context, key, pod, uid, reason).await,
         Task::GrowVolume { claim, from, to, .. } => grow(context, key, claim, from, to).await,
+        Task::MarkVolumeInUse { claim, uid } => mark_in_use(context, key, claim, uid).await,
         Task::DeleteVolume { claim, uid } => {
             let api: Api<PersistentVolumeClaim> = Api::namespaced(context.client.clone(), &key.namespace);
             let note = format!("volume {claim} is no longer needed");
@@ -102,6 +104,14 @@ async fn grow(context: &Context, key: &ShopKey, claim: &str, from: &str, to: &st
         Err(kube::Error::Api(status)) => Err(status.message),
         Err(error) => Err(error.to_string()),
     }
+}
+
+/// The API server refuses the patch if the claim has been replaced by one with another UID.
+async fn mark_in_use(context: &Context, key: &ShopKey, claim: &str, uid: &str) -> Outcome {
+    let api: Api<PersistentVolumeClaim> = Api::namespaced(context.client.clone(), &key.namespace);
+    let patch = Patch::Merge(json!({"metadata": {"uid": uid, "annotations": {IN_USE_ANNOTATION: "true"}}}));
+    was_there(api.patch(claim, &PatchParams::default(), &patch).await)?;
+    Ok(format!("volume {claim} is in use"))
 }
 
 /// Its StatefulSet makes another.

@@ -66,6 +66,8 @@ pub const LAYOUT_ANNOTATION: &str = "shop-operator.io/layout";
 pub const MEMORY_BASIS_ANNOTATION: &str = "shop-operator.io/memory-basis";
 /// Annotation on the StatefulSets and claims of a database that is younger than the shop's other databases.
 pub const ADDED_ANNOTATION: &str = "shop-operator.io/added";
+/// Annotation on the claims of such a database. They get it before any data is transferred into the database.
+pub const IN_USE_ANNOTATION: &str = "shop-operator.io/in-use";
 /// Annotation on a StatefulSet: the size that is asked for its volumes. They may have been grown beyond it by hand.
 pub const VOLUME_SIZE_ANNOTATION: &str = "shop-operator.io/volume-size";
 /// Annotations of what outlives its shop: volume claims and passwords. Argo CD takes whatever has the label

@@ -49,6 +49,8 @@ pub enum Task {
         from: String,
         to: String,
     },
+    /// Set [`crate::names::IN_USE_ANNOTATION`] on a claim.
+    MarkVolumeInUse { claim: String, uid: String },
     /// Delete the claim of a local volume whose node was deleted, so that its member starts with an empty one elsewhere.
     ReplaceVolume { claim: String, uid: String, node: String },
     /// Delete the claim of a server that is gone for good, and whose data are known to be elsewhere.
@@ -112,6 +114,7 @@ impl Task {
                 ..Summary::new("restart_pod", &format!("{pod} {uid}"))
             },
             Task::GrowVolume { claim, .. } => Summary::new("grow_volume", claim),
+            Task::MarkVolumeInUse { claim, .. } => Summary::new("mark_volume", claim),
             Task::DeleteVolume { claim, .. } => Summary::new("delete_volume", claim),
             Task::ReplaceVolume { claim, node, .. } => Summary {
                 disruption: Some(Disruption {

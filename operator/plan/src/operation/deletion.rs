@@ -47,6 +47,7 @@ pub fn gate(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
             Task::Datastore(_)
             | Task::RestartPod { .. }
             | Task::GrowVolume { .. }
+            | Task::MarkVolumeInUse { .. }
             | Task::PlaceSyntheticOrder { .. } => {
                 plan.tasks.push(task);
                 continue;

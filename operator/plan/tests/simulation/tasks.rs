@@ -1,7 +1,7 @@
 //! Carries out the tasks of a plan, as operator/controller/src/execute does. Every task ends within its reconcile.
 
 use crate::invariants::{Checked, Violation};
-use crate::planner::{DatastoreTask, Observed, Planned, PostgresTask, SyntheticOrder, Task, TaskOutcome};
+use crate::planner::{DatastoreTask, Observed, Planned, PostgresTask, SyntheticOrder, Task, TaskOutcome, names};
 use crate::world::World;
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 
@@ -82,6 +82,14 @@ impl World {
                 }
                 claim.bind();
                 self.note_task("volumes expanded", task);
+            }
+            Task::MarkVolumeInUse { claim, uid } => {
+                let found = self.cluster.claims.get_mut(claim).map(|it| &mut it.object.metadata);
+                if let Some(metadata) = found.filter(|it| it.uid.as_ref() == Some(uid)) {
+                    let annotations = metadata.annotations.get_or_insert_default();
+                    annotations.insert(names::IN_USE_ANNOTATION.into(), "true".into());
+                    self.note_task("volumes marked", task);
+                }
             }
             Task::PlaceSyntheticOrder { generation, .. } => {
                 self.memory.repeats_order = Some(*generation);

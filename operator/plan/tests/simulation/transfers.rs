@@ -33,6 +33,12 @@ impl World {
         let unprepared = serving.find(|it| uses(it, subject) && mode(it).is_none());
         let finding = unprepared.map(|it| format!("a pod of {} lacks {database}", it.owner.1));
         forbid("data is transferred only when every pod can follow it", finding)?;
+        let claims = shards.iter().flat_map(|it| self.cluster.volumes_of(it));
+        let marks = Vec::from_iter(claims.filter_map(|it| it.object.metadata.annotations.as_ref()));
+        let has = |key| marks.iter().any(|it| it.contains_key(key));
+        let is_forgettable = has(names::ADDED_ANNOTATION) && !has(names::IN_USE_ANNOTATION);
+        let finding = is_forgettable.then(|| format!("no claim of {database} is marked"));
+        forbid("a recreated shop knows which databases have data", finding)?;
         self.truth.serving.insert(database, shards);
         self.record(format!("the data of {database} is transferred"));
         self.count(match subject {

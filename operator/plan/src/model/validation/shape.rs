@@ -55,6 +55,8 @@ pub struct Shape {
     pub memory_basis: Option<MemoryBasis>,
     /// See [`names::ADDED_ANNOTATION`].
     pub is_added: bool,
+    /// See [`names::IN_USE_ANNOTATION`].
+    pub is_in_use: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -164,6 +166,7 @@ impl Shape {
             volume,
             memory_basis: memory_basis(&set.metadata),
             is_added: annotation(&set.metadata, names::ADDED_ANNOTATION) == Some(true),
+            is_in_use: false,
         }
     }
 
@@ -171,6 +174,7 @@ impl Shape {
         self.layout = self.layout.or(annotation(&claim.metadata, names::LAYOUT_ANNOTATION));
         self.memory_basis = self.memory_basis.max(memory_basis(&claim.metadata));
         self.is_added |= annotation(&claim.metadata, names::ADDED_ANNOTATION) == Some(true);
+        self.is_in_use |= annotation(&claim.metadata, names::IN_USE_ANNOTATION) == Some(true);
         let annotated = annotation(&claim.metadata, names::SHARDS_ANNOTATION);
         self.shards = self.shards.max(annotated);
         self.replicas = self.replicas.max(u16::try_from(ordinal.saturating_add(1)).ok());

@@ -7,13 +7,17 @@ use crate::component::service;
 use crate::component::workload_status::services_exist;
 use crate::datastore::postgres::{Addition, Floor};
 use crate::health::State;
+use crate::names::{ADDED_ANNOTATION, IN_USE_ANNOTATION};
 use crate::observed::{Observed, Seen};
 use crate::operation::backup;
 use crate::pod;
 use crate::shop::ValidatedShop;
+use crate::task::Task;
 use crate::template::annotation;
 use crate::transfer::Subject;
 use crate::validation::ImmutableShape;
+use crate::volume::claim_of;
+use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use shop_api::ShopDeployment;
 use shop_api::condition::READY;
 use shop_contract::database::CATALOG;
@@ -46,13 +50,30 @@ pub fn record(shop: &ShopDeployment, shape: &mut ImmutableShape, seen: &Observed
     }
 }
 
-/// A shop that is recreated on its volumes has no record, and its manifest may have gained the section meanwhile. The claims
-/// of an added database do not show how far the addition had come, so the database is taken to have data.
+/// A shop that is recreated on its volumes has no record, and its manifest may have gained the section meanwhile. An added
+/// database whose claims lack the mark has received no data, so its addition starts again.
 fn by_volumes(shop: &str, database: &str, shape: &ImmutableShape) -> Option<Addition> {
-    if shape.of_database(shop, database).any(|it| it.is_added) {
+    if shape.of_database(shop, database).any(|it| it.is_in_use) {
         return Some(Addition::InUse);
     }
-    (shape.has_database(shop, CATALOG) && !shape.has_database(shop, database)).then_some(Addition::Requested)
+    let is_original = shape.has_database(shop, database) && !shape.of_database(shop, database).any(|it| it.is_added);
+    (shape.has_database(shop, CATALOG) && !is_original).then_some(Addition::Requested)
+}
+
+/// The tasks that record on the claims of an added database that it is in use. Members that are added or replaced later
+/// get the mark too, so that it outlasts the first volumes.
+pub(super) fn missing_marks(shop: &ValidatedShop, subject: Subject, seen: &Observed) -> Vec<Task> {
+    let mut databases = shop.datastores.databases.iter();
+    let in_use = databases.find(|it| it.name == subject.terms().target && it.floor.addition == Some(Addition::InUse));
+    let prefix = in_use.map(|it| claim_of(&format!("{}-{}-", shop.name, it.name)));
+    let mark = |claim: &PersistentVolumeClaim| {
+        let name = claim.metadata.name.clone()?;
+        let is_own = name.starts_with(prefix.as_ref()?) && annotation(&claim.metadata, ADDED_ANNOTATION).is_some();
+        let uid = claim.metadata.uid.clone()?;
+        (is_own && annotation(&claim.metadata, IN_USE_ANNOTATION).is_none())
+            .then_some(Task::MarkVolumeInUse { claim: name, uid })
+    };
+    seen.claims.known().into_iter().flatten().filter_map(mark).collect()
 }
 
 /// Whether the database is known to replace no data. Once a transfer has begun, a service that lacks the database does

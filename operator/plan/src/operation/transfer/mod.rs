@@ -66,6 +66,7 @@ pub fn check(shop: &ValidatedShop, shape: &ImmutableShape, problems: &mut Proble
 pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     use TransferPhase::{Preparing, Waiting as IsWaiting};
     for subject in Subject::ALL {
+        plan.tasks.extend(added_database::missing_marks(shop, subject, seen));
         let pending =
             status(subject, shop, seen).filter(|it| !shop.suspend && matches!(it.phase, IsWaiting | Preparing));
         let mut services = shop.services.iter();
@@ -166,6 +167,10 @@ fn obstacle(subject: Subject, shop: &ValidatedShop, seen: &Observed) -> Option<S
     let added = shop.added_databases().find(|it| it.name == terms.target);
     let before_pods = delay(subject, shop)
         .or_else(|| added.map(|it| added_database::awaited(it, shop, seen).unwrap_or("its database".into())))
+        .or_else(|| {
+            let is_unmarked = !added_database::missing_marks(shop, subject, seen).is_empty();
+            is_unmarked.then(|| format!("the volume claims of {} to be marked as in use", terms.target))
+        })
         .or_else(|| lack_of_space(subject, shop, seen));
     let is_unprepared = |pod: &&Pod| {
         annotation(&pod.metadata, terms.annotation).is_none() && !pod::is_stranded(pod) && !pod::is_replaced(pod)
