@@ -2,9 +2,9 @@
 //! twice; a crash in between loses a count, and the books are the tables.
 
 use crate::store::transfer::Progress;
-use prometheus::{IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry};
+use prometheus::{IntCounter, IntCounterVec, IntGauge, Registry};
 use shop_contract::event::{PAYMENT_CAPTURED, PAYMENT_DISPUTED, PAYMENT_REFUNDED, PaymentEvent};
-use shop_kit_telemetry::counters;
+use shop_kit_telemetry::{TransferGauge, TransferPhase, counters};
 
 /// The kinds of events without `payment.`.
 const OUTCOMES: [&str; 6] = [
@@ -34,35 +34,25 @@ pub struct WorkerMetrics {
 
 /// The operator reports these in the status of the shop.
 pub struct TransferMetrics {
-    percent: IntGaugeVec,
+    percent: TransferGauge,
 }
 
 impl TransferMetrics {
     pub fn new(registry: &Registry) -> prometheus::Result<Self> {
-        let opts = Opts::new(
+        let percent = TransferGauge::register(
+            registry,
             "shop_payment_transfer_percent",
             "Progress of the transfer of payments into the shards. Only the current phase has a series.",
-        );
-        let percent = IntGaugeVec::new(opts, &["phase"])?;
-        registry.register(Box::new(percent.clone()))?;
+        )?;
         Ok(Self { percent })
     }
 
     pub fn show(&self, progress: Option<&Progress>) {
-        // The total of the first pass is an estimate.
-        let share = |it: &Progress| (100 * it.checked / it.total.max(1)).min(99);
-        let (phase, percent) = match progress {
-            None => ("preparing", 0),
-            Some(it) if it.is_finished => ("completed", 100),
-            Some(it) if it.pass == 1 => ("copying", share(it)),
-            Some(it) => ("verifying", share(it)),
-        };
-        self.percent.with_label_values(&[phase]).set(percent);
-        for earlier in ["preparing", "copying", "verifying"] {
-            if earlier != phase {
-                let _ = self.percent.remove_label_values(&[earlier]);
-            }
-        }
+        self.percent.show(match progress {
+            None => TransferPhase::Preparing,
+            Some(it) if it.is_finished => TransferPhase::Completed,
+            Some(it) => TransferPhase::of_pass(it.pass.into(), it.checked, it.total),
+        });
     }
 }
 

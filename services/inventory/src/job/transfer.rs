@@ -7,8 +7,9 @@ use crate::store::{availability, copy, movement};
 use crate::{MIGRATIONS_TABLE, shard_migrator};
 use anyhow::Result;
 use futures::future::try_join_all;
-use prometheus::{IntGaugeVec, Opts, Registry};
+use prometheus::Registry;
 use shop_kit_postgres::{ProductShardSettings, ShardedPool, StoreError, migrate_remaining};
+use shop_kit_telemetry::{TransferGauge, TransferPhase};
 use shop_kit_wake::{Alarm, Job};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -31,17 +32,15 @@ pub struct Transfer {
     pub shards: ShardedPool,
     /// Whether this worker may begin the transfer. Every worker continues one that has begun.
     pub may_begin: bool,
-    pub percent: IntGaugeVec,
+    pub percent: TransferGauge,
 }
 
-pub fn percent_gauge(registry: &Registry) -> prometheus::Result<IntGaugeVec> {
-    let opts = Opts::new(
+pub fn percent_gauge(registry: &Registry) -> prometheus::Result<TransferGauge> {
+    TransferGauge::register(
+        registry,
         "shop_stock_transfer_percent",
         "Progress of the transfer of the stock into its own database. Only the current phase has a series.",
-    );
-    let percent = IntGaugeVec::new(opts, &["phase"])?;
-    registry.register(Box::new(percent.clone()))?;
-    Ok(percent)
+    )
 }
 
 impl Transfer {
@@ -149,19 +148,10 @@ impl Transfer {
     }
 
     fn show(&self, progress: Option<&Progress>) {
-        const PHASES: [&str; 4] = ["preparing", "copying", "verifying", "completed"];
-        let (phase, percent) = match progress {
-            None => (0, 0),
-            Some(it) if it.is_finished => (3, 100),
-            // The total of the first pass is an estimate.
-            Some(it) => (
-                1 + usize::from(it.pass > 1),
-                (100 * it.checked / it.total.max(1)).min(99),
-            ),
-        };
-        self.percent.with_label_values(&[PHASES[phase]]).set(percent);
-        for earlier in &PHASES[..phase] {
-            let _ = self.percent.remove_label_values(&[earlier]);
-        }
+        self.percent.show(match progress {
+            None => TransferPhase::Preparing,
+            Some(it) if it.is_finished => TransferPhase::Completed,
+            Some(it) => TransferPhase::of_pass(it.pass.into(), it.checked, it.total),
+        });
     }
 }

@@ -7,7 +7,7 @@ mod scope;
 pub mod trace;
 
 pub use logs::{AUDIT, start_logs};
-pub use metrics::{Metrics, OPEN_METRICS, counters};
+pub use metrics::{Metrics, OPEN_METRICS, TransferGauge, TransferPhase, counters};
 pub use scope::{BatchItem, Scope};
 pub use shop_contract::redact::redact;
 

@@ -7,9 +7,10 @@ use crate::store::content::transfer::{self, Progress, Stage};
 use crate::store::content::{catalog, shard};
 use crate::{MIGRATIONS_TABLE, shard_migrator};
 use anyhow::Result;
-use prometheus::{IntGaugeVec, Opts, Registry};
+use prometheus::Registry;
 use shop_kit_postgres::{Pool, ProductShardSettings, StoreError, migrate_remaining};
 use shop_kit_process::run_periodically;
+use shop_kit_telemetry::{TransferGauge, TransferPhase};
 use shop_kit_wake::{Alarm, Job};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -34,17 +35,15 @@ pub struct ContentMover {
     pub may_begin: bool,
     /// [`OVERLAP`], except in tests.
     pub overlap: Duration,
-    pub percent: IntGaugeVec,
+    pub percent: TransferGauge,
 }
 
-pub fn percent_gauge(registry: &Registry) -> prometheus::Result<IntGaugeVec> {
-    let options = Opts::new(
+pub fn percent_gauge(registry: &Registry) -> prometheus::Result<TransferGauge> {
+    TransferGauge::register(
+        registry,
         "shop_content_transfer_percent",
         "Progress of the transfer of descriptions and history into the database content. Only the current phase has a series.",
-    );
-    let percent = IntGaugeVec::new(options, &["phase"])?;
-    registry.register(Box::new(percent.clone()))?;
-    Ok(percent)
+    )
 }
 
 impl ContentMover {
@@ -89,17 +88,10 @@ impl ContentMover {
     }
 
     fn show(&self, progress: Option<Progress>) {
-        let Some((current, percent)) = progress
-            .map(|it| it.phase())
-            .or(self.may_begin.then_some(("preparing", 0)))
-        else {
-            return self.percent.reset();
-        };
-        self.percent.with_label_values(&[current]).set(percent);
-        for phase in ["preparing", "copying", "verifying", "completed"] {
-            if phase != current {
-                _ = self.percent.remove_label_values(&[phase]);
-            }
+        match progress {
+            Some(it) => self.percent.show(it.phase()),
+            None if self.may_begin => self.percent.show(TransferPhase::Preparing),
+            None => self.percent.hide(),
         }
     }
 

@@ -5,8 +5,9 @@ use crate::databases::{Databases, Location, RECHECK};
 use crate::store::copy::{self, Next, TABLES, Table};
 use crate::store::transfer::{self, Progress, State};
 use anyhow::{Context, Result, ensure};
-use prometheus::{IntGaugeVec, Opts, Registry};
+use prometheus::Registry;
 use shop_kit_postgres::{Pool, StoreError, Transaction};
+use shop_kit_telemetry::{TransferGauge, TransferPhase};
 use shop_kit_wake::{Alarm, Job};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -24,7 +25,7 @@ pub struct Transfer {
     pub may_begin: bool,
     /// The most rows of a range, and the most entries of the log, that one step handles. At least 1.
     pub batch: usize,
-    pub percent: IntGaugeVec,
+    pub percent: TransferGauge,
 }
 
 /// When the next step is due.
@@ -37,14 +38,12 @@ pub enum Pace {
     Later,
 }
 
-pub fn percent_gauge(registry: &Registry) -> prometheus::Result<IntGaugeVec> {
-    let opts = Opts::new(
+pub fn percent_gauge(registry: &Registry) -> prometheus::Result<TransferGauge> {
+    TransferGauge::register(
+        registry,
         "shop_analytics_transfer_percent",
         "Progress of the transfer of recommendations and analytics into their own database. Only the current phase has a series.",
-    );
-    let percent = IntGaugeVec::new(opts, &["phase"])?;
-    registry.register(Box::new(percent.clone()))?;
-    Ok(percent)
+    )
 }
 
 impl Transfer {
@@ -129,18 +128,12 @@ impl Transfer {
     }
 
     fn show(&self, state: Option<State>) {
-        let (phase, percent) = match state {
-            None => ("preparing", 0),
-            Some(it) if it.is_finished => ("completed", 100),
-            Some(it) if it.pass > 1 => ("verifying", it.percent),
-            Some(it) => ("copying", it.percent),
-        };
-        self.percent.with_label_values(&[phase]).set(percent.into());
-        for other in ["preparing", "copying", "verifying", "completed"] {
-            if other != phase {
-                let _ = self.percent.remove_label_values(&[other]);
-            }
-        }
+        self.percent.show(match state {
+            None => TransferPhase::Preparing,
+            Some(it) if it.is_finished => TransferPhase::Completed,
+            Some(it) if it.pass > 1 => TransferPhase::Verifying(it.percent.into()),
+            Some(it) => TransferPhase::Copying(it.percent.into()),
+        });
     }
 }
 

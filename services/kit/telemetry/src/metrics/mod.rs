@@ -2,8 +2,10 @@
 //! a client sent.
 
 mod open_metrics;
+mod transfer;
 
 pub use open_metrics::OPEN_METRICS;
+pub use transfer::{TransferGauge, TransferPhase};
 
 use crate::trace::SpanContext;
 use open_metrics::Exemplars;

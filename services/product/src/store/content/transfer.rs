@@ -3,6 +3,7 @@
 use crate::store::next_due;
 use serde::{Deserialize, Serialize};
 use shop_kit_postgres::{Pool, StoreError};
+use shop_kit_telemetry::TransferPhase;
 use sqlx::Row;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
@@ -32,13 +33,11 @@ pub enum Stage {
 }
 
 impl Progress {
-    /// The phase of the transfer, and its percentage.
-    pub fn phase(&self) -> (&'static str, i64) {
-        let percent = |rows: i64| (100 * self.rows / rows.max(1)).min(99);
+    pub fn phase(&self) -> TransferPhase {
         match self.rounds {
-            0 => ("copying", percent(2 * self.products + self.revisions)),
-            1 => ("verifying", percent(self.products + self.revisions)),
-            _ => ("completed", 100),
+            0 => TransferPhase::of_pass(1, self.rows, 2 * self.products + self.revisions),
+            1 => TransferPhase::of_pass(2, self.rows, self.products + self.revisions),
+            _ => TransferPhase::Completed,
         }
     }
 }
